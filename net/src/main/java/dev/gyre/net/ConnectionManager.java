@@ -21,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -50,6 +51,9 @@ final class ConnectionManager implements AutoCloseable {
     /** How long what has been handed over may take to leave when the node ends. */
     private static final long END_SECONDS = 2;
 
+    /** Peers that are sent to before they have called; there are more only if the service makes ids up. */
+    private static final int MAX_AWAITED = 100;
+
     private final Intake intake;
     private final NetSettings settings;
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
@@ -61,6 +65,9 @@ final class ConnectionManager implements AutoCloseable {
     private final Map<String, PeerLink> peers = new ConcurrentHashMap<>();
     /** Who wants to know of peers; it and new peers are guarded by the map of peers. */
     private final List<BiConsumer<String, PeerLink>> watchers = new ArrayList<>();
+
+    /** Links to peers that have no address and have not called yet; guarded by the map of peers. */
+    private final Map<String, PeerLink> awaited = new TreeMap<>();
 
     private final Map<Long, SendQueue> clients = new ConcurrentHashMap<>();
     private final AtomicLong lastClient = new AtomicLong();
@@ -151,12 +158,19 @@ final class ConnectionManager implements AutoCloseable {
             if (known != null) {
                 return known;
             }
-            var made =
-                    new PeerLink(peer, new KnownAddresses(address), calls, threads.next(), new Backoff(random.split()));
+            var made = Objects.requireNonNullElseGet(awaited.remove(peer), () -> newLink(peer, address));
             peers.put(peer, made);
             watchers.forEach(watcher -> watcher.accept(peer, made));
             return made;
         }
+    }
+
+    private PeerLink newLink(String peer, Optional<Address> address) {
+        var link = new PeerLink(peer, new KnownAddresses(address), calls, threads.next(), new Backoff(random.split()));
+        if (address.isEmpty()) {
+            link.awaitCall();
+        }
+        return link;
     }
 
     /** Where the node listens, with the port that the system gave. */
@@ -253,9 +267,21 @@ final class ConnectionManager implements AutoCloseable {
         link(hello.node(), Optional.empty()).heard(hello, from);
     }
 
-    /** The way to a peer, if it was ever named or has called. */
+    /** The way to a peer, also to one that has yet to call; null if there are too many of those. */
     @Nullable PeerLink peer(String id) {
-        return peers.get(id);
+        var known = peers.get(id);
+        return known != null ? known : awaited(id);
+    }
+
+    private @Nullable PeerLink awaited(String id) {
+        synchronized (peers) {
+            var link = peers.containsKey(id) ? peers.get(id) : awaited.get(id);
+            if (link == null && awaited.size() < MAX_AWAITED) {
+                link = newLink(id, Optional.empty());
+                awaited.put(id, link);
+            }
+            return link;
+        }
     }
 
     /** The way back to a client, if it is still there. */
@@ -279,6 +305,9 @@ final class ConnectionManager implements AutoCloseable {
     public void close() {
         door.close().awaitUninterruptibly();
         httpDoor.ifPresent(Sockets::close);
+        synchronized (peers) {
+            awaited.values().forEach(PeerLink::end);
+        }
         var open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
         for (var link : Stream.concat(peers.values().stream(), clients.values().stream())
                 .toList()) {

@@ -9,17 +9,10 @@ import dev.gyre.core.host.realtime.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** How a node's messages go to sockets and come from them. For the node's thread. */
 final class NetTransport implements Transport {
-    private static final Logger log = LoggerFactory.getLogger(NetTransport.class);
-
-    /** Nodes without an address that are named in the log; there are more only if the service makes ids up. */
-    private static final int MAX_TOLD = 100;
 
     private final String nodeId;
     private final Inbox<InboundMessage> inbox;
@@ -29,7 +22,6 @@ final class NetTransport implements Transport {
     private final LineWriteBuffer lines = new LineWriteBuffer();
     private final LineEncoder encoder = new LineEncoder(lines);
     private final List<SendQueue> open = new ArrayList<>();
-    private final TreeSet<String> told = new TreeSet<>();
 
     NetTransport(
             String nodeId,
@@ -87,8 +79,6 @@ final class NetTransport implements Transport {
         if (link != null) {
             Frame.write(link.batch(), msgId, inReplyTo, payload, types);
             written(link);
-        } else if (told.size() < MAX_TOLD && told.add(dest)) {
-            log.warn("{} sends to {}, which has no address here and has not called: that is lost", nodeId, dest);
         }
     }
 

@@ -30,9 +30,17 @@ final class PeerLink extends SendQueue {
     /** Longer than any way there and back takes. */
     private static final int CONNECT_MILLIS = 2000;
 
+    /** Longer than a peer that lives pauses between two calls. */
+    private static final long AWAITED_MILLIS = Backoff.MAX.toMillis() + CONNECT_MILLIS;
+
+    /** The first requests of a node that starts; a service may make up ids, and then nobody ever calls. */
+    private static final long AWAITED_MAX_BYTES = 256 << 10;
+
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
     private enum State {
+        /** Nothing says where the peer is, and it may be about to call. */
+        AWAITED,
         /** Nobody is there; the next attempt is set, or nothing says where to. */
         DOWN,
         CONNECTING,
@@ -71,6 +79,23 @@ final class PeerLink extends SendQueue {
         loop.execute(this::connect);
     }
 
+    /** Keeps what is sent to a peer without an address until it calls, for a few seconds. To be called before any other method. */
+    void awaitCall() {
+        state = State.AWAITED;
+        var unused = loop.schedule(this::stopAwaiting, AWAITED_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void stopAwaiting() {
+        if (state == State.AWAITED) {
+            log.warn(
+                    "{} sends to {}, which has no address here and has not called: that is lost",
+                    setting.own().node(),
+                    peer);
+            state = State.DOWN;
+            loseHeld();
+        }
+    }
+
     boolean isUp() {
         return state == State.UP;
     }
@@ -87,7 +112,8 @@ final class PeerLink extends SendQueue {
             }
             if (state == State.UP && life != hello.life()) {
                 drop("it has started again"); // its end did not get here
-            } else if (state == State.DOWN) {
+            } else if (state == State.DOWN || (state == State.AWAITED && hello.port() > 0)) {
+                state = State.DOWN;
                 connect();
             }
         });
@@ -99,7 +125,7 @@ final class PeerLink extends SendQueue {
             var open = channel;
             if (state == State.UP && open != null) {
                 write(open, full, count);
-            } else if (state == State.CONNECTING) {
+            } else if (state == State.CONNECTING || (state == State.AWAITED && waitingBytes() <= AWAITED_MAX_BYTES)) {
                 held.add(new Held(full, count));
             } else {
                 lose(full, count);
@@ -121,6 +147,11 @@ final class PeerLink extends SendQueue {
         gone(full.readableBytes());
         dropped(count);
         full.release();
+    }
+
+    private void loseHeld() {
+        held.forEach(waiting -> lose(waiting.batch(), waiting.count()));
+        held.clear();
     }
 
     private void connect() {
@@ -193,8 +224,7 @@ final class PeerLink extends SendQueue {
         }
         state = State.DOWN;
         channel = null;
-        held.forEach(waiting -> lose(waiting.batch(), waiting.count()));
-        held.clear();
+        loseHeld();
         var unused = loop.schedule((Runnable) this::connect, backoff.nextMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -217,8 +247,7 @@ final class PeerLink extends SendQueue {
         loop.execute(() -> {
             var open = channel;
             state = State.ENDED;
-            held.forEach(waiting -> lose(waiting.batch(), waiting.count()));
-            held.clear();
+            loseHeld();
             if (open != null) {
                 Sockets.finish(open);
             }

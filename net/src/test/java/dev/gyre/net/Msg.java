@@ -56,7 +56,7 @@ sealed interface Msg {
                         network.reply(message, new EchoOk(text, id));
                     }
                     case Ask(var node, var text) ->
-                        network.rpc(node, new Echo(text), Duration.ofSeconds(2))
+                        network.rpc(node, new Echo(text), Duration.ofSeconds(5))
                                 .whenDone(answer -> network.reply(message, answer.orThrow()));
                     case Fill(var letters) -> network.reply(message, new EchoOk("x".repeat(letters), id));
                     case Blob blob -> network.reply(message, blob);

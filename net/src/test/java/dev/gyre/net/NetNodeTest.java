@@ -80,6 +80,20 @@ class NetNodeTest {
     }
 
     @Test
+    void whatIsSentToAPeerBeforeItsFirstCallArrives() throws Exception {
+        try (var n0 = start(NetSettings.of("n0"))) {
+            var asked = n0.call(new Msg.Ask("n1", "early"), Duration.ofSeconds(10));
+            n0.call(new Msg.Signals(), Duration.ofSeconds(10)).get(); // so the question is sent
+            assertThat(n0.status().peers()).isEmpty();
+            try (var n1 = start(NetSettings.of("n1").withPeers("n0=" + n0.address()))) {
+                assertThat(asked.get())
+                        .isEqualTo(new Outcome.Ok<>(
+                                new Msg.EchoOk("early", n1.status().node())));
+            }
+        }
+    }
+
+    @Test
     void applicationCallsAndSignalsItsOwnNode() throws Exception {
         var node = start(NetSettings.of("n0"));
         node.signal("done");

@@ -24,7 +24,7 @@ class ServerRunTest extends CommandLineTest {
     @Test
     @ResourceLock("processors") // starts JVMs
     void nodesReachMaelstromsServicesToo() {
-        var flags = "-w g-counter --node-count 1 --time-limit 1 --final-wait 1";
+        var flags = "-w g-counter --node-count 1 --time-limit 3 --final-wait 1";
         assertThat(test(flags, GCounterNode.class)).as(() -> out() + err()).isZero();
     }
 
