@@ -16,7 +16,10 @@ final class JournalFile {
     /** Zeros are written ahead, as many as there are bytes already: a sync of bytes in their place waits for the disk alone, and not for the file system's own log. */
     private static final int ZEROS_MIN_BYTES = 4 << 10;
 
-    private static final int ZEROS_MAX_BYTES = 1 << 20;
+    private static final int ZEROS_MAX_BYTES = 256 << 10;
+
+    /** For larger frames the zeros would cost more than they save. */
+    private static final int SMALL_FRAME_BYTES = 32 << 10;
 
     private final String name;
     private final StorageFile file;
@@ -63,7 +66,7 @@ final class JournalFile {
         int length = frame.remaining();
         file.write(position, frame);
         position += length;
-        if (file.size() == position) {
+        if (file.size() == position && length <= SMALL_FRAME_BYTES) {
             file.write(position, ByteBuffer.allocate(Math.clamp(position, ZEROS_MIN_BYTES, ZEROS_MAX_BYTES)));
         }
     }

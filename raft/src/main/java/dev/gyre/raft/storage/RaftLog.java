@@ -101,7 +101,7 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void open(Recovery<E> found) {
         found.leftovers().forEach(storage::delete);
-        whenSynced(segments.open(found.soundBytes(), mark.lastIndex()), () -> {
+        whenSynced(segments.open(found.syncedBytes(), found.soundBytes(), mark.lastIndex()), () -> {
             var opening = batch;
             found.putMended(opening.bytes.sink());
             batch = new Batch(new BatchBytes(), mark, 0);

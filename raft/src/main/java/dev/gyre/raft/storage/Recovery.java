@@ -28,6 +28,7 @@ final class Recovery<E> implements SegmentWalk.Visitor {
     private final Replay<E> replay;
     private PersistedState<E> state;
     private long soundBytes;
+    private long lastBatchOffset;
     private int segmentsBeforeGap;
     private Pledge pledge = Pledge.NONE;
     private Position lacksUpTo = Position.START;
@@ -144,6 +145,7 @@ final class Recovery<E> implements SegmentWalk.Visitor {
     public void segment(long first, int sizeBytes, Optional<SegmentHeader> header) {
         segments.add(new Segment(first, replay.mark().lastIndex()));
         soundBytes = header.map(SegmentHeader::end).orElse(0);
+        lastBatchOffset = 0;
         boolean isKnown = header.isPresent() && header.get().version() == SegmentHeader.VERSION;
         if (isKnown && !header.orElseThrow().owner().equals(settings.owner())) {
             throw refused(
@@ -163,6 +165,7 @@ final class Recovery<E> implements SegmentWalk.Visitor {
             segments.set(segments.size() - 1, new Segment(first, replay.startIndex()));
         }
         soundBytes = frame.end();
+        lastBatchOffset = isFirst ? 0 : offset;
     }
 
     @Override
@@ -292,6 +295,11 @@ final class Recovery<E> implements SegmentWalk.Visitor {
         return segments.isEmpty()
                 ? walk.sequence()
                 : Math.max(walk.sequence(), segments.getLast().first() - 1);
+    }
+
+    /** How much of the last segment is known to have been synced. What is sound behind that may be in the cache alone. */
+    long syncedBytes() {
+        return Math.min(lastBatchOffset, soundBytes);
     }
 
     /** How much of the last segment is sound. */

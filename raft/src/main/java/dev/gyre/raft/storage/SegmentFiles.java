@@ -38,8 +38,12 @@ final class SegmentFiles {
         sequence = found.sequence();
     }
 
-    /** Opens what was found, without what is torn; a log that has nothing begins behind an entry. Returns the syncs that make it so. */
-    List<Promise<Storage.Synced>> open(long soundBytes, long lastIndex) {
+    /**
+     * Opens what was found, without what is torn; a log that has nothing begins behind an entry. Returns the syncs that make it so.
+     *
+     * <p>The last batch is written again. If its sync failed in an earlier life, Linux has marked its pages clean: they can be read, and no sync would bring them to the disk.
+     */
+    List<Promise<Storage.Synced>> open(long syncedBytes, long soundBytes, long lastIndex) {
         spares.deleteAll();
         if (segments.isEmpty()) {
             segments.add(new Segment(1, lastIndex));
@@ -48,6 +52,11 @@ final class SegmentFiles {
         active = file;
         if (file.size() > soundBytes) {
             file.truncate(soundBytes);
+        }
+        if (syncedBytes < soundBytes) {
+            var last = ByteBuffer.allocate(Math.toIntExact(soundBytes - syncedBytes));
+            file.read(syncedBytes, last);
+            file.write(syncedBytes, last.flip());
         }
         position = soundBytes;
         return List.of(file.sync(), storage.sync());

@@ -2,9 +2,18 @@ package dev.gyre.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.any;
+import static org.mockito.Mockito.anyLong;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.doNothing;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
 import dev.gyre.core.MemoryStorage;
+import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.StorageFile;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.Membership;
@@ -21,6 +30,8 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files that are not as they were written: what nobody vouched for is cut off, all else is missed and comes from others, or is refused; nothing wrong is served. */
 class RaftLogDamageTest {
@@ -174,20 +185,29 @@ class RaftLogDamageTest {
         return true;
     }
 
-    @Test
-    void flippedBitCostsNothingOrIsToldAndMended() {
+    /** Prints a table. Any other outcome than its two fails the test, a refusal too. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void badByteAnywhereCostsNothingOrIsToldAndMended(boolean isWholeByte) {
         filled(40).close();
-        int mended = 0;
+        System.out.printf(
+                "%-28s %6s %9s %15s%n",
+                isWholeByte ? "all bits of a byte in" : "one bit of a byte in", "places", "repaired", "without effect");
+        int inAll = 0;
         for (var name : disk.list()) {
             var sound = files();
             int size = get(sound, name).length;
+            int mended = 0;
             for (int at = 0; at < size; at++) {
-                get(sound, name)[at] ^= (byte) (1 << (at % 8));
+                byte change = (byte) (isWholeByte ? -1 : 1 << (at % 8));
+                get(sound, name)[at] ^= change;
                 mended += isMended(sound, name + " " + at) ? 1 : 0;
-                get(sound, name)[at] ^= (byte) (1 << (at % 8));
+                get(sound, name)[at] ^= change;
             }
+            System.out.printf("%-28s %6d %9d %15d%n", name, size, mended, size - mended);
+            inAll += mended;
         }
-        assertThat(mended).isGreaterThan(500);
+        assertThat(inAll).isGreaterThan(500);
     }
 
     @Test
@@ -256,5 +276,41 @@ class RaftLogDamageTest {
         assertThat(disk.list().stream().filter(name -> name.startsWith("log-")).count())
                 .isLessThan(20);
         assertThat(disk.list()).doesNotContain(SegmentWalk.nameOf(1));
+    }
+
+    /** Linux marks pages clean when their sync fails: they can be read until the power goes, and no later sync writes them. */
+    @Test
+    void batchWhoseSyncFailedIsWrittenAgainBeforeItIsReliedOn() {
+        var log = filledTightly(10);
+        var platter = with(files());
+        var pledge = bytes(disk, PledgeFile.NAME);
+        model.change(log, new SplittableRandom(1));
+        model.change(log, new SplittableRandom(2));
+        log.sync();
+        var cached = files();
+        cached.put(PledgeFile.NAME, pledge);
+        var segment = platter.open(lastSegment());
+        segment.append(ByteBuffer.allocate((int) (get(cached, lastSegment()).length - segment.size())));
+
+        var cache = with(cached);
+        var inCache = cache.open(lastSegment());
+        var both = mock(StorageFile.class, delegatesTo(inCache));
+        doAnswer(write -> {
+                    segment.write(
+                            write.getArgument(0),
+                            write.<ByteBuffer>getArgument(1).duplicate());
+                    inCache.write(write.getArgument(0), write.getArgument(1));
+                    return null;
+                })
+                .when(both)
+                .write(anyLong(), any());
+        doNothing().when(both).close();
+        var restarted = mock(Storage.class, delegatesTo(cache));
+        doReturn(both).when(restarted).open(lastSegment());
+        var found = RaftLog.open(restarted, LogModel.settings(SEGMENT_BYTES), LogModel.CODEC)
+                .recovered();
+        assertThat(found.outcome().orThrow()).isEqualTo(model.current());
+
+        assertThat(bytes(platter, lastSegment())).isEqualTo(bytes(cache, lastSegment()));
     }
 }
