@@ -26,16 +26,13 @@ import org.junit.jupiter.api.Test;
 class SlowWorldTest {
     private static final boolean IS_FULL = System.getProperty("raft.slow", "").equals("all");
     private static final List<Integer> SYNC_MILLIS = IS_FULL ? List.of(5, 50, 150, 300, 1_000) : List.of(5, 300);
-    private static final List<Integer> LINK_MILLIS = IS_FULL ? List.of(1, 20, 50, 100, 200) : List.of(1, 100);
+    private static final List<Integer> LINK_MILLIS = IS_FULL ? List.of(1, 20, 50, 100, 200) : List.of(1, 100, 200);
     private static final int SEEDS = IS_FULL ? 5 : 1;
 
     /** Of the simulated disk, when nothing slows it. */
     private static final double SYNC_MEAN_MILLIS = 0.5;
 
     private static final int ROUNDS_MAX = 10;
-
-    /** However fast all is, nodes wait for an election timeout before somebody campaigns, and two who campaign at once wait for another. */
-    private static final long ALWAYS_NANOS = Duration.ofMillis(600).toNanos();
 
     private static final double SENT_MAX = 1.1;
     private static final RaftOptions<HostValue.HostPut> OPTIONS = RaftOptions.of(HostValue.BINARY);
@@ -121,7 +118,7 @@ class SlowWorldTest {
         }
 
         boolean isLedInTime() {
-            return seen.leaders > 0 && (seen.ledNanos <= ALWAYS_NANOS || rounds() <= ROUNDS_MAX);
+            return seen.leaders > 0 && rounds() <= ROUNDS_MAX;
         }
 
         @Override

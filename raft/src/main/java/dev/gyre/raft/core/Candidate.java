@@ -1,5 +1,7 @@
 package dev.gyre.raft.core;
 
+import java.util.Optional;
+
 /** Asks for votes in a new term (thesis §3.4). Its own vote counts once it is durable, like that of any other. */
 final class Candidate<E> extends Role<E> {
     private final VoteTally tally = new VoteTally();
@@ -7,6 +9,8 @@ final class Candidate<E> extends Role<E> {
     private long deadlineNanos;
     /** The term is durable, so that its requests have left: before that no answer can come. */
     private boolean hasAsked;
+
+    private long askedNanos;
 
     /** @param isTransfer the last leader asked for it, and voters need not wait for that leader to fall silent */
     Candidate(Node<E> node, boolean isTransfer) {
@@ -37,6 +41,20 @@ final class Candidate<E> extends Role<E> {
         }
     }
 
+    @Override
+    Optional<Candidate<E>> openElection() {
+        return Optional.of(this);
+    }
+
+    /** Since its requests left. */
+    long ageNanos() {
+        return node.now() - askedNanos;
+    }
+
+    boolean isElected() {
+        return tally.isWon(node.replica().membership());
+    }
+
     void begin() {
         var last = node.replica().log().last();
         for (var member : node.replica().membership().electorate()) {
@@ -58,6 +76,7 @@ final class Candidate<E> extends Role<E> {
             tally.count(node.id(), true);
             if (!hasAsked) {
                 hasAsked = true;
+                askedNanos = node.now();
                 deadlineNanos = node.now() + node.electionTimeoutNanos();
             }
         }

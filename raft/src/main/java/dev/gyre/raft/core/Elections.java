@@ -21,6 +21,9 @@ final class Elections<E> {
         var reply = new Message.PreVoteReply<E>(node.id(), request.from(), term, granted);
         if (granted) {
             node.sendNow(reply);
+            if (node.role() instanceof PreCandidate && request.from().compareTo(node.id()) < 0) {
+                node.yieldToRival();
+            }
         } else {
             node.sendWhenTermDurable(reply);
         }

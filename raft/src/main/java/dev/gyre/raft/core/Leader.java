@@ -6,6 +6,9 @@ import java.util.Optional;
 
 /** Takes proposals, replicates them, and decides what is committed (thesis §3.5, §3.6). */
 final class Leader<E> extends Role<E> {
+    /** Votes that took longer were held up, and say nothing of the links. */
+    private static final int FIRST_CHECK_TIMEOUTS_MAX = 4;
+
     private final Peers peers = new Peers();
     private final Replicator<E> replicator;
     private final LeaderReads<E> reads;
@@ -20,8 +23,11 @@ final class Leader<E> extends Role<E> {
     private long quorumCheckNanos;
     private boolean wasLate;
 
-    Leader(Node<E> node) {
+    /** @param electionNanos how long its votes took to come: the first answers to it will take as long */
+    Leader(Node<E> node, long electionNanos) {
         super(node);
+        long timeout = node.settings().timing().electionTimeoutMaxNanos();
+        this.quorumCheckNanos = node.now() + Math.clamp(2 * electionNanos, timeout, FIRST_CHECK_TIMEOUTS_MAX * timeout);
         this.replicator = new Replicator<>(node, peers);
         this.reads = new LeaderReads<>(node, peers);
         this.transfer = new Transfer<>(node, peers);
@@ -52,7 +58,6 @@ final class Leader<E> extends Role<E> {
         peers.enter(replica.membership(), node.settings().limits(), firstIndex, node.now());
         append(new Entry.NoOp<>(firstIndex, node.term()));
         heartbeatNanos = node.now() + node.settings().timing().heartbeatIntervalNanos();
-        quorumCheckNanos = node.now() + node.settings().timing().electionTimeoutMaxNanos();
     }
 
     @Override

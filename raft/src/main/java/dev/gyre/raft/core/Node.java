@@ -14,6 +14,7 @@ import java.util.random.RandomGenerator;
  *   PRE_CANDIDATE → PRE_CANDIDATE   no answer for an election timeout
  *   CANDIDATE     → PRE_CANDIDATE   no result for an election timeout
  *   CANDIDATE     → LEADER          a quorum voted for it
+ *   PRE_CANDIDATE → LEADER          so it did, after the timeout and before another term began
  *   PRE_CANDIDATE, CANDIDATE → FOLLOWER   a leader of this term spoke, or a quorum refused
  *   LEADER        → FOLLOWER        it lost touch with a quorum, left the membership, or its storage stalls
  *   any           → FOLLOWER        a higher term was seen
@@ -43,6 +44,10 @@ final class Node<E> {
     private Role<E> role;
     private Output<E> output = new Output<>();
     private long readId;
+    /** The last term in which it let a rival go first, and until when. */
+    private long yieldedTerm = -1;
+
+    private long yieldsUntilNanos;
     private Notice.LeadershipChanged known;
 
     Node(
@@ -165,7 +170,21 @@ final class Node<E> {
     }
 
     void campaignBeforeTerm() {
-        become(new PreCandidate<>(this), term, votedFor);
+        become(new PreCandidate<>(this, role.openElection()), term, votedFor);
+    }
+
+    /**
+     * A rival asks for pre-votes at the same time, and is to go first. Where messages take longer than timeouts differ, both would else campaign and split the votes. Once a term: the rival may hear nobody.
+     */
+    void yieldToRival() {
+        if (yieldedTerm != term) {
+            yieldedTerm = term;
+            yieldsUntilNanos = now + 2 * settings.timing().electionTimeoutMaxNanos();
+        }
+    }
+
+    boolean isYielding() {
+        return yieldedTerm == term && now - yieldsUntilNanos < 0;
     }
 
     void campaign(boolean isTransfer) {
@@ -174,7 +193,7 @@ final class Node<E> {
 
     void lead() {
         ledTerm = term;
-        become(new Leader<>(this), term, votedFor);
+        become(new Leader<>(this, role.openElection().map(Candidate::ageNanos).orElse(0L)), term, votedFor);
     }
 
     private void become(Role<E> next, long newTerm, String newVote) {

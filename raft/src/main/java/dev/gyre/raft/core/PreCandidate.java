@@ -1,5 +1,7 @@
 package dev.gyre.raft.core;
 
+import java.util.Optional;
+
 /**
  * Finds out whether it could win an election before it disturbs anyone with a new term (thesis §9.6). So a node that was cut off does
  * not depose a healthy leader when it comes back.
@@ -8,8 +10,12 @@ final class PreCandidate<E> extends Role<E> {
     private final VoteTally tally = new VoteTally();
     private final long deadlineNanos;
 
-    PreCandidate(Node<E> node) {
+    /** Has timed out here; over far links its votes may still be on their way. */
+    private final Optional<Candidate<E>> election;
+
+    PreCandidate(Node<E> node, Optional<Candidate<E>> election) {
         super(node);
+        this.election = election;
         this.deadlineNanos = node.now() + node.electionTimeoutNanos();
     }
 
@@ -55,9 +61,21 @@ final class PreCandidate<E> extends Role<E> {
     }
 
     @Override
+    Optional<Candidate<E>> openElection() {
+        return election;
+    }
+
+    @Override
+    void voteReply(Message.VoteReply<E> reply) {
+        election.ifPresent(open -> open.voteReply(reply));
+    }
+
+    @Override
     void advance() {
         var membership = node.replica().membership();
-        if (tally.isWon(membership)) {
+        if (election.filter(Candidate::isElected).isPresent() && node.mayCampaign()) {
+            node.lead();
+        } else if (tally.isWon(membership) && !node.isYielding()) {
             node.campaign(false);
         } else if (tally.isLost(membership)) {
             node.stepDown();

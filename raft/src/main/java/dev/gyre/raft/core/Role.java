@@ -31,6 +31,11 @@ abstract sealed class Role<E> permits Follower, PreCandidate, Candidate, Leader 
         return Optional.empty();
     }
 
+    /** The election of this term in which this node stands, as long as votes for it count. */
+    Optional<Candidate<E>> openElection() {
+        return Optional.empty();
+    }
+
     /** What is being sent; the log behind it is still needed. */
     List<Snapshot> snapshotsInUse() {
         return List.of();

@@ -5,8 +5,8 @@ package dev.gyre.raft.core;
  * order, and answers each with the offset that it wants next; so where one is lost, answers repeat themselves, and all is sent again from there.
  */
 final class SnapshotTransfer {
-    /** Fills a link of 100 MB/s and 40 ms. More would have to be read from the disk, and buffered, at once. */
-    private static final long WINDOW_MAX_BYTES = 4 << 20;
+    /** Fills a link of 100 MB/s and 80 ms. More would have to be read from the disk, and buffered, at once. */
+    private static final long WINDOW_MAX_BYTES = 8 << 20;
 
     /** Fewer may come of chunks that overtook each other. */
     private static final int REPEATED_ANSWERS = 3;

@@ -137,7 +137,7 @@ class FarFollowerTest {
         var table = new StringBuilder(
                 "500 MB over 50 ms, while 4 MB/s are written\n  link MB/s  needed s   took s  times\n");
         boolean isInTime = true;
-        for (int megabytes : List.of(10, 20, 40)) {
+        for (int megabytes : List.of(10, 40, 125)) {
             double needed = STATE_BYTES / (megabytes * 1e6);
             double took = new World(megabytes * 1_000_000L).backAfterNanos() / 1e9;
             isInTime &= took <= 2 * needed;
