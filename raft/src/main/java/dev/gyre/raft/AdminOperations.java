@@ -23,6 +23,10 @@ final class AdminOperations {
     private @Nullable Pending<Membership> change;
     private @Nullable Pending<String> transfer;
 
+    boolean isAnyOpen() {
+        return change != null || transfer != null;
+    }
+
     Promise<Membership> begin(Membership target, Optional<Answer> answer) {
         var begun = begin(new Pending<>(target, new Promise<>()), answer);
         change = begun.promise.isDone() ? change : begun;

@@ -38,6 +38,11 @@ final class ApplyRate {
         return Math.clamp(roundNanos / Math.max(1, groups) / Math.max(1, eventNanos), 1, Integer.MAX_VALUE);
     }
 
+    /** Whether a few events take all the time that a turn has for messages. */
+    boolean isSlow() {
+        return eventNanos > 2 * FIRST_NANOS;
+    }
+
     /**
      * A round was taken.
      *

@@ -28,6 +28,7 @@ final class EventDelivery<E> {
     private final ApplyRate pace;
     private final ArrayDeque<Item<E>> items = new ArrayDeque<>();
     private final ArrayDeque<RaftEvent<E>> first = new ArrayDeque<>();
+    private final ArrayDeque<RaftEvent<E>> refused = new ArrayDeque<>();
     /** Events of this round that the service around may not have taken yet. */
     private int sent;
 
@@ -99,7 +100,11 @@ final class EventDelivery<E> {
 
     /** Whether all that there was to tell was taken. */
     boolean isEmpty() {
-        return items.isEmpty() && first.isEmpty() && !isRoundEnding;
+        return !isAnyWaiting() && !isRoundEnding;
+    }
+
+    private boolean isAnyWaiting() {
+        return !items.isEmpty() || !first.isEmpty() || !refused.isEmpty();
     }
 
     /** The last entry that was handed on. */
@@ -144,7 +149,7 @@ final class EventDelivery<E> {
      * then not {@code here} any more, so this has to come first.
      */
     void tellFirst(RaftEvent<E> event) {
-        first.add(event);
+        (event instanceof RaftEvent.ProposalFailed ? refused : first).add(event);
     }
 
     void restore(Snapshot snapshot) {
@@ -170,6 +175,18 @@ final class EventDelivery<E> {
         items.add(new Item.Read<>(promises, readIndex));
     }
 
+    /**
+     * Hands on what a step has brought: at once, or at the end of the turn if the service is slow. A round behind each message would let the backlog grow in the host's inbox, where nobody sees it and
+     * refusals wait behind it.
+     */
+    void pumpBehindStep() {
+        if (!pace.isSlow()) {
+            pump();
+        } else if (isAnyWaiting()) {
+            goOn.run();
+        }
+    }
+
     /** Hands on what can be. */
     void pump() {
         if (isRoundEnding) {
@@ -179,8 +196,15 @@ final class EventDelivery<E> {
         while (sent < max && !first.isEmpty()) {
             send(first.removeFirst());
         }
+        while (sent < max && !refused.isEmpty()) {
+            send(refused.removeFirst());
+        }
         int refusals = sent;
-        max = Math.min(max, refusals + pace.roundMax(part.groupsBehind()));
+        if (first.isEmpty()) {
+            // Entries keep a share of each round, or a node that refuses as it is behind would never catch up.
+            int room = Math.max(max - refusals, Math.ceilDiv(max, 2));
+            max = refusals + Math.min(room, pace.roundMax(part.groupsBehind()));
+        }
         while (!isRoundEnding && sent < max && !items.isEmpty() && !isLoading(items.getFirst())) {
             if (items.getFirst() instanceof Item.Read<E>(var promises, var readIndex)) {
                 if (sent == 0) {
@@ -287,10 +311,10 @@ final class EventDelivery<E> {
             if (count > 0) {
                 pace.taken(count, roundBegunNanos, part.node().nowNanos(), isBehind);
             }
-            if (!isFull || items.peekFirst() instanceof Item.Read<E>) {
+            if ((!isFull && refused.isEmpty()) || items.peekFirst() instanceof Item.Read<E>) {
                 pump();
             }
-            if (!isRoundEnding && !(items.isEmpty() && first.isEmpty())) {
+            if (!isRoundEnding && isAnyWaiting()) {
                 goOn.run();
             }
         });

@@ -3,12 +3,9 @@ package dev.gyre.raft;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Timer;
-import dev.gyre.raft.core.Status;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * How a node that ends in good order takes leave of its groups: those that it leads are handed over, what was proposed here is waited for, and who has proposed the rest is told that nobody knows. All of
@@ -39,33 +36,24 @@ final class GracefulLeave {
         var leave = new GracefulLeave(part, groups);
         leave.lateNanos = part.node().nowNanos() + (isHearing ? PATIENCE.toNanos() : 0);
         if (isHearing) {
-            leave.groups.forEach(Group::handOver);
+            leave.groups.forEach(group -> group.departure.handOver());
         }
         leave.look();
         return leave.isDone;
-    }
-
-    /** Who leads best after this node: the voter that has most of the log. */
-    static Optional<String> successor(String self, Status status) {
-        return status.members().stream()
-                .filter(member -> !member.id().equals(self)
-                        && status.membership().voters().contains(member.id()))
-                .max(Comparator.comparingLong(Status.Member::matchIndex))
-                .map(Status.Member::id);
     }
 
     private void look() {
         long late = part.node().nowNanos() - lateNanos;
         // What is committed and was not taken yet is not unknown.
         boolean isTaken = groups.stream().allMatch(group -> group.delivery.isEmpty()) || late >= PATIENCE.toNanos();
-        boolean isDecided = groups.stream().allMatch(Group::hasLeft);
+        boolean isDecided = groups.stream().allMatch(group -> group.departure.hasLeft());
         if (isTaken && isTold) {
             isDone.complete(new Outcome.Ok<>(true));
             return;
         }
         if (isTaken && (isDecided || late >= 0)) {
             isTold = true;
-            groups.forEach(Group::giveUpAll);
+            groups.forEach(group -> group.departure.giveUpAll());
         }
         timer.reset(LOOK_EVERY);
     }

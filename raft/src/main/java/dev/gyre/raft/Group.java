@@ -20,7 +20,6 @@ import dev.gyre.raft.wire.Proposal;
 import dev.gyre.raft.wire.RaftWire;
 import dev.gyre.raft.wire.WireMessages;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -48,13 +47,13 @@ final class Group<E> {
     private final LogMemory.Share memory;
     private final Snapshots<E> snapshots;
     final AdmissionControl admission;
-    private final TickTimer ticks;
+    final TickTimer ticks;
+    final Quiescence quiescence;
     private final EarlyMessages early = new EarlyMessages();
     private boolean awaitsTurnEnd;
     private @Nullable LoadedGroup<E> running;
 
-    /** Leadership is being given to another node, since this one ends. */
-    private Optional<Promise<String>> handOver = Optional.empty();
+    final GroupDeparture departure;
 
     Group(RaftOptions<E> options, GroupMultiplexer part, LogStorage<Proposal<E>> log, Consumer<RaftEvent<E>> events) {
         this.options = options;
@@ -68,13 +67,15 @@ final class Group<E> {
         this.identification = new Identification(part, options, disk, this::accepted);
         this.snapshots = new Snapshots<>(disk, part, events::accept);
         long heartbeatNanos = options.settings().timing().heartbeatIntervalNanos();
-        this.ticks = new TickTimer(part, name(), heartbeatNanos, this::tick);
+        this.ticks = new TickTimer(part, name(), options.settings().timing(), this::tick);
+        this.quiescence = new Quiescence(this, part, options.settings().timing());
         this.delivery = new EventDelivery<>(
                 events::accept,
                 new EventDelivery.World(part, counters, new ApplyRate(heartbeatNanos)),
-                () -> Objects.requireNonNull(running).proposals,
+                () -> loaded().proposals,
                 this::atTurnEnd,
                 snapshots::load);
+        this.departure = new GroupDeparture(this, reads);
         this.admission = new AdmissionControl(part, options, delivery);
         log.recovered().whenDone(state -> part.vital(() -> start(state.orThrow(), log)));
     }
@@ -105,6 +106,7 @@ final class Group<E> {
     // ---- what is asked of it
 
     void propose(E value) {
+        quiescence.wake();
         var now = running;
         if (now == null) {
             delivery.tell(new RaftEvent.ProposalFailed<>(value, "the log is still being read"));
@@ -115,6 +117,7 @@ final class Group<E> {
     }
 
     Promise<Long> read() {
+        quiescence.wake();
         atTurnEnd();
         return reads.add(part.node().nowNanos() + options.proposals().timeout().toNanos());
     }
@@ -144,11 +147,24 @@ final class Group<E> {
         return changes.begin(target, step(new Input.TransferLeadership<>(target)));
     }
 
-    RaftStatus status() {
-        var now = running;
-        if (now == null) {
+    LoadedGroup<E> loaded() {
+        if (running == null) {
             throw new IllegalStateException(self() + " " + name() + ": the log is still being read");
         }
+        return running;
+    }
+
+    /** Whether nothing waits that needs the clock to end. */
+    boolean hasNothingOpen() {
+        boolean isAsked = loaded().proposals.openCount() > 0 || reads.count() > 0 || changes.isAnyOpen();
+        return !isAsked
+                && delivery.isEmpty()
+                && disk.isAtRest()
+                && identification.problems().isEmpty();
+    }
+
+    RaftStatus status() {
+        var now = loaded();
         return new RaftStatus(
                 now.core.status(),
                 delivery.index(),
@@ -171,38 +187,6 @@ final class Group<E> {
             snapshots.wanted(self() + " " + name(), now.core.logMemoryBytes(), delivery);
             atTurnEnd();
         }
-    }
-
-    // ---- the node ends in good order: see Leave
-
-    /** A leader spares the others the wait for its silence (thesis §3.10). What is proposed meanwhile waits for the next one. */
-    void handOver() {
-        var now = running;
-        if (now != null && now.leadership.role() == RoleName.LEADER && handOver.isEmpty()) {
-            endTurn();
-            handOver = GracefulLeave.successor(self(), now.core.status()).map(this::transferLeadership);
-        }
-    }
-
-    private boolean isHandingOver() {
-        return handOver.filter(promise -> !promise.isDone()).isPresent();
-    }
-
-    /** Whether nothing that was proposed here is open; nothing more is taken once another node leads. */
-    boolean hasLeft() {
-        if (running == null || isHandingOver()) {
-            return running == null;
-        }
-        return running.proposals.hasClosed() && reads.count() == 0;
-    }
-
-    /** Nothing more will be known here. */
-    void giveUpAll() {
-        if (running != null) {
-            running.proposals.giveUpAll();
-        }
-        reads.giveUpAll();
-        delivery.pump();
     }
 
     // ---- what happens to it
@@ -245,7 +229,10 @@ final class Group<E> {
     }
 
     private void tick() {
-        var now = Objects.requireNonNull(running);
+        if (quiescence.skipsTick()) {
+            return;
+        }
+        var now = loaded();
         long nanos = part.node().nowNanos();
         disk.rest();
         beginning.tell(now.core, disk);
@@ -253,7 +240,7 @@ final class Group<E> {
         now.proposals.repeat(now.leadership, nanos);
         reads.expire(nanos, admission::whyNoRead);
         admission.caughtUp();
-        if (nanos - now.core.nextDeadlineNanos() >= 0) {
+        if (ticks.takeTick(now.leadership, now.core.nextDeadlineNanos())) {
             step(new Input.Tick<>());
         } else {
             ticks.arm(now.core.nextDeadlineNanos());
@@ -278,7 +265,7 @@ final class Group<E> {
         awaitsTurnEnd = false;
         var now = running;
         if (now != null) {
-            if (!isHandingOver()) {
+            if (!departure.isHandingOver()) {
                 now.proposals.flush(
                         now.leadership,
                         values -> step(new Input.Propose<>(values)).orElseThrow());
@@ -298,6 +285,7 @@ final class Group<E> {
         if (now == null) {
             return Optional.empty();
         }
+        quiescence.beforeStep(input);
         var output = now.step(input, part.node().nowNanos());
         carryOut(now, output);
         memory.hold(now.core.logMemoryBytes());
@@ -319,7 +307,7 @@ final class Group<E> {
             // A follower that lags may be sent one after the other, and make none itself meanwhile.
             deleteOldSnapshots(now);
         }
-        delivery.pump();
+        delivery.pumpBehindStep();
     }
 
     private void deleteOldSnapshots(LoadedGroup<E> now) {
@@ -339,6 +327,7 @@ final class Group<E> {
         switch (notice) {
             case Notice.LeadershipChanged(var role, long term, var leader) -> {
                 now.leadership = (Notice.LeadershipChanged) notice;
+                quiescence.wake();
                 ticks.goOn(leader.isPresent());
                 counters.elections += role == RoleName.CANDIDATE ? 1 : 0;
                 counters.leaderships += role == RoleName.LEADER ? 1 : 0;
@@ -359,6 +348,7 @@ final class Group<E> {
     private final class Durable implements LogWriter.Owner {
         @Override
         public void damaged() {
+            quiescence.wake();
             giveUpLog(Long.MAX_VALUE);
         }
 

@@ -19,6 +19,7 @@ import dev.gyre.raft.wire.RaftWire.RaftHeartbeatAck;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,9 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private final NodeContext<RaftWire, Runnable> node;
     private final Timer turnEnd;
     private final Map<String, Group<?>> groups = new TreeMap<>();
+    /** The same, for the look-up that each message needs. */
+    private final Map<String, Group<?>> byName = new HashMap<>();
+
     private final Map<String, GroupBootstrap<?>> entrances = new TreeMap<>();
     private final ArrayDeque<Group<?>> waiting = new ArrayDeque<>();
     private final Map<String, List<Beat>> beats = new LinkedHashMap<>();
@@ -62,6 +66,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private @Nullable Journal journal;
     private final LeaderBalancer balance;
     private final LogScrubber inspections;
+    private final PeerLiveness liveness;
     private final FirstElectionDelay firstCampaigns = new FirstElectionDelay();
 
     GroupMultiplexer(NodeContext<RaftWire, Runnable> node) {
@@ -76,6 +81,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         outbox = new Outbox(node.network());
         balance = new LeaderBalancer(this, groups.values());
         inspections = new LogScrubber(this);
+        liveness = new PeerLiveness(this);
         files = new SharedFolderSync(node::storage, this::isShared, this::startTurn);
         turnEnd = stoppedTimer(this::endTurn);
         node.beforeEnd(isHearing -> GracefulLeave.of(this, groups.values(), isHearing));
@@ -89,16 +95,20 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     Storage files(String group) {
         var shared = journal;
         if (shared == null) {
-            shared = new Journal(files, this::isJournaled, this::startTurn);
+            shared = new Journal(files, this::hasManyGroups, this::startTurn);
             shared.damages().forEach(damage -> log.warn("{}: DAMAGE on the disk: {}", node.nodeId(), damage));
             journal = shared;
         }
         return shared.of(group);
     }
 
-    /** Whether there are so many groups that what they write goes through a {@link Journal}. */
-    boolean isJournaled() {
+    /** Whether there are so many groups that what they write goes through a {@link Journal}, and idle ones {@linkplain Quiescence sleep}. */
+    boolean hasManyGroups() {
         return groups.size() >= journaledFrom;
+    }
+
+    PeerLiveness liveness() {
+        return liveness;
     }
 
     LogMemory logMemory() {
@@ -111,6 +121,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             throw new IllegalArgumentException(
                     "there is a group \"" + group.name() + "\" already: name this one otherwise");
         }
+        byName.put(group.name(), group);
         balance.added();
         inspections.add(group, inspectedBytesPerSecond);
     }
@@ -120,7 +131,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     }
 
     Group<?> group(String name) {
-        var group = groups.get(name);
+        var group = byName.get(name);
         if (group == null) {
             throw new IllegalArgumentException("there is no group \"" + name + "\", but there are " + groups.keySet());
         }
@@ -167,7 +178,8 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         vital(() -> {
             switch (event) {
                 case Event.Signal<RaftWire, Runnable>(var action) -> action.run();
-                case Event.EndOfInput<RaftWire, Runnable> end -> groups.values().forEach(Group::handOver);
+                case Event.EndOfInput<RaftWire, Runnable> end ->
+                    groups.values().forEach(group -> group.departure.handOver());
                 case Event.Received<RaftWire, Runnable>(var message) -> received(message.src(), message.payload());
             }
         });
@@ -194,6 +206,9 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     }
 
     private void received(String src, RaftWire wire) {
+        if (hasManyGroups()) {
+            liveness.heard(src);
+        }
         switch (wire) {
             case RaftWire.OfGroup message -> received(src, message);
             case RaftWire.OfEntrance message -> {
@@ -202,10 +217,21 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
                     entrance.received(src, message);
                 }
             }
-            case RaftBeats(var all) -> {
+            case RaftBeats(var all, var life, var slow) -> {
+                liveness.announced(src, life == null ? 0 : life, slow != null);
                 balance.heard(src);
-                all.forEach(beat -> received(src, ofGroup(beat)));
+                all.forEach(beat -> received(src, beat));
             }
+        }
+    }
+
+    private void received(String src, Beat beat) {
+
+        var group = byName.get(beat.group());
+        if (group == null) {
+            received(src, ofGroup(beat));
+        } else {
+            group.quiescence.received(src, beat, () -> received(src, ofGroup(beat)));
         }
     }
 
@@ -214,7 +240,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         if (entrance != null && entrance.isForAnother(message)) {
             return;
         }
-        var group = groups.get(message.group());
+        var group = byName.get(message.group());
         if (group == null) {
             log.warn(
                     "{}: dropped a message of {} for the group {}: this node has {}",
@@ -242,9 +268,9 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             case RaftWire.RaftForward forward ->
                 send(dest, forward, forward.proposals().sizeBytes());
             case RaftHeartbeat(var group, long term, long commit, long round, var id)
-            when isShared() -> gather(dest, new Beat(group, term, commit, round, id));
+            when isShared() -> gather(dest, new Beat(group, term, commit, round, id, quietMark(group)));
             case RaftHeartbeatAck(var group, long term, long round)
-            when isShared() -> gather(dest, new Beat(group, term, null, round, null));
+            when isShared() -> gather(dest, new Beat(group, term, null, round, null, quietMark(group)));
             default -> node.network().send(dest, message);
         }
     }
@@ -253,6 +279,10 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         if (outbox.send(dest, entries, bytes)) {
             startTurn();
         }
+    }
+
+    private @Nullable Boolean quietMark(String group) {
+        return group(group).quiescence.marksBeats() ? true : null;
     }
 
     private void gather(String dest, Beat beat) {
@@ -294,8 +324,8 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             journal.endTurn();
         }
         files.endTurn();
-        logMemory.relieve();
-        beats.forEach((dest, gathered) -> node.network().send(dest, new RaftBeats(gathered)));
+        logMemory.relieve(node::nowNanos);
+        beats.forEach((dest, gathered) -> node.network().send(dest, liveness.message(gathered)));
         beats.clear();
         if (outbox.nextTurn()) {
             startTurn();

@@ -64,7 +64,7 @@ final class LeaderBalancer {
         alive.clear();
         for (var group : groups) {
             if (group.isRunning()) {
-                var leadership = group.status().core().leadership();
+                var leadership = group.loaded().leadership;
                 leadership.leader().ifPresent(leader -> leads.computeIfPresent(leader, (node, count) -> count + 1));
                 if (leadership.role() == RoleName.LEADER) {
                     own.add(group);
@@ -87,8 +87,8 @@ final class LeaderBalancer {
 
     private long leaderless() {
         return groups.stream()
-                .filter(group -> !group.isRunning()
-                        || group.status().core().leadership().leader().isEmpty())
+                .filter(group ->
+                        !group.isRunning() || group.loaded().leadership.leader().isEmpty())
                 .count();
     }
 

@@ -49,6 +49,17 @@ final class LoadedGroup<E> {
         return output;
     }
 
+    /** Whether the core has last taken a heartbeat of this leader, which changed nothing. */
+    boolean isLastInputHeartbeatOf(String leader) {
+        return last != null && last.from().equals(leader);
+    }
+
+    /** Has that heartbeat count as if it had come again at a later time. */
+    void repeatHeartbeat(long nanos) {
+        waitingNanos = waiting != null && waitingNanos - nanos > 0 ? waitingNanos : nanos;
+        waiting = last;
+    }
+
     private static boolean isAnswer(Output<?> output) {
         return output.send().size() == 1
                 && output.send().getFirst() instanceof Message.HeartbeatAck

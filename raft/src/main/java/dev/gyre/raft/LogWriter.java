@@ -37,6 +37,7 @@ final class LogWriter<V> {
     private boolean hasUnsynced;
     private boolean isSyncing;
     private long syncsBefore;
+    private long syncsAtRest;
 
     /** Is told what becomes of what was written. */
     interface Owner {
@@ -81,8 +82,14 @@ final class LogWriter<V> {
     void rest() {
         if (counters.syncs == syncsBefore && !hasUnsynced && !isSyncing) {
             storage.rest();
+            syncsAtRest = counters.syncs;
         }
         syncsBefore = counters.syncs;
+    }
+
+    /** Whether {@link #rest} has nothing more to do, and no file is known to be damaged. */
+    boolean isAtRest() {
+        return syncsAtRest == counters.syncs && !hasUnsynced && !isSyncing && damages.isEmpty();
     }
 
     /** Reads one of its files through, and says how many bytes that were. Where it finds damage, a snapshot is asked for: it covers that. */

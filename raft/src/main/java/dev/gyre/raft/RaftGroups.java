@@ -16,7 +16,7 @@ import java.util.function.Function;
 
 /**
  * Several Raft groups in one node, each with its own members, leader and log. They share the links between nodes: heartbeats of all groups travel
- * together, so that many idle groups cost little more than one.
+ * together, and those of idle groups stop, so that many idle groups cost little more than one.
  *
  * @param <S> the signals of the service around
  */
@@ -118,7 +118,7 @@ public final class RaftGroups<S> {
         }
         var owner = options.group() + "/" + part.node().nodeId();
         var settings = options.durability().logOf(owner, members);
-        if (part.isJournaled()) {
+        if (part.hasManyGroups()) {
             settings = new RaftLogSettings(owner, settings.segmentBytes(), 0, members); // nobody waits for its syncs
         }
         return RaftLog.open(part.files(options.group()), settings, new ProposalCodec<>(options.codec()));

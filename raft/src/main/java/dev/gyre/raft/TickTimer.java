@@ -1,6 +1,9 @@
 package dev.gyre.raft;
 
 import dev.gyre.core.Timer;
+import dev.gyre.raft.core.Notice;
+import dev.gyre.raft.core.RoleName;
+import dev.gyre.raft.core.Timing;
 import java.time.Duration;
 import java.util.List;
 
@@ -11,16 +14,19 @@ final class TickTimer {
 
     private final GroupMultiplexer part;
     private final String group;
+    private final Timing timing;
     private final long gridNanos;
     private final Timer timer;
     private long setNanos = Long.MAX_VALUE;
     private boolean isWaiting;
     private long waitsUntilNanos;
+    private long pausesUntilNanos = Long.MIN_VALUE;
 
-    TickTimer(GroupMultiplexer part, String group, long heartbeatNanos, Runnable tick) {
+    TickTimer(GroupMultiplexer part, String group, Timing timing, Runnable tick) {
         this.part = part;
         this.group = group;
-        this.gridNanos = Math.max(1, heartbeatNanos / TICKS_A_HEARTBEAT);
+        this.timing = timing;
+        this.gridNanos = Math.max(1, timing.heartbeatIntervalNanos() / TICKS_A_HEARTBEAT);
         this.timer = part.stoppedTimer(() -> {
             setNanos = Long.MAX_VALUE;
             if (isWaiting) {
@@ -47,17 +53,36 @@ final class TickTimer {
 
     /** The group is under way, or somebody even leads it. */
     void goOn(boolean isLed) {
+        pausesUntilNanos = Long.MIN_VALUE;
         isWaiting = false;
         if (isLed) {
             part.firstCampaigns().decided(group);
         }
     }
 
+    /** Whether the core is to be ticked now. Where heartbeats are {@linkplain PeerLiveness slowed down}, a leader pauses after this tick, and a follower puts it off. */
+    boolean takeTick(Notice.LeadershipChanged leadership, long deadlineNanos) {
+        long now = part.node().nowNanos();
+        long overdue = now - deadlineNanos;
+        if (overdue < 0) {
+            return false;
+        }
+        if (leadership.role() == RoleName.LEADER) {
+            pausesUntilNanos = now + part.liveness().leaderPauseNanos(timing);
+        } else if (overdue < PeerLiveness.SLOWDOWN_MAX * timing.electionTimeoutMinNanos()
+                && leadership.leader().filter(part.liveness()::isSlowAndAlive).isPresent()) {
+            pausesUntilNanos = now
+                    + part.node().random().nextLong(timing.electionTimeoutMinNanos(), timing.electionTimeoutMaxNanos());
+            return false;
+        }
+        return true;
+    }
+
     /** Sees to it that the group looks at that moment at the latest, or soon after it. */
     void arm(long wantedNanos) {
         long now = part.node().nowNanos();
         boolean isEarly = isWaiting && wantedNanos - waitsUntilNanos < 0;
-        long deadlineNanos = isEarly ? waitsUntilNanos : wantedNanos;
+        long deadlineNanos = Math.max(pausesUntilNanos, isEarly ? waitsUntilNanos : wantedNanos);
         long next = part.isShared() ? Math.ceilDiv(deadlineNanos, gridNanos) * gridNanos : deadlineNanos;
         if (next - now < setNanos - now) {
             setNanos = next;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A node with 8,000 bytes of memory, and three groups. */
@@ -17,7 +19,7 @@ class LogMemoryTest {
     private List<String> askedIn(int turns) {
         asked.clear();
         for (int i = 0; i < turns; i++) {
-            memory.relieve();
+            memory.relieve(() -> 0);
         }
         return asked;
     }
@@ -47,5 +49,24 @@ class LogMemoryTest {
         a.hold(100);
         assertThat(memory.isFull()).isFalse();
         assertThat(memory.bytes()).isEqualTo(2_100);
+    }
+
+    @Test
+    void fewGroupsAreAskedAtATime() {
+        var all = new LogMemory(800_000);
+        var count = new AtomicInteger();
+        var groups = Stream.generate(() -> all.share(kept -> count.incrementAndGet()))
+                .limit(100)
+                .toList();
+        groups.forEach(group -> group.hold(2_000));
+        groups.forEach(turn -> all.relieve(() -> 0));
+        assertThat(count).hasValue(16);
+
+        groups.getFirst().hold(0);
+        groups.forEach(turn -> all.relieve(() -> 0));
+        assertThat(count).hasValue(17);
+
+        groups.forEach(turn -> all.relieve(() -> 2_000_000_000));
+        assertThat(count).as("those that do not answer are passed over").hasValue(33);
     }
 }

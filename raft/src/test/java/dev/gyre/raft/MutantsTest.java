@@ -13,10 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Simulation finds injected bugs; scenarios find the few that need a rare chain of events. The first few are hunted in each build; {@code
- * -Draft.mutants=all}, {@code core} or {@code service} hunts all of them, prints what finds each, and how many seeds that took.
+ * -Draft.mutants=all}, {@code core} or {@code service} hunts all of them, prints what finds each, and how many seeds that took. {@code -Draft.mutantNames=lack|lost} narrows that down.
  */
 class MutantsTest {
     private static final String FULL = System.getProperty("raft.mutants", "");
+    private static final Pattern ONLY = Pattern.compile(System.getProperty("raft.mutantNames", ""));
     private static final int IN_EACH_BUILD = 3;
     private static final int SEEDS = Integer.getInteger("raft.mutantSeeds", FULL.isEmpty() ? 300 : 20_000);
     private static final Pattern SEED = Pattern.compile("seed (\\d+): .*");
@@ -50,6 +51,9 @@ class MutantsTest {
         List<String> missed = new ArrayList<>();
         List<Long> seeds = new ArrayList<>();
         for (var mutant : isFull ? mutants : mutants.subList(0, IN_EACH_BUILD)) {
+            if (isFull && !ONLY.matcher(mutant.name()).find()) {
+                continue;
+            }
             var found = runner.hunt(mutant, SEEDS);
             if (isFull) {
                 System.out.println(mutant.name() + ": " + (found.isEmpty() ? "NOT FOUND" : "found by " + found));
@@ -62,7 +66,7 @@ class MutantsTest {
                 seeds.add(Long.parseLong(seed.group(1)));
             }
         }
-        if (isFull) {
+        if (isFull && ONLY.pattern().isEmpty()) {
             Collections.sort(seeds);
             System.out.printf(
                     "%s: of %d mutants %d are found by seeds (median %d, largest %d), %d by scenarios, %d not%n",

@@ -116,6 +116,29 @@ class RepairTest {
         }
     }
 
+    @Test
+    void entryThatRottedOnTwoDisksIsTakenFromTheThird() {
+        var probes = new Probe.All(List.of(OPTIONS));
+        run(probes, run -> {
+            propose(run, 1, "n0", 2);
+            propose(run, 3, "n0", 1);
+            run.after(Duration.ofSeconds(5), () -> {
+                run.nodeIds().forEach(node -> run.inject(new Fault.Crash(node)));
+                for (var node : List.of("n0", "n1")) {
+                    damages.put(node, RepairTest::rotAtTheEnd);
+                    run.inject(new Fault.Restart(node));
+                }
+            });
+            run.after(Duration.ofSeconds(9), () -> {
+                assertThat(leads(probes, "n0") || leads(probes, "n1")).isFalse();
+                run.inject(new Fault.Restart("n2"));
+            });
+        });
+        for (var node : List.of("n0", "n1", "n2")) {
+            assertThat(committed(probes, node)).as(node).containsExactly(1L, 2L, 3L);
+        }
+    }
+
     /** The other one was never sent it, so nobody was told that it is stored: the two go on without it. */
     @Test
     void entryThatOnlyADamagedDiskHadIsGivenUp() {
@@ -222,6 +245,24 @@ class RepairTest {
     @Test
     void damageInTheMiddleIsRepairedWhileTheOthersServe() {
         isRepaired(small(), storage -> rot(storage, files(storage, "raft.log-").get(1)));
+    }
+
+    @Test
+    void damagedHeaderIsRepaired() {
+        isRepaired(small(), storage -> {
+            try (var file = storage.open(files(storage, "raft.log-").get(1))) {
+                file.write(0, ByteBuffer.allocate(8));
+            }
+        });
+    }
+
+    @Test
+    void segmentThatIsCutShortIsRepaired() {
+        isRepaired(small(), storage -> {
+            try (var file = storage.open(files(storage, "raft.log-").getLast())) {
+                file.truncate(file.size() / 2);
+            }
+        });
     }
 
     @Test

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs as those of {@link RaftServiceSimulationTest}, in which the disk of a node rots besides: nothing that was acknowledged is lost, all hosts are told the same, and
- * once faults end all serve. {@code -Draft.rot.seeds=10000} tries more of them.
+ * once faults end all serve. In a third of the runs a node stays dead. {@code -Draft.rot.seeds=10000} tries more of them.
  */
 class RotTest {
     private static final long SEED = Long.getLong("raft.rot.seed", 1);
@@ -18,7 +18,7 @@ class RotTest {
     void everyHostIsToldTheSameThoughADiskRots() {
         var counts = new ConcurrentSkipListMap<String, Long>();
         LongStream.range(SEED, SEED + SEEDS).parallel().forEach(seed -> {
-            var run = new ServiceRun(seed, true);
+            var run = new ServiceRun(seed, seed % 3 == 0 ? ServiceRun.Variant.ROT_AND_DEATH : ServiceRun.Variant.ROT);
             try {
                 run.run();
             } catch (RuntimeException | AssertionError failure) {
@@ -29,8 +29,15 @@ class RotTest {
             }
             run.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
         });
+        System.out.printf(
+                "%d runs, %d with a node dead for good; groups that rightly wait: %d with that node, %d with two damaged disks%n",
+                SEEDS,
+                counts.getOrDefault("dead for good", 0L),
+                counts.getOrDefault("groups without a whole quorum", 0L) / 2,
+                counts.getOrDefault("groups beyond repair", 0L) / 2);
         // Both looks at the end of a run count one.
         assertThat(counts.getOrDefault("groups beyond repair", 0L)).isLessThanOrEqualTo(2 + SEEDS / 50);
+        assertThat(counts.getOrDefault("groups without a whole quorum", 0L)).isLessThanOrEqualTo(6 + SEEDS / 10);
         if (SEEDS >= 100) {
             assertThat(counts.getOrDefault("lacks entries", 0L)).isGreaterThan(SEEDS / 20);
         }

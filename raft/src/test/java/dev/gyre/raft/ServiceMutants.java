@@ -81,7 +81,7 @@ final class ServiceMutants {
             new Mutant(
                     "groups share heartbeats",
                     "GroupMultiplexer",
-                    "all.forEach(beat -> received(src, ofGroup(beat)))",
+                    "all.forEach(beat -> received(src, beat))",
                     "all.forEach(beat -> groups.values().iterator().next().received(src, ofGroup(beat)))"),
             new Mutant(
                     "failed because a snapshot came",

@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Report;
@@ -24,18 +25,30 @@ final class ServiceRun {
     private static final Duration FORGET = Duration.ofMillis(1);
 
     private final long seed;
+    private final Variant variant;
     private final boolean rots;
     private final ServicePlan plan;
     private final ServiceWorld world;
 
-    ServiceRun(long seed) {
-        this(seed, false);
+    /** What a run has beside its plan. */
+    enum Variant {
+        USUAL,
+        /** Bits flip on the disks of nodes, while they run and while they are down. */
+        ROT,
+        /** So they do, and one node dies for good. */
+        ROT_AND_DEATH,
+        /** Clients ask seldom, so that groups fall asleep between two requests. */
+        SPORADIC
     }
 
-    /** @param rots whether bits flip on the disk of a node, while it runs and while it is down */
-    ServiceRun(long seed, boolean rots) {
+    ServiceRun(long seed) {
+        this(seed, Variant.USUAL);
+    }
+
+    ServiceRun(long seed, Variant variant) {
         this.seed = seed;
-        this.rots = rots;
+        this.variant = variant;
+        this.rots = variant == Variant.ROT || variant == Variant.ROT_AND_DEATH;
         this.plan = ServicePlan.draw(seed);
         this.world = new ServiceWorld(plan, rots);
     }
@@ -81,7 +94,14 @@ final class ServiceRun {
     private void play(SimulationRun<HostMessage> run) {
         var client = run.client();
         var random = run.random();
-        run.every(Duration.ofMillis(20), () -> {
+        if (variant == Variant.ROT_AND_DEATH && !plan.faults().isEmpty()) {
+            var victim = run.anyNode();
+            run.after(Duration.ofMillis(random.nextLong(CHAOS.toMillis())), () -> {
+                run.inject(new Fault.Crash(victim));
+                world.diesForGood(victim);
+            });
+        }
+        run.every(Duration.ofMillis(variant == Variant.SPORADIC ? 700 : 20), () -> {
             var group = any(run, plan.groups());
             int bytes = plan.valueBytesMax() == 0 ? 0 : random.nextInt(plan.valueBytesMax());
             if (random.nextInt(40) == 0) {

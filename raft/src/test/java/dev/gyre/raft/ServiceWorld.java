@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import dev.gyre.core.StorageException;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.core.Status;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ final class ServiceWorld {
     private final Set<String> refused = new TreeSet<>();
 
     private final boolean rots;
+    private String dead = "";
     private int lives;
     private long lastId;
     private long settledId = Long.MAX_VALUE;
@@ -47,10 +49,20 @@ final class ServiceWorld {
 
     /** A node begins a life. */
     int born(String node, GroupHost host) {
+        if (node.equals(dead)) {
+            throw new StorageException(StorageException.Kind.FAILED, node + " is dead for good");
+        }
         hosts.put(node, host);
         refused.remove(node);
         count("lives");
         return ++lives;
+    }
+
+    void diesForGood(String node) {
+        dead = node;
+        hosts.remove(node);
+        refused.add(node);
+        count("dead for good");
     }
 
     long nextId() {
@@ -96,6 +108,15 @@ final class ServiceWorld {
                 .map(host -> host.raft(group))
                 .filter(raft -> raft.lacksUpTo().index() > 0 && !raft.problems().isEmpty())
                 .count();
+        // What one has lost may be on the dead one alone; and one that never got a log cannot tell that from a lost
+        // one.
+        long waiting = hosts.values().stream()
+                .filter(host -> !host.raft(group).problems().isEmpty())
+                .count();
+        if (!dead.isEmpty() && waiting + refused.size() > 1) {
+            count("groups without a whole quorum");
+            return true;
+        }
         if (lacking > hosts.size() / 2) {
             count("groups beyond repair");
             return true;
@@ -117,11 +138,19 @@ final class ServiceWorld {
 
     /** Who takes part, as the latest leader of a group sees it. */
     List<String> members(String group) {
-        var leader = leader(group).orElseThrow(() -> new OracleViolation(group + " has no leader"));
+        var leader = leader(group).orElseThrow(() -> new OracleViolation(group + " has no leader: " + describe(group)));
         if (leader.membership().isJoint()) {
             throw new OracleViolation(group + " stays joint: " + leader.membership());
         }
         return leader.membership().all();
+    }
+
+    private List<String> describe(String group) {
+        return hosts.values().stream()
+                .map(host -> host.raft(group))
+                .filter(RaftService::isRunning)
+                .map(raft -> raft.status().core() + " " + raft.problems())
+                .toList();
     }
 
     /** All faults are over: members agree, nothing is open, and no log has grown without end. */

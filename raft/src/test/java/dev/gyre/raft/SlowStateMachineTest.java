@@ -94,6 +94,30 @@ class SlowStateMachineTest {
     }
 
     @Test
+    void entriesAreAppliedHoweverManyProposalsAreRefused() {
+        entryNanos = 100;
+        commit(100);
+        for (int i = 0; i < 20_000; i++) {
+            delivery.tellFirst(new RaftEvent.ProposalFailed<>(new byte[1], "behind"));
+        }
+        turn();
+        assertThat(delivery.unapplied()).isLessThan(100);
+        assertThat(goesOn).isTrue();
+    }
+
+    @Test
+    void slowEntriesWaitUntilTheMessagesOfTheTurnAreTaken() {
+        for (int i = 0; i < 10; i++) {
+            commit(1);
+            turn();
+        }
+        commit(1);
+        delivery.pumpBehindStep();
+        assertThat(delivery.unapplied()).isOne();
+        assertThat(goesOn).isTrue();
+    }
+
+    @Test
     void nodeThatIsBehindRefusesWhatItCouldNotAnswerSoonUntilItHasCaughtUp() {
         commit(20_000);
         assertThat(admission.refusal()).as("nothing is known of it yet").isEmpty();

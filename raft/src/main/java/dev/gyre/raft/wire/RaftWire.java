@@ -168,20 +168,25 @@ public sealed interface RaftWire {
     /**
      * Heartbeats, or their answers, of many groups between the same two nodes in one message.
      *
-     * @param beats of each group, one or the other
+     * @param beats of each group, one or the other; none if the sender only shows that it lives
+     * @param life of a sender with many groups: see {@code PeerLiveness}
+     * @param slow present if its leaders send heartbeats less often than their settings say
      */
-    record RaftBeats(List<Beat> beats) implements RaftWire {}
+    record RaftBeats(
+            List<Beat> beats, @Nullable Long life, @Nullable Boolean slow) implements RaftWire {}
 
     /**
      * A heartbeat or an answer.
      *
      * @param commit absent in an answer
      * @param id see {@link Identified}
+     * @param quiet present if the group of the sender sleeps or is ready to: see {@code Quiescence}
      */
     record Beat(
             String group,
             long term,
             @Nullable Long commit,
             long round,
-            @Nullable Long id) {}
+            @Nullable Long id,
+            @Nullable Boolean quiet) {}
 }

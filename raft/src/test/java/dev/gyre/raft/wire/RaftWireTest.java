@@ -92,7 +92,8 @@ class RaftWireTest {
 
     @Test
     void beatsAndRefusalsTravelAsLines() {
-        var beats = new RaftBeats(List.of(new Beat("g", 3, 7L, 1, -5L), new Beat("h", 4, null, 2, null)));
+        var beats = new RaftBeats(
+                List.of(new Beat("g", 3, 7L, 1, -5L, null), new Beat("h", 4, null, 2, null, null)), null, null);
         assertThat(overTheWire(beats)).isEqualTo(beats);
         var failed = new RaftForwardFailed("g", List.of(1L, 1L << 52), "n0 leads");
         assertThat(overTheWire(failed)).isEqualTo(failed);

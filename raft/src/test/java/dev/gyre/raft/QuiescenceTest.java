@@ -1,0 +1,129 @@
+package dev.gyre.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
+import dev.gyre.core.simulation.Letter;
+import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.core.simulation.Simulation;
+import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.raft.HostMessage.HostPropose;
+import dev.gyre.raft.wire.RaftWire;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Idle groups send nothing of their own, and are there at once when they are needed. */
+class QuiescenceTest {
+    private static final int SEEDS = Integer.getInteger("raft.quiescence.seeds", 300);
+    private static final List<String> GROUPS =
+            IntStream.range(0, 12).mapToObj(i -> "g" + i).toList();
+    private static final Duration SECOND = Duration.ofSeconds(1);
+
+    private final Probe.All probes = new Probe.All(
+            GROUPS.stream().map(RaftOptions.of(HostValue.BINARY)::named).toList());
+    private final List<Object> sent = new ArrayList<>();
+
+    /** Plays something among groups that were seen to sleep for a second. */
+    private void asleep(Consumer<SimulationRun<HostMessage>> play) {
+        Simulation.<HostMessage, Runnable>of(HostMessage.class, probes::start)
+                .faults(FaultPlan.NONE)
+                .chaos(Duration.ofSeconds(10))
+                .run(1, run -> {
+                    run.observe(new SimulatedNetwork.Observer() {
+                        @Override
+                        public void sent(long number, Letter letter) {
+                            sent.add(letter.payload());
+                        }
+                    });
+                    awaitSleep(run, () -> play.accept(run));
+                });
+    }
+
+    private void awaitSleep(SimulationRun<HostMessage> run, Runnable then) {
+        run.after(SECOND.multipliedBy(3), sent::clear);
+        run.after(SECOND.multipliedBy(4), () -> {
+            assertThat(sent)
+                    .allMatch(message -> message instanceof RaftWire.RaftBeats pulse
+                            && pulse.beats().isEmpty())
+                    .hasSizeBetween(100, 160);
+            then.run();
+        });
+    }
+
+    private long elections() {
+        return probes.byNode.values().stream().mapToLong(Probe::elections).sum();
+    }
+
+    private List<String> leadersSeenBy(String node) {
+        return GROUPS.stream()
+                .map(group -> probes.at(node)
+                        .raft(group)
+                        .status()
+                        .core()
+                        .leadership()
+                        .leader()
+                        .orElse("nobody"))
+                .toList();
+    }
+
+    @Test
+    void proposalAtAnyNodeWakesItsGroupWithoutAnElection() {
+        asleep(run -> {
+            long before = elections();
+            GROUPS.forEach(group -> run.client().call(run.anyNode(), new HostPropose(group, 1, 1), SECOND));
+            run.after(
+                    Duration.ofMillis(100),
+                    () -> probes.byNode
+                            .values()
+                            .forEach(probe ->
+                                    assertThat(probe.committed.values()).allMatch(ids -> ids.size() == 1)));
+            awaitSleep(run, () -> assertThat(elections()).isEqualTo(before));
+        });
+    }
+
+    @Test
+    void leaderThatDiesIsReplacedThoughNobodyAsks() {
+        asleep(run -> {
+            assertThat(leadersSeenBy("n1")).contains("n0");
+            run.inject(new Fault.Crash("n0"));
+            run.after(SECOND, () -> assertThat(leadersSeenBy("n1")).isSubsetOf("n1", "n2"));
+        });
+    }
+
+    @Test
+    void leaderThatIsCutOffStepsDown() {
+        asleep(run -> {
+            assertThat(leadersSeenBy("n0")).contains("n0");
+            run.inject(new Fault.Partition(List.of(List.of("n0"), List.of("n1", "n2"))));
+            run.after(SECOND, () -> assertThat(leadersSeenBy("n0")).containsOnly("nobody"));
+        });
+    }
+
+    @Test
+    void nodeThatIsBackAtOnceFindsItsLeadersAndSleepsAgain() {
+        asleep(run -> {
+            run.inject(new Fault.Crash("n0"));
+            run.inject(new Fault.Restart("n0"));
+            awaitSleep(
+                    run,
+                    () -> assertThat(leadersSeenBy("n0"))
+                            .isEqualTo(leadersSeenBy("n1"))
+                            .doesNotContain("nobody"));
+        });
+    }
+
+    @Test
+    void groupsThatSleepBetweenRequestsAgreeAndServeUnderAllFaults() {
+        LongStream.rangeClosed(1, SEEDS)
+                .parallel()
+                .mapToObj(seed -> new ServiceRun(seed, ServiceRun.Variant.SPORADIC))
+                .filter(run -> run.plan().groups().size() > 1)
+                .forEach(ServiceRun::run);
+    }
+}
