@@ -94,9 +94,17 @@ public final class Combiner extends PreExchangeBuffer {
         if (pane == null) {
             next.record(key, hash, value, time);
         } else if (inNumbers != null && key instanceof Long number) {
-            gather(number, hash, inNumbers.number(value));
+            gather(number, hash, numberOf(value, inNumbers));
         } else {
             add(pane, key, hash, value);
+        }
+    }
+
+    private long numberOf(Object value, Aggregates.InNumbers<Object> numbers) {
+        try {
+            return numbers.number(value);
+        } catch (RuntimeException | Error e) {
+            throw RecordFailure.of(this, value, e);
         }
     }
 
@@ -174,7 +182,12 @@ public final class Combiner extends PreExchangeBuffer {
             keys++;
         }
         var before = table.value(place);
-        var after = aggregate.add(before, value);
+        Object after;
+        try {
+            after = aggregate.add(before, value);
+        } catch (RuntimeException | Error e) {
+            throw RecordFailure.of(this, value, e);
+        }
         if (after != before) {
             table.set(place, after);
         }

@@ -27,7 +27,11 @@ public final class Split extends Operator implements IntConsumer {
     @Override
     public void record(Object key, int hash, Object value, long time) {
         isMine = false;
-        router.accept(value, this);
+        try {
+            router.accept(value, this);
+        } catch (RuntimeException | Error e) {
+            throw RecordFailure.of(this, value, e);
+        }
         if (isMine) {
             next.record(key, hash, value, time);
         }

@@ -261,6 +261,8 @@ record OperatorChain(
             var outlet = outlet(ExchangeOutlet.to(assignment, plan.edge(consumer), transport), chain);
             var before = consumer.vertex().before(site, outlet);
             before.ifPresent(outlet::follow);
+            before.ifPresent(combiner -> chain.names.put(
+                    combiner, consumer.vertex().consumers().getFirst().vertex().name()));
             return before.<Operator>map(operator -> operator).orElse(outlet);
         }
 

@@ -143,7 +143,7 @@ final class Stage {
             if (item instanceof Records records) {
                 take(records, clock);
             } else {
-                take(item, clock);
+                NotInlined.run(() -> take(item, clock));
             }
         } catch (InvariantViolation e) {
             throw e;
@@ -170,7 +170,7 @@ final class Stage {
             CollisionWarning.at(keyed);
         }
         long before = clock.getAsLong();
-        feeders[intake.edge()].feed(records, done, done + some);
+        NotInlined.run(() -> feeders[intake.edge()].feed(records, done, done + some));
         long after = clock.getAsLong();
         pace.took(some, after - before);
         inFlight.took(some, before, after);
