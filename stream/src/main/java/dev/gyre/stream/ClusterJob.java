@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  * <p>What a function, a source or a sink throws is tried again as in a {@link LocalJob}. If it comes again all the same, the job is suspended, and its status has the reason: start the nodes with a program that is
  * corrected, and then {@linkplain #resume resume} the job, by {@code {"type":"resume_job"}} as well.
  *
- * <p>Every node builds the same job. It answers {@code {"type":"rescale","workers":4}}, {@code {"type":"job_status"}}, {@code {"type":"job_graph"}} and {@code {"type":"list_nodes"}}, and all that {@link
+ * <p>Every node builds the same job. It answers {@code {"type":"rescale","workers":4}}, {@code {"type":"job_status"}}, {@code {"type":"job_graph"}}, {@code {"type":"job_savepoint","folder":"/new"}} and {@code {"type":"list_nodes"}}, and all that {@link
  * dev.gyre.stream.control.Request} has, as {@code {"type":"asked","request":{"type":"suspend","id":"any text"}}}: with that the {@code job} command serves it too. The same node runs under Maelstrom, in the
  * simulator and in one JVM: frames are carried over links, which need nothing of a network but that it brings some of what it is given.
  *
@@ -217,7 +217,9 @@ public final class ClusterJob {
                         JobSettings.PORTION_BYTES)
                 .restarts(settings.restarts());
         return node.embed(
-                JobMessage.class, (NodeContext<JobMessage, JobNode.Signal> own) -> new JobNode(own, run, groups));
+                JobMessage.class,
+                (NodeContext<JobMessage, JobNode.Signal> own) ->
+                        new JobNode(own, run, groups).startingFrom(job.savepoint()));
     }
 
     /**

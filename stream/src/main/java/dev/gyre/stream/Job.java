@@ -2,10 +2,17 @@ package dev.gyre.stream;
 
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.io.LogSource;
+import dev.gyre.stream.worker.SavepointFolder;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
@@ -30,7 +37,11 @@ public final class Job {
     /** What the keys of operators begin with, by their names. */
     private final SortedMap<String, Object> initials;
 
-    private Job(String name, Plan plan, Types types, SortedMap<String, Object> initials) {
+    private final Optional<Savepoint> savepoint;
+
+    private Job(
+            String name, Plan plan, Types types, SortedMap<String, Object> initials, Optional<Savepoint> savepoint) {
+        this.savepoint = savepoint;
         this.name = name;
         this.plan = plan;
         this.types = types;
@@ -57,7 +68,29 @@ public final class Job {
         var flow = new Flow(graph);
         definition.accept(flow);
         var types = flow.types.with(graph.types().toArray(Class<?>[]::new));
-        return new Job(name, graph.finish(keyGroups), types, graph.initials());
+        return new Job(name, graph.finish(keyGroups), types, graph.initials(), Optional.empty());
+    }
+
+    /**
+     * The same job, which begins with the state and the positions of a savepoint. Where the job has run before, in a folder or on a cluster, it goes on from there as usual. Each node must find the savepoint at this
+     * path until the job has a snapshot of its own.
+     *
+     * @throws IllegalArgumentException if the folder is not a savepoint, or has another number of key groups; or if the job reads a {@link LogSource}
+     */
+    public Job startingFrom(Path folder) {
+        for (var vertex : plan.vertices()) {
+            if (vertex.part() instanceof Vertex.Part.Reads(LogSource<?> log)) {
+                throw new IllegalArgumentException(
+                        "job \"" + name + "\" cannot start from a savepoint: \"" + vertex.name()
+                                + "\" reads the log of its own cluster, and positions in it mean nothing in another one");
+            }
+        }
+        return new Job(name, plan, types, initials, Optional.of(new SavepointFolder(folder).open(plan.groups())));
+    }
+
+    /** What {@link #startingFrom} has named, if anything. */
+    public Optional<Savepoint> savepoint() {
+        return savepoint;
     }
 
     /**
@@ -132,6 +165,12 @@ public final class Job {
          */
         public Flow types(Class<?>... added) {
             types = types.with(added);
+            return this;
+        }
+
+        /** Adds a class that is none of these, with how it is written: before any record that contains it. */
+        public <T> Flow types(Class<T> added, Codec<T> codec) {
+            types = types.with(added, codec);
             return this;
         }
     }

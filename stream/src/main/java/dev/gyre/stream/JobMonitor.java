@@ -1,7 +1,6 @@
 package dev.gyre.stream;
 
 import dev.gyre.stream.api.PermanentFailure;
-import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.graph.Vertex;
@@ -32,7 +31,6 @@ final class JobMonitor {
     private volatile boolean isCompletionCut;
     private volatile @Nullable RuntimeException failure;
     private volatile Optional<RuntimeException> snapshotFailure = Optional.empty();
-    private volatile Optional<CommittedSnapshot> lastSnapshot = Optional.empty();
     private volatile @Nullable JobException end;
     /** What the operators of each worker have told last. */
     private final ConcurrentSkipListMap<Integer, List<OperatorNotices.Told>> notices = new ConcurrentSkipListMap<>();
@@ -89,13 +87,6 @@ final class JobMonitor {
         }
 
         @Override
-        public void wouldGoOnFrom(CommittedSnapshot last) {
-            if (decides) {
-                lastSnapshot = Optional.of(last);
-            }
-        }
-
-        @Override
         public void snapshotTrouble(Optional<String> why) {
             if (decides) {
                 snapshotFailure = why.map(IllegalStateException::new);
@@ -126,7 +117,9 @@ final class JobMonitor {
         @Override
         public void resumed() {
             if (decides) {
-                stopped = new CountDownLatch(1);
+                if (stopped.getCount() == 0) {
+                    stopped = new CountDownLatch(1);
+                }
                 if (completed.getCount() == 0) {
                     completed = new CountDownLatch(1); // whoever waits through a suspension waits for the same
                 }
@@ -228,11 +221,6 @@ final class JobMonitor {
         if (last != null) {
             throw new JobException(last);
         }
-    }
-
-    /** The snapshot from which the job would go on now, if there is one. */
-    Optional<CommittedSnapshot> lastSnapshot() {
-        return lastSnapshot;
     }
 
     /** Why the job has ended; or why no snapshot works, as long as none does; or what a worker has thrown last. */

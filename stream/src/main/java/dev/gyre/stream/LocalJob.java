@@ -8,7 +8,6 @@ import dev.gyre.core.host.LocalSender;
 import dev.gyre.core.host.LocalSettings;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.control.Answer;
-import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.snapshot.DirectorySnapshots;
@@ -46,6 +45,9 @@ import java.util.function.Function;
 public final class LocalJob implements AutoCloseable {
     /** How long a request to a running job may take. */
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** A savepoint takes as long as its bytes do. */
+    private static final Duration COPY_PATIENCE = Duration.ofHours(1);
 
     /** One node decides, at once; the others only hear of it. They are threads of one process: heartbeats need not come often, and cost an idle job. */
     private static final Timing TIMING = Timing.of(Duration.ofSeconds(6), Duration.ofSeconds(9), Duration.ofSeconds(2));
@@ -155,7 +157,10 @@ public final class LocalJob implements AutoCloseable {
 
     private LocalJob(Job job, Settings settings) {
         this.job = job;
-        course = new JobMonitor(job.name(), settings.maxWorkers, settings.data.isPresent());
+        course = new JobMonitor(
+                job.name(),
+                settings.maxWorkers,
+                settings.data.isPresent() || job.savepoint().isPresent());
         directory = settings.snapshots.map(DirectorySnapshots::new);
         var memory = new MemorySnapshots();
         Function<Executor, SnapshotStore> stores =
@@ -179,7 +184,8 @@ public final class LocalJob implements AutoCloseable {
                             course.watcher(id.equals(DECIDER)))
                     .together()
                     .restarts(settings.restarts);
-            ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(node, run);
+            ServiceFactory<JobMessage, JobNode.Signal> factory =
+                    node -> new JobNode(node, run).startingFrom(job.savepoint());
             host.start(id, JobMessage.class, factory);
         }
     }
@@ -308,16 +314,18 @@ public final class LocalJob implements AutoCloseable {
         return course.failure();
     }
 
-    /**
-     * The snapshot from which the job would go on now, if there is one: for another engine that takes the job over. Its objects stay in their folder as long as the job is suspended.
-     */
-    public Optional<CommittedSnapshot> lastSnapshot() {
-        return course.lastSnapshot();
-    }
-
     /** Takes a snapshot. Done when it is committed. */
     public CompletableFuture<Answer> snapshot() {
         return ask(new Request.SnapshotNow(nextId()));
+    }
+
+    /** Takes a snapshot, unless the job stands still, and copies it into a new folder: for {@link Job#startingFrom}. The job goes on meanwhile. */
+    public CompletableFuture<Answer> savepoint(Path folder) {
+        return client.call(
+                        DECIDER,
+                        new JobMessage.JobSavepoint(folder.toAbsolutePath().toString()),
+                        COPY_PATIENCE)
+                .thenApply(outcome -> answer(nextId(), outcome, false));
     }
 
     /** Changes how many workers there are, while records flow. Done when keys and partitions are where they belong. */
@@ -358,21 +366,21 @@ public final class LocalJob implements AutoCloseable {
         return client.call(DECIDER, new JobMessage.Asked(request), PATIENCE).thenCompose(outcome -> {
             boolean isOpen = wasOpen || outcome instanceof Outcome.Unknown;
             return outcome instanceof Outcome.Ok || isClosed || System.nanoTime() - deadlineNanos >= 0
-                    ? CompletableFuture.completedFuture(answer(request, outcome, isOpen))
+                    ? CompletableFuture.completedFuture(answer(request.id(), outcome, isOpen))
                     : CompletableFuture.supplyAsync(() -> request, SOON)
                             .thenCompose(again -> ask(again, deadlineNanos, isOpen));
         });
     }
 
     /** @param isOpen whether it may have been begun by an earlier attempt, so that a failure of the last one says nothing */
-    private static Answer answer(Request request, Outcome<JobMessage> outcome, boolean isOpen) {
+    private static Answer answer(String request, Outcome<JobMessage> outcome, boolean isOpen) {
         return switch (outcome) {
             case Outcome.Ok<JobMessage>(JobMessage.Answered(var answer)) -> answer;
             case Outcome.Ok<JobMessage>(var other) ->
                 throw new IllegalStateException("an answer that is none: " + other);
-            case Outcome.Failed<JobMessage>(var error) when !isOpen -> new Answer.Failed(request.id(), error.text());
-            case Outcome.Failed<JobMessage> late -> new Answer.Elsewhere(request.id());
-            case Outcome.Unknown<JobMessage> unknown -> new Answer.Elsewhere(request.id());
+            case Outcome.Failed<JobMessage>(var error) when !isOpen -> new Answer.Failed(request, error.text());
+            case Outcome.Failed<JobMessage> late -> new Answer.Elsewhere(request);
+            case Outcome.Unknown<JobMessage> unknown -> new Answer.Elsewhere(request);
         };
     }
 

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.codec.BytesIn;
+import dev.gyre.stream.codec.BytesOut;
+import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
@@ -14,11 +18,13 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -88,6 +94,72 @@ class FailingJobTest {
                 "sum",
                 Optional.of("x"),
                 NumberFormatException.class);
+    }
+
+    @Test
+    void functionsBeforeAnExchangeNameTheirOperatorAndTheRecord() {
+        fails(
+                flow -> flow.source("in", Sources.of("0", "x"))
+                        .split(1, (text, to) -> to.accept(Integer.parseInt(text)))
+                        .getFirst()
+                        .discard(),
+                "split 0",
+                Optional.of("x"),
+                NumberFormatException.class);
+        fails(
+                flow -> flow.source("in", Sources.of("7", "x"))
+                        .assignTimestamps(text -> 1)
+                        .inOrder()
+                        .keyBy("all", text -> 0)
+                        .window(Windows.tumbling(Duration.ofHours(1)))
+                        .reduce("last", (last, text) -> "" + Long.parseLong(text))
+                        .values()
+                        .discard(),
+                "last",
+                Optional.of("x"),
+                NumberFormatException.class);
+    }
+
+    @Test
+    void snapshotThatWasDeletedEndsTheJob(@TempDir Path data) throws Throwable {
+        var job = run(
+                ONE_MORE.durableIn(data),
+                flow -> flow.source("in", Sources.of("a")).discard());
+        job.call();
+        Files.move(data.resolve("snapshots"), data.resolve("away"));
+        assertThatThrownBy(job)
+                .isInstanceOf(JobException.class)
+                .hasMessageContainingAll("\"snapshot 1\" cannot be read", "put its files back");
+    }
+
+    @Test
+    void classWithACodecIsKeptInSnapshots(@TempDir Path data) throws Throwable {
+        var codec = new Codec<BitSet>() {
+            @Override
+            public void write(BitSet bits, BytesOut out) {
+                out.writeBytes(bits.toByteArray());
+            }
+
+            @Override
+            public BitSet read(BytesIn in) {
+                return BitSet.valueOf(in.readBytes());
+            }
+        };
+        var last = new AtomicReference<String>();
+        for (long end : List.of(2L, 3L)) {
+            run(
+                            ONE_MORE.durableIn(data),
+                            flow -> flow.types(BitSet.class, codec)
+                                    .source("in", Sources.range(0, end, 1))
+                                    .keyBy("all", number -> 0)
+                                    .fold("seen", new BitSet(), (seen, number) -> {
+                                        seen.flip(number.intValue());
+                                        return seen;
+                                    })
+                                    .sink("out", Sinks.forEach(seen -> last.set(seen.toString()))))
+                    .call();
+        }
+        assertThat(last).hasValue("{0, 1, 2}");
     }
 
     private record Plain(String name) {}

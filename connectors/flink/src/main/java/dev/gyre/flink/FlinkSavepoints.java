@@ -1,7 +1,6 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
-import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import java.nio.file.Path;
@@ -12,11 +11,12 @@ import org.apache.flink.state.api.SavepointWriter;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /**
- * Moves a job to Flink with all that it knows: a snapshot becomes a savepoint.
+ * Moves a job to Flink with all that it knows: a savepoint of Gyre becomes one of Flink.
  *
  * <pre>{@code
  * job.suspend().join();
- * FlinkSavepoints.add(WordCount::job, folder.resolve("snapshots"), job.lastSnapshot().orElseThrow(), "file:///savepoints/words", environment);
+ * job.savepoint(folder).join();
+ * FlinkSavepoints.add(WordCount::job, folder, "file:///savepoints/words", environment);
  * environment.execute();
  * }</pre>
  *
@@ -29,20 +29,17 @@ public final class FlinkSavepoints {
      * Adds to what an environment of Flink executes that a savepoint is written.
      *
      * @param definition builds the job
-     * @param folder with the objects of the job's snapshots, which all machines of Flink reach; nothing there is changed
-     * @param snapshot from which the job is to go on
+     * @param folder of the job's savepoint, which all machines of Flink reach; nothing there is changed
      * @param savepoint where the savepoint is to be: a folder that is not there yet, as Flink names it
-     * @throws IllegalArgumentException when the definition cannot travel
+     * @throws IllegalArgumentException when the definition cannot travel, or the folder is not a savepoint that fits
      */
     public static void add(
-            JobDefinition definition,
-            Path folder,
-            CommittedSnapshot snapshot,
-            String savepoint,
-            StreamExecutionEnvironment environment) {
+            JobDefinition definition, Path folder, String savepoint, StreamExecutionEnvironment environment) {
+
         var shared = SharedJob.of(definition);
         var job = shared.job();
-        var stored = new StoredJob(shared, folder.toAbsolutePath().toString(), snapshot);
+        var stored = new StoredJob(shared, folder.toAbsolutePath().toString());
+        var snapshot = job.startingFrom(folder).savepoint().orElseThrow().snapshot();
         // With its number, so that the numbers of later checkpoints, and of files that sinks name by them, go on.
         var writer = SavepointWriter.newSavepoint(
                 environment, snapshot.snapshot(), job.plan().groups());

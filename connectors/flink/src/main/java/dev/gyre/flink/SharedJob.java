@@ -58,7 +58,13 @@ final class SharedJob implements Serializable {
         } catch (IOException e) {
             throw new IllegalArgumentException("the definition of the job cannot be serialized: " + e, e);
         }
-        return new SharedJob(definition, definition.get());
+        var job = definition.get();
+        if (job.savepoint().isPresent()) {
+            throw new IllegalArgumentException(
+                    "job \"" + job.name()
+                            + "\" starts from a savepoint of Gyre, which Flink cannot read: leave startingFrom out, and convert the savepoint with FlinkSavepoints.add");
+        }
+        return new SharedJob(definition, job);
     }
 
     /**

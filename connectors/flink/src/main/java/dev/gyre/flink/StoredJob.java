@@ -1,11 +1,13 @@
 package dev.gyre.flink;
 
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
-import dev.gyre.stream.snapshot.DirectorySnapshots;
+import dev.gyre.stream.worker.SavepointFolder;
 import dev.gyre.stream.worker.StoredState;
 import java.io.Serializable;
 import java.nio.file.Path;
@@ -16,13 +18,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 
 /**
- * A job and a snapshot of it, wherever Flink reads them.
+ * A job and a savepoint of it, wherever Flink reads them.
  *
- * @param folder with the snapshot's objects
+ * @param folder of the savepoint
  */
-record StoredJob(SharedJob shared, String folder, CommittedSnapshot snapshot) implements Serializable {
+record StoredJob(SharedJob shared, String folder) implements Serializable {
     Job job() {
         return shared.job();
+    }
+
+    CommittedSnapshot snapshot() {
+        return new SavepointFolder(Path.of(folder)).open(job().plan().groups()).snapshot();
     }
 
     Plan.StagePlan stage(int index) {
@@ -33,17 +39,20 @@ record StoredJob(SharedJob shared, String folder, CommittedSnapshot snapshot) im
     private StoredState read(Assignment assignment, int reader) throws InterruptedException {
         var loop = new LinkedBlockingQueue<Runnable>();
         var outcome = new CompletableFuture<StoredState>();
-        try (var objects = new DirectorySnapshots(Path.of(folder))) {
-            StoredState.read(
-                    job().plan(),
-                    job().types(),
-                    objects.store(loop::add),
-                    new StoredState.Share(snapshot, assignment, reader),
-                    outcome::complete,
-                    outcome::completeExceptionally);
-            while (!outcome.isDone()) {
-                loop.take().run();
-            }
+        var store = new SavepointFolder(Path.of(folder)).store(work -> {
+            var read = new Promise<byte[]>();
+            loop.add(() -> read.complete(Outcome.attempt(work)));
+            return read;
+        });
+        StoredState.read(
+                job().plan(),
+                job().types(),
+                store,
+                new StoredState.Share(snapshot(), assignment, reader),
+                outcome::complete,
+                outcome::completeExceptionally);
+        while (!outcome.isDone()) {
+            loop.take().run();
         }
         return outcome.join();
     }

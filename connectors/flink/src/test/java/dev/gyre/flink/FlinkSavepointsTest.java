@@ -2,13 +2,24 @@ package dev.gyre.flink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.host.LocalHost;
+import dev.gyre.core.link.LinkSettings;
+import dev.gyre.raft.RaftGroups;
+import dev.gyre.raft.core.Timing;
+import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
-import dev.gyre.stream.control.CommittedSnapshot;
+import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.snapshot.ReplicatedSnapshots;
+import dev.gyre.stream.worker.JobMessage;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,6 +34,16 @@ class FlinkSavepointsTest {
 
     /** Records of which the job knew that there was one before of their key. */
     private static final LongAdder SECOND = new LongAdder();
+
+    /** The nodes share a process with Flink: its pauses are not to cost them a worker. */
+    private static final ClusterJob.Settings PATIENT = new ClusterJob.Settings(
+            3,
+            3,
+            Duration.ofHours(1),
+            Duration.ofSeconds(10),
+            Timing.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofMillis(200)),
+            LinkSettings.defaults(),
+            ReplicatedSnapshots.Settings.defaults());
 
     private static FlinkCluster flink;
 
@@ -50,14 +71,30 @@ class FlinkSavepointsTest {
                         .sink("counts", Sinks.forEach(count -> SECOND.add(count == 2 ? 1 : 0))));
     }
 
-    /** Runs a job on three workers until half of its records are read, and suspends it. */
-    private CommittedSnapshot suspended(Job half, String gate, int records) throws Exception {
+    /** Runs a job on three nodes until half of its records are read, suspends it, and returns its savepoint. */
+    private Path suspended(Supplier<Job> half, String gate, int records) throws Exception {
         Gate.of(gate).openTo(50);
-        try (var job = LocalJob.start(half, LocalJob.Settings.workers(3).durableIn(folder.resolve("gyre")))) {
+        var saved = folder.resolve("gyre");
+        try (var host = LocalHost.of(3)) {
+            ServiceFactory<Nothing, Void> factory = node -> {
+                ClusterJob.embed(node, RaftGroups.embed(node), half.get(), PATIENT);
+                return (event, network) -> {};
+            };
+            host.startAll(Nothing.class, factory);
             FlinkCluster.until(() -> Gate.of(gate).isReached(GatedSource.PARTITIONS, records));
-            assertThat(job.suspend().join()).isInstanceOf(Answer.Done.class);
-            return job.lastSnapshot().orElseThrow();
+            for (var request : List.of(
+                    new JobMessage.Asked(new Request.Suspend("stop")), new JobMessage.JobSavepoint(saved.toString()))) {
+                var reply = host.client(JobMessage.class)
+                        .call("n1", request, Duration.ofMinutes(1))
+                        .get();
+                assertThat(((JobMessage.Answered) reply.orThrow()).answer()).isInstanceOf(Answer.Done.class);
+            }
         }
+        return saved;
+    }
+
+    sealed interface Nothing {
+        record None() implements Nothing {}
     }
 
     private static void goOn(JobDefinition job, String gate, String savepoint) throws Exception {
@@ -69,12 +106,11 @@ class FlinkSavepointsTest {
 
     @Test
     void aSuspendedJobGoesOnInFlinkWithAMillionKeys() throws Exception {
-        var snapshot = suspended(counts(), GATE, RECORDS);
+        var saved = suspended(FlinkSavepointsTest::counts, GATE, RECORDS);
         var savepoint = folder.resolve("savepoint").toUri().toString();
         var writing = FlinkCluster.environment(2);
         writing.getCheckpointConfig().disableCheckpointing();
-        FlinkSavepoints.add(
-                FlinkSavepointsTest::counts, folder.resolve("gyre/snapshots"), snapshot, savepoint, writing);
+        FlinkSavepoints.add(FlinkSavepointsTest::counts, saved, savepoint, writing);
         flink.awaitEnd(flink.start(writing.getStreamGraph()));
         assertThat(SECOND.sum()).isZero();
 
@@ -88,12 +124,11 @@ class FlinkSavepointsTest {
     void sessionsGoOnAsIfNothingHadBeen() throws Exception {
         var gate = "sessions that move";
         var out = folder.resolve("moved").toString();
-        var snapshot = suspended(Sample.SESSIONS.job(gate, out), gate, GatedSource.FEW);
+        var saved = suspended(() -> Sample.SESSIONS.job(gate, out), gate, GatedSource.FEW);
         var savepoint = folder.resolve("savepoint").toUri().toString();
         var writing = FlinkCluster.environment(2);
         writing.getCheckpointConfig().disableCheckpointing();
-        FlinkSavepoints.add(
-                () -> Sample.SESSIONS.job(gate, out), folder.resolve("gyre/snapshots"), snapshot, savepoint, writing);
+        FlinkSavepoints.add(() -> Sample.SESSIONS.job(gate, out), saved, savepoint, writing);
         flink.awaitEnd(flink.start(writing.getStreamGraph()));
 
         goOn(() -> Sample.SESSIONS.job(gate, out), gate, savepoint);

@@ -12,6 +12,7 @@ import dev.gyre.stream.http.Problem;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -85,12 +86,23 @@ final class JobClient {
 
     /** Asks for something that the job does. */
     Reply ask(String method, String path, Request request) throws NoAnswer, InterruptedException {
+        var message = Json.body("asked");
+        message.set("request", parsed(new String(REQUESTS.encode(request), StandardCharsets.UTF_8)));
+        return askServerOrNode(method, path, message);
+    }
+
+    /** Asks for a savepoint. */
+    Reply askSavepoint(String folder) throws NoAnswer, InterruptedException {
+        var path = "/savepoint?folder=" + URLEncoder.encode(folder, StandardCharsets.UTF_8);
+        return askServerOrNode("POST", path, Json.body("job_savepoint").put("folder", folder));
+    }
+
+    private Reply askServerOrNode(String method, String path, ObjectNode message)
+            throws NoAnswer, InterruptedException {
         var reply = ask(method, path, "");
         if (!isOfNode(reply)) {
             return reply;
         }
-        var message = Json.body("asked");
-        message.set("request", parsed(new String(REQUESTS.encode(request), StandardCharsets.UTF_8)));
         long giveUpNanos = System.nanoTime() + PATIENCE.toNanos();
         reply = askNode(message);
         while (reply.status == NOT_YET && System.nanoTime() - giveUpNanos < 0) {

@@ -7,6 +7,7 @@ import dev.gyre.stream.control.Request;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -123,6 +124,18 @@ public final class JobCommand {
     }
 
     @Command(
+            name = "savepoint",
+            description =
+                    "Takes a snapshot and copies it into a new folder, from which a job can start. Returns when the copy is complete.",
+            mixinStandardHelpOptions = true)
+    int savepoint(
+            @Parameters(paramLabel = "FOLDER", description = "A new folder, on the machine that is asked.") Path folder)
+            throws NoAnswer, InterruptedException {
+        var client = client();
+        return tell(client, client.askSavepoint(folder.toAbsolutePath().toString()));
+    }
+
+    @Command(
             name = "rescale",
             description =
                     "Changes the number or the set of workers while the job runs. Returns when the new workers process records.",
@@ -209,7 +222,10 @@ public final class JobCommand {
     private int ask(String method, String path, Function<String, Request> request)
             throws NoAnswer, InterruptedException {
         var client = client();
-        var reply = client.ask(method, path, request.apply("job-" + UUID.randomUUID()));
+        return tell(client, client.ask(method, path, request.apply("job-" + UUID.randomUUID())));
+    }
+
+    private int tell(JobClient client, JobClient.Reply reply) throws NoAnswer {
         var told = client.told(reply);
         if (isJson) {
             console.print(reply.body().strip());

@@ -11,6 +11,7 @@ import dev.gyre.net.NetSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** {@code job}, against a job on three nodes of a network. */
 @Timeout(60)
@@ -57,13 +59,18 @@ class ClusterJobCommandTest {
     }
 
     @Test
-    void jobOnServersIsServedAsALocalOneAndCountsOn() {
+    void jobOnServersIsServedAsALocalOneAndCountsOn(@TempDir Path folder) {
         Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
                 .until(() -> job("status") == 0 && out().startsWith("phase       running\nworkers     0 1 2\n"));
         try (var client = NetClient.to(NODES.get(2).address().toString(), Msg.class)) {
             assertThat(client.call(new Msg.Add("a", 3), Duration.ofSeconds(10)).join())
                     .isInstanceOf(Outcome.Ok.class);
             assertThat(job("snapshot")).as(this::out).isZero();
+            assertThat(job("savepoint " + folder.resolve("a&b"))).as(this::out).isZero();
+            assertThat(folder.resolve("a&b/savepoint.json")).exists();
+            assertThat(job("savepoint " + folder)).isOne();
+            assertThat(out()).isEqualTo("job: refused: " + folder + " exists already: name a new folder\n");
             assertThat(job("rescale 2")).as(this::out).isZero();
             assertThat(job("rescale --onto 0,2")).as(this::out).isZero();
             assertThat(job("status --json")).isZero();

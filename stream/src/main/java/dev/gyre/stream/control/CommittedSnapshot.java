@@ -1,6 +1,5 @@
 package dev.gyre.stream.control;
 
-import java.io.Serializable;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -21,8 +20,7 @@ public record CommittedSnapshot(
         long version,
         List<SnapshotPart> parts,
         List<PartitionId> finished,
-        List<String> finishedSources)
-        implements Serializable {
+        List<String> finishedSources) {
     /** A snapshot, with lists of its own. */
     public CommittedSnapshot {
         parts = List.copyOf(parts);

@@ -21,6 +21,9 @@ public sealed interface ControlEntry {
     /** A life of a worker is given up. If it took part in the generation, that is broken. */
     record WorkerLost(int worker, long incarnation) implements ControlEntry {}
 
+    /** A job that never ran goes on from a savepoint until it has a snapshot of its own. Generations and snapshots are counted on from there, as sinks name their output by them. */
+    record AdoptSavepoint(Savepoint savepoint) implements ControlEntry {}
+
     /**
      * Starts the next run of the job. What is under way in the present one is aborted.
      *

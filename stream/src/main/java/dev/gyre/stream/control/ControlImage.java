@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param reopenedAt see {@link JobState#reopenedAt}; format 1 does not have it
  * @param trouble with snapshots; absent while they work, and in what a node wrote that did not know of it
  * @param stoppedBy see {@link ControlState#stoppedBy}; absent as well
+ * @param savepoint that the job began with, if any
  */
 record ControlImage(
         int groups,
@@ -27,7 +28,8 @@ record ControlImage(
         List<RequestState> requests,
         Optional<Long> reopenedAt,
         @Nullable SnapshotTrouble trouble,
-        @Nullable String stoppedBy) {
+        @Nullable String stoppedBy,
+        @Nullable Savepoint savepoint) {
     /** The workers of a version of the assignment. */
     record VersionedSet(long version, List<Integer> workers) {}
 }

@@ -51,6 +51,7 @@ public final class ControlState {
         return switch (entry) {
             case ControlEntry.RegisterWorker(var worker, var life) -> generations.register(worker, life);
             case ControlEntry.WorkerLost(var worker, var life) -> generations.lose(worker, life);
+            case ControlEntry.AdoptSavepoint(var savepoint) -> generations.adopt(savepoint);
             case ControlEntry.StartGeneration start -> generations.start(start);
             case ControlEntry.Resume(var request) -> generations.resume(request);
             case ControlEntry.Settle(var request, var isDone, var detail) -> job.settle(request, isDone, detail);
@@ -148,6 +149,11 @@ public final class ControlState {
     /** The snapshot from which the job would go on. */
     public Optional<CommittedSnapshot> lastCommitted() {
         return job.lastCommitted();
+    }
+
+    /** The savepoint from which the job would go on: the one that it began with, while it has no snapshot of its own. */
+    public Optional<Savepoint> savepoint() {
+        return job.savepoint.filter(first -> job.committed.isEmpty());
     }
 
     /** Why no snapshot works; empty while they do. */

@@ -64,6 +64,16 @@ public final class Coordinator {
         this.plan = new NextDecision(state, settings, heard, desk, opening);
     }
 
+    /** Has the job begin with a savepoint, if it never ran. To be called before the first step. */
+    public void startFrom(Savepoint savepoint) {
+        plan.startFrom(savepoint);
+    }
+
+    /** Does not retire a snapshot before a time, on the clock of {@link #step}: somebody reads it. */
+    public void keep(long snapshot, long untilNanos) {
+        plan.keep(snapshot, untilNanos);
+    }
+
     /**
      * Something has happened.
      *

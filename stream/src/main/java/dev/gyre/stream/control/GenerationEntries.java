@@ -39,6 +39,16 @@ final class GenerationEntries {
         return decisions;
     }
 
+    List<Decision> adopt(Savepoint savepoint) {
+        if (job.generation > 0) {
+            return JobState.refused("the job has begun already");
+        }
+        job.savepoint = Optional.of(savepoint);
+        job.generation = savepoint.snapshot().generation();
+        job.lastSnapshot = savepoint.snapshot().snapshot();
+        return List.of(new Decision.Resumed());
+    }
+
     List<Decision> start(ControlEntry.StartGeneration start) {
         if (job.phase == JobPhase.SUSPENDED || job.phase == JobPhase.COMPLETE) {
             return JobState.refused("the job is " + job.phase);
@@ -70,7 +80,7 @@ final class GenerationEntries {
                 job.assignment.orElseThrow(),
                 job.partitions.owners(),
                 job.partitions.finishedSources(),
-                job.lastCommitted()));
+                job.lastCommitted().or(() -> job.savepoint.map(Savepoint::snapshot))));
         return decisions;
     }
 
@@ -108,6 +118,7 @@ final class GenerationEntries {
                 RequestState.Status.DONE,
                 job.lastCommitted()
                         .map(last -> "goes on from snapshot " + last.snapshot())
+                        .or(() -> job.savepoint.map(first -> "goes on from the savepoint in " + first.folder()))
                         .orElse("begins anew, as there is no snapshot"));
         return List.of(new Decision.Resumed());
     }

@@ -27,6 +27,7 @@ final class JobState {
     final RequestTable requests = new RequestTable();
     Optional<SnapshotTrouble> trouble = Optional.empty();
     Optional<String> stoppedBy = Optional.empty();
+    Optional<Savepoint> savepoint = Optional.empty();
 
     JobState(int groups) {
         this.groups = groups;
@@ -54,7 +55,8 @@ final class JobState {
                 requests.kept(),
                 Optional.of(reopenedAt),
                 trouble.orElse(null),
-                stoppedBy.orElse(null));
+                stoppedBy.orElse(null),
+                savepoint.orElse(null));
     }
 
     void restore(ControlImage image) {
@@ -75,6 +77,7 @@ final class JobState {
         requests.restore(image.requests());
         trouble = Optional.ofNullable(image.trouble());
         stoppedBy = Optional.ofNullable(image.stoppedBy());
+        savepoint = Optional.ofNullable(image.savepoint());
     }
 
     List<Integer> workersNow() {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** What a job needs next, from its state and from what was heard: at most one entry. Decides nothing that the state would not decide again. */
@@ -28,6 +29,9 @@ final class NextDecision {
 
     private long failedIn;
     private long failedSince;
+    private Optional<Savepoint> first = Optional.empty();
+    /** Snapshots that are being copied, and until when. */
+    private final TreeMap<Long, Long> inUse = new TreeMap<>();
 
     NextDecision(
             ControlState state,
@@ -56,6 +60,19 @@ final class NextDecision {
         return nanos(settings.retryDelay()) << Math.min(failures - 1, MAX_DOUBLINGS);
     }
 
+    void startFrom(Savepoint savepoint) {
+        first = Optional.of(savepoint);
+    }
+
+    void keep(long snapshot, long untilNanos) {
+        inUse.headMap(state.committed().stream()
+                        .mapToLong(CommittedSnapshot::snapshot)
+                        .min()
+                        .orElse(0))
+                .clear();
+        inUse.put(snapshot, untilNanos);
+    }
+
     /** Time begins anew: this node did not lead before. */
     void forget() {
         failures = 0;
@@ -69,6 +86,10 @@ final class NextDecision {
         operation.age(state.operation(), nowNanos);
         generation.age(state.generation(), nowNanos);
         keepsLastAlone |= state.snapshotTrouble().isPresent();
+        inUse.values().removeIf(until -> nowNanos - until >= 0);
+        if (state.generation() == 0 && first.isPresent()) {
+            return Optional.of(new ControlEntry.AdoptSavepoint(first.get()));
+        }
         return workers(nowNanos)
                 .or(desk::settlement)
                 .or(() -> underWay(nowNanos))
@@ -264,7 +285,10 @@ final class NextDecision {
 
     /** After a snapshot that came to nothing, the coordinator's own ones wait for a while. */
     private boolean isPatient(long nowNanos) {
-        long last = state.lastCommitted().map(CommittedSnapshot::snapshot).orElse(0L);
+        long last = state.lastCommitted()
+                .or(() -> state.savepoint().map(Savepoint::snapshot))
+                .map(CommittedSnapshot::snapshot)
+                .orElse(0L);
         return state.nextSnapshot() == last + 1
                 || operation.age(state.operation(), nowNanos) > nanos(settings.retryDelay());
     }
@@ -295,9 +319,13 @@ final class NextDecision {
     }
 
     private Optional<ControlEntry> retire(int most) {
-        return state.committed().size() > most
-                ? Optional.of(new ControlEntry.RetireSnapshot(
-                        state.committed().getFirst().snapshot()))
-                : Optional.empty();
+        var committed = state.committed();
+        for (int i = 0; i < committed.size() - most; i++) {
+            if (!inUse.containsKey(committed.get(i).snapshot())) {
+                return Optional.of(
+                        new ControlEntry.RetireSnapshot(committed.get(i).snapshot()));
+            }
+        }
+        return Optional.empty();
     }
 }

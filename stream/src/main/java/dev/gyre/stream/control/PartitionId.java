@@ -1,6 +1,5 @@
 package dev.gyre.stream.control;
 
-import java.io.Serializable;
 import java.util.Comparator;
 
 /**
@@ -9,7 +8,7 @@ import java.util.Comparator;
  * @param source the name of the source in the job
  * @param partition the name of the partition in the source
  */
-public record PartitionId(String source, String partition) implements Comparable<PartitionId>, Serializable {
+public record PartitionId(String source, String partition) implements Comparable<PartitionId> {
     private static final Comparator<PartitionId> ORDER =
             Comparator.comparing(PartitionId::source).thenComparing(PartitionId::partition);
 

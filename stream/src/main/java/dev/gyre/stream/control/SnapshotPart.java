@@ -1,6 +1,5 @@
 package dev.gyre.stream.control;
 
-import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,8 +11,7 @@ import java.util.List;
  * @param checksum of its bytes, as the store computes it
  * @param older the objects of earlier snapshots in which the rest of it is, at most {@link #OLDER_MAX}: needed for as long as this one
  */
-public record SnapshotPart(int worker, String object, long bytes, long checksum, List<String> older)
-        implements Serializable {
+public record SnapshotPart(int worker, String object, long bytes, long checksum, List<String> older) {
     /** Enough that a state of which a little changes between snapshots is seldom written anew, few enough for an entry of the log. */
     public static final int OLDER_MAX = 8;
 

@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * <tr><td>{@code POST /snapshot}<td>when a snapshot is committed
  * <tr><td>{@code POST /rescale?workers=4}, {@code POST /rescale?onto=0,2,5}<td>when records flow there
  * <tr><td>{@code POST /suspend}, {@code POST /resume}<td>when the job stands still behind a snapshot, or goes on
+ * <tr><td>{@code POST /savepoint?folder=/new}<td>copies a snapshot into a new folder
+ * <tr><td>{@code GET /}<td>a live page for the browser
  * <tr><td>{@code GET /graph}, {@code GET /graph.svg}<td>the job for a person: text, a drawing
  * </table>
  *

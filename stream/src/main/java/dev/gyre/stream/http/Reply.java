@@ -4,8 +4,10 @@ import com.sun.net.httpserver.HttpExchange;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.control.Answer;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * What is sent back.
@@ -60,6 +62,17 @@ record Reply(int status, String type, String body, Map<String, String> more) {
 
     static Reply text(String text) {
         return new Reply(OK, TEXT, text, Map.of());
+    }
+
+    /** The live page, which asks for the status by itself. */
+    static Reply page() {
+        try (var html =
+                Objects.requireNonNull(Reply.class.getResourceAsStream("page.html"), "the jar lacks page.html")) {
+            return new Reply(
+                    OK, "text/html; charset=utf-8", new String(html.readAllBytes(), StandardCharsets.UTF_8), Map.of());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static Reply drawing(String svg) {

@@ -5,8 +5,10 @@ import com.sun.net.httpserver.HttpHandler;
 import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
+import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,6 +36,7 @@ final class Routes implements HttpHandler {
 
     private static final String WORKERS = "workers";
     private static final String ONTO = "onto";
+    private static final String FOLDER = "folder";
     private static final String RESCALES = "try POST /rescale?workers=4 (how many) or POST /rescale?onto=0,2,5 (which)";
 
     private static final Logger log = LoggerFactory.getLogger(Routes.class);
@@ -66,12 +69,14 @@ final class Routes implements HttpHandler {
         routes.put("/rescale", new Route("POST", List.of(WORKERS, ONTO), this::rescale));
         routes.put("/suspend", new Route("POST", List.of(), query -> change(running::suspend)));
         routes.put("/resume", new Route("POST", List.of(), query -> change(running::resume)));
+        routes.put("/savepoint", new Route("POST", List.of(FOLDER), this::savepoint));
         routes.put(
                 "/graph",
                 new Route("GET", List.of(), query -> Reply.text(running.job().describe())));
         routes.put(
                 "/graph.svg",
                 new Route("GET", List.of(), query -> Reply.drawing(running.job().toSvg())));
+        routes.put("/", new Route("GET", List.of(), query -> Reply.page()));
     }
 
     @Override
@@ -169,6 +174,15 @@ final class Routes implements HttpHandler {
                 "POST /rescale: onto has the numbers of workers, from 0, each once, with commas between, not "
                         + Query.shown(onto.get()) + "; " + RESCALES);
         return change(() -> running.rescale(set));
+    }
+
+    private Reply savepoint(Query query) throws BadRequest, InterruptedException {
+        var folder = query.value(FOLDER).orElse("");
+        if (folder.indexOf(0) >= 0 || !new File(folder).isAbsolute()) {
+            throw new BadRequest(
+                    "POST /savepoint: folder is the absolute path of a new folder, not " + Query.shown(folder));
+        }
+        return change(() -> running.savepoint(Path.of(folder)));
     }
 
     private Reply change(Supplier<? extends Future<Answer>> request) throws InterruptedException {

@@ -62,6 +62,11 @@ final class FailureReporter {
             return Optional.of(new PermanentFailure(
                     named.length == 3 ? named[1] : "records", "cannot send them on: " + unfit.getMessage(), unfit));
         }
+        if (thrown instanceof UnreadableSnapshot snapshot && snapshot.isLost()) {
+            // The folder of a cluster may be on a file server that is mounted again.
+            long tries = settings.restarts() * (settings.isTogether() ? 1L : PATIENCE);
+            return ++fruitless <= tries ? Optional.empty() : Optional.of(snapshot.forGood());
+        }
         return OperatorFailure.in(thrown).flatMap(failure -> {
             fruitless++;
             var at = failure.record()

@@ -23,6 +23,12 @@ public sealed interface JobMessage {
     /** A user asks for something. */
     record Asked(Request request) implements JobMessage {}
 
+    /** A user asks for a savepoint in a new folder, by its absolute path at the receiver. */
+    record JobSavepoint(String folder) implements JobMessage {}
+
+    /** The sender copies a snapshot: whoever leads is not to retire it for a while. */
+    record JobSnapshotInUse(long snapshot) implements JobMessage {}
+
     /** What a request has come to. */
     record Answered(Answer answer) implements JobMessage {}
 

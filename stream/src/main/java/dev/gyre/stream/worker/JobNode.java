@@ -25,6 +25,7 @@ import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Coordinator;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Request;
+import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import java.time.Duration;
 import java.util.List;
@@ -55,6 +56,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final WorkerSupervisor seat;
     private final StartupMembership gathering;
     private final ForwardedRequests errands;
+    private final SavepointWriter savepoints;
     private Optional<String> leader = Optional.empty();
     private boolean isBeginning;
     private boolean isPursuing;
@@ -118,6 +120,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         var home = new SnapshotStores.Home(node, groups, members, settings.timing(), settings.isDurable());
         this.parts =
                 new SnapshotObjects(settings.stores().open(home), node.nodeIds().indexOf(node.nodeId()));
+        this.savepoints = new SavepointWriter(node, state, parts.store(), this::ask);
         this.seat = new WorkerSupervisor(node, settings, parts, state, this::tell);
         node.timers().every(settings.control().heartbeatTimeout().dividedBy(TICKS_A_HEARTBEAT), new Signal.Tick());
     }
@@ -133,6 +136,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 begin();
                 gather();
                 seat.tick();
+                savepoints.renewLease();
                 coordinate(new ControlInput.Tick());
             }
             case Event.Signal(Signal.Due()) -> coordinate(new ControlInput.Tick());
@@ -156,12 +160,24 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             }
             case JobMessage.Solicited solicited -> seat.repeat();
             case JobMessage.Asked(var request) -> ask(request, message);
+            case JobMessage.JobSavepoint(var folder) ->
+                savepoints
+                        .write(folder)
+                        .whenDone(answer -> node.network().reply(message, new JobMessage.Answered(answer.orThrow())));
+            case JobMessage.JobSnapshotInUse(long snapshot) ->
+                coordinator.keep(snapshot, node.nowNanos() + SavepointWriter.LEASE.toNanos());
             case JobMessage.Answered answered -> log.warn("{} is an answer to nobody", answered);
             case JobMessage.Woken() -> {
                 settings.onWoken().run();
                 wake();
             }
         }
+    }
+
+    /** Has the job begin with a savepoint, if there is one and the job never ran. To be called while the node is made. */
+    public JobNode startingFrom(Optional<Savepoint> savepoint) {
+        savepoint.ifPresent(coordinator::startFrom);
+        return this;
     }
 
     /** Has the worker look whether there is something to do: a source has more, or a sink takes more. For the node's thread. */
@@ -261,7 +277,6 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     settings.watcher().decided(term, decision);
                 });
                 settings.watcher().snapshotTrouble(state.snapshotNotice());
-                state.lastCommitted().ifPresent(settings.watcher()::wouldGoOnFrom);
                 coordinate(new ControlInput.StateChanged());
                 if (here) {
                     coordinate(new ControlInput.ProposalEnded(ProposalOutcome.COMMITTED));

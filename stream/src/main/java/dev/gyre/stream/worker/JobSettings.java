@@ -2,7 +2,6 @@ package dev.gyre.stream.worker;
 
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.codec.Types;
-import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
@@ -143,9 +142,6 @@ public record JobSettings(
     public interface Watcher {
         /** This node knows all that was decided before it was started: where the job stood. Once, and before all else. */
         default void began(JobPhase phase) {}
-
-        /** The snapshot from which the job would go on now. Told again while it is so. */
-        default void wouldGoOnFrom(CommittedSnapshot last) {}
 
         /** The worker at this node is known, and can be given work. Once. */
         default void registered() {}

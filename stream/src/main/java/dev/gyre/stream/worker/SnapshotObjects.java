@@ -1,5 +1,6 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.stream.control.ControlState;
@@ -9,6 +10,7 @@ import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.snapshot.SnapshotStore.Stored;
 import dev.gyre.stream.snapshot.SnapshotStore.Writing;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -59,6 +61,13 @@ final class SnapshotObjects {
 
     SnapshotStore store() {
         return store;
+    }
+
+    /** Where the snapshot is that the job would go on from now. */
+    SnapshotStore storeToRestoreFrom(ControlState state, NodeContext<?, ?> node) {
+        return state.savepoint()
+                .map(first -> new SavepointFolder(Path.of(first.folder())).store(node::background))
+                .orElse(store);
     }
 
     /**

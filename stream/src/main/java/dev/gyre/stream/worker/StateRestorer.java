@@ -80,7 +80,8 @@ final class StateRestorer {
                 done -> onDone.accept(restored),
                 reason -> onFailed.accept(impossible
                         .<RuntimeException>map(failure -> failure)
-                        .orElseGet(() -> new IllegalStateException("the snapshot cannot be read: " + reason))));
+                        .orElseGet(() -> new UnreadableSnapshot(
+                                started.snapshot().orElseThrow().snapshot(), reason))));
     }
 
     private Promise<Boolean> read(SnapshotPart part, boolean isMine) {
@@ -152,17 +153,17 @@ final class StateRestorer {
         });
     }
 
-    private static void finish(List<Promise<Boolean>> reads, Consumer<Boolean> onDone, Consumer<String> onFailed) {
+    private static void finish(List<Promise<Boolean>> reads, Consumer<Boolean> onDone, Consumer<RpcError> onFailed) {
         Promise.all(reads).whenDone(outcome -> {
             for (var one : outcome.orThrow()) {
                 switch (one) {
                     case Outcome.Ok<Boolean> ok -> {}
                     case Outcome.Failed<Boolean>(var error) -> {
-                        onFailed.accept(error.text());
+                        onFailed.accept(error);
                         return;
                     }
                     case Outcome.Unknown<Boolean>(var error) -> {
-                        onFailed.accept(error.text());
+                        onFailed.accept(error);
                         return;
                     }
                 }

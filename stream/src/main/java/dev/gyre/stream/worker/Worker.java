@@ -196,16 +196,17 @@ public final class Worker {
         // Where functions are slow a turn has one round: then one of so many turns reads.
         boolean reads = turns % ROUNDS_A_READ == 0;
         for (int round = 1; goesOn && !isLate && round <= ROUNDS_A_TURN && !snapshots.isFresh(); round++) {
-            goesOn = stages.take(clock);
+            goesOn = NotInlined.get(() -> stages.take(clock));
             isLate = clock.getAsLong() - nowNanos > TURN_NANOS;
             if (!goesOn || round % ROUNDS_A_READ == 0 || (isLate && reads)) {
-                goesOn |= stages.read(nowNanos, clock);
+                goesOn |= NotInlined.get(() -> stages.read(nowNanos, clock));
             }
             any |= goesOn;
             isLate |= clock.getAsLong() - nowNanos > TURN_NANOS;
         }
         turns++;
-        stages.endTurn(!goesOn || isLate || turns % TURNS_A_FLUSH == 0);
+        boolean flushes = !goesOn || isLate || turns % TURNS_A_FLUSH == 0;
+        NotInlined.run(() -> stages.endTurn(flushes));
         any |= takeDown(isLate, clock);
         rescaling.advance();
         hasArrived = stages.haveArrived();

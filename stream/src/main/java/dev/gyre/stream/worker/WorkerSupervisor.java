@@ -75,7 +75,6 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     void begin() {
         life.begin(node.nowNanos());
         settings.watcher().began(state.phase());
-        state.lastCommitted().ifPresent(settings.watcher()::wouldGoOnFrom);
         tellAlive();
     }
 
@@ -102,7 +101,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
         guarded(() -> {
             long now = node.nowNanos();
-            boolean isBusy = here.step(now, node::nowNanos);
+            boolean isBusy = NotInlined.get(() -> here.step(now, node::nowNanos));
             if (isBusy) {
                 goOn();
             } else {
@@ -309,7 +308,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 }
             };
             boolean isOfAnotherLife = started.snapshot().get().generation() < firstGeneration;
-            new StateRestorer(settings, parts.store(), me, started, isOfAnotherLife).run(begin, failure -> {
+            var store = parts.storeToRestoreFrom(state, node);
+            new StateRestorer(settings, store, me, started, isOfAnotherLife).run(begin, failure -> {
                 if (attempt == wanted) {
                     failures.thrown(failure);
                 }

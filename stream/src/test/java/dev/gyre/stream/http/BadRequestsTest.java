@@ -74,12 +74,13 @@ class BadRequestsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/", "/stat", "/status/", "/graph.png"})
+    @ValueSource(strings = {"/stat", "/status/", "/graph.png"})
     void unknownPathIsAnsweredWithThoseThatThereAre(String path) throws Exception {
         assertThat(ServedJob.problem(job.get(path), 404))
-                .isEqualTo("there is nothing at \"" + path
-                        + "\"; there are GET /status, POST /snapshot, POST /rescale with"
-                        + " workers or onto, POST /suspend, POST /resume, GET /graph, GET /graph.svg");
+                .isEqualTo(
+                        "there is nothing at \"" + path
+                                + "\"; there are GET /status, POST /snapshot, POST /rescale with"
+                                + " workers or onto, POST /suspend, POST /resume, POST /savepoint with folder, GET /graph, GET /graph.svg, GET /");
     }
 
     @ParameterizedTest

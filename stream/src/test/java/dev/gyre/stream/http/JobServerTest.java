@@ -80,6 +80,7 @@ class JobServerTest {
             assertThat(text.statusCode()).isEqualTo(200);
             assertThat(text.headers().firstValue("Content-Type")).contains("text/plain; charset=utf-8");
             assertThat(text.body()).isEqualTo(job.running().job().describe());
+            assertThat(job.get("/").body()).contains("<title>Gyre job</title>");
             var drawing = job.get("/graph.svg");
             assertThat(drawing.statusCode()).isEqualTo(200);
             assertThat(drawing.headers().firstValue("Content-Type")).contains("image/svg+xml");
