@@ -1,13 +1,10 @@
 package dev.gyre.kafka;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -26,15 +23,14 @@ final class PackedRecords {
     private static final int ABSENT = -1;
 
     private final List<byte[]> pieces = new ArrayList<>();
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(PIECE / 8);
-    private final DataOutputStream out = new DataOutputStream(bytes);
+    private ByteBuffer bytes = ByteBuffer.allocate(PIECE / 8);
     private String topic = "";
     private long full;
     private long count;
 
     /** How many bytes there are. */
     long size() {
-        return full + bytes.size();
+        return full + bytes.position();
     }
 
     long count() {
@@ -42,47 +38,51 @@ final class PackedRecords {
     }
 
     void add(ProducerRecord<byte[], byte[]> record) {
-        try {
-            boolean isSame = record.topic().equals(topic);
-            write(isSame ? null : record.topic().getBytes(StandardCharsets.UTF_8));
-            topic = record.topic();
-            out.writeInt(record.partition() == null ? ABSENT : record.partition());
-            out.writeLong(record.timestamp() == null ? ABSENT : record.timestamp());
-            write(record.key());
-            write(record.value());
-            var headers = record.headers().toArray();
-            out.writeInt(headers.length);
-            for (var header : headers) {
-                write(header.key().getBytes(StandardCharsets.UTF_8));
-                write(header.value());
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException("memory does not fail to take bytes", e);
+        boolean isSame = record.topic().equals(topic);
+        write(isSame ? null : record.topic().getBytes(StandardCharsets.UTF_8));
+        topic = record.topic();
+        room(Integer.BYTES).putInt(record.partition() == null ? ABSENT : record.partition());
+        room(Long.BYTES).putLong(record.timestamp() == null ? ABSENT : record.timestamp());
+        write(record.key());
+        write(record.value());
+        var headers = record.headers().toArray();
+        room(Integer.BYTES).putInt(headers.length);
+        for (var header : headers) {
+            write(header.key().getBytes(StandardCharsets.UTF_8));
+            write(header.value());
         }
+
         count++;
-        if (bytes.size() >= PIECE) {
+        if (bytes.position() >= PIECE) {
             cut();
         }
     }
 
-    private void write(byte @Nullable [] some) throws IOException {
-        out.writeInt(some == null ? ABSENT : some.length);
+    private void write(byte @Nullable [] some) {
+        room(Integer.BYTES).putInt(some == null ? ABSENT : some.length);
         if (some != null) {
-            out.write(some);
+            room(some.length).put(some);
         }
+    }
+
+    private ByteBuffer room(int more) {
+        if (bytes.remaining() < more) {
+            bytes = ByteBuffer.allocate(2 * bytes.capacity() + more).put(bytes.flip());
+        }
+        return bytes;
     }
 
     /** Ends a piece: each can be read without the others. */
     private void cut() {
-        full += bytes.size();
-        pieces.add(bytes.toByteArray());
-        bytes.reset();
+        full += bytes.position();
+        pieces.add(Arrays.copyOf(bytes.array(), bytes.position()));
+        bytes.clear();
         topic = "";
     }
 
     /** Takes what there is; then there is nothing. */
     List<byte[]> take() {
-        if (bytes.size() > 0) {
+        if (bytes.position() > 0) {
             cut();
         }
         var all = List.copyOf(pieces);
@@ -94,18 +94,18 @@ final class PackedRecords {
 
     /** Gives the records of a piece to a consumer, in order. */
     static void read(byte[] piece, Consumer<ProducerRecord<byte[], byte[]>> to) {
-        var in = new DataInputStream(new ByteArrayInputStream(piece));
+        var in = ByteBuffer.wrap(piece);
         var topic = "";
         try {
-            while (in.available() > 0) {
+            while (in.hasRemaining()) {
                 var other = readBytes(in);
                 topic = other == null ? topic : new String(other, StandardCharsets.UTF_8);
-                int partition = in.readInt();
-                long timestamp = in.readLong();
+                int partition = in.getInt();
+                long timestamp = in.getLong();
                 var key = readBytes(in);
                 var value = readBytes(in);
                 var headers = new RecordHeaders();
-                for (int left = in.readInt(); left > 0; left--) {
+                for (int left = in.getInt(); left > 0; left--) {
                     var name = readBytes(in);
                     headers.add(new String(name == null ? new byte[0] : name, StandardCharsets.UTF_8), readBytes(in));
                 }
@@ -117,13 +117,18 @@ final class PackedRecords {
                         value,
                         headers));
             }
-        } catch (IOException e) {
-            throw new UncheckedIOException("records that were kept in a snapshot are cut off", e);
+        } catch (BufferUnderflowException e) {
+            throw new IllegalStateException("records that were kept in a snapshot are cut off", e);
         }
     }
 
-    private static byte @Nullable [] readBytes(DataInputStream in) throws IOException {
-        int length = in.readInt();
-        return length == ABSENT ? null : in.readNBytes(length);
+    private static byte @Nullable [] readBytes(ByteBuffer in) {
+        int length = in.getInt();
+        if (length == ABSENT) {
+            return null;
+        }
+        var some = new byte[length];
+        in.get(some);
+        return some;
     }
 }

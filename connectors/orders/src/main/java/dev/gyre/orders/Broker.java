@@ -23,20 +23,35 @@ import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.Feature;
 
 /** A Kafka for a trial, in this process: one broker for this machine alone, whose folder is deleted with it. */
-final class Broker implements AutoCloseable {
+public final class Broker implements AutoCloseable {
     private static final String HERE = "127.0.0.1:";
     private static final String CONTROLLER = "CONTROLLER";
 
     private final Path folder;
     private final String servers;
-    private final KafkaRaftServer server;
+    private final KafkaConfig config;
+    private KafkaRaftServer server;
 
-    Broker() throws IOException {
+    /** Starts one. */
+    public Broker() throws IOException {
         folder = Files.createTempDirectory("gyre-orders");
         servers = HERE + freePort();
         format();
-        server = new KafkaRaftServer(new KafkaConfig(properties(HERE + freePort()), false), Time.SYSTEM);
-        server.startup();
+        config = new KafkaConfig(properties(HERE + freePort()), false);
+        server = start();
+    }
+
+    private KafkaRaftServer start() {
+        var started = new KafkaRaftServer(config, Time.SYSTEM);
+        started.startup();
+        return started;
+    }
+
+    /** Stops it, and starts it again with its data. */
+    public void restart() {
+        server.shutdown();
+        server.awaitShutdown();
+        server = start();
     }
 
     private static int freePort() throws IOException {
@@ -74,15 +89,23 @@ final class Broker implements AutoCloseable {
                 "log.dirs", folder.toString(),
                 "offsets.topic.replication.factor", "1",
                 "offsets.topic.num.partitions", "1"));
+        all.putAll(Map.of(
+                "transaction.state.log.replication.factor",
+                "1",
+                "transaction.state.log.min.isr",
+                "1",
+                "transaction.state.log.num.partitions",
+                "1"));
         return all;
     }
 
     /** Where it listens, as {@code bootstrap.servers} has it. */
-    String servers() {
+    public String servers() {
         return servers;
     }
 
-    void create(String topic, int partitions) throws IOException, InterruptedException {
+    /** Makes a topic. */
+    public void create(String topic, int partitions) throws IOException, InterruptedException {
         try (var admin = Admin.create(Map.of("bootstrap.servers", servers))) {
             admin.createTopics(List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty())))
                     .all()

@@ -1,19 +1,21 @@
 package dev.gyre.orders;
 
 import dev.gyre.jdbc.testing.PostgresServer;
+import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.http.JobServer;
 import java.io.IOException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** Starts all that the example needs, and stops it with Ctrl-C. */
 public final class Orders {
     private static final int PARTITIONS = 3;
+    private static final Duration SNAPSHOT_EVERY = Duration.ofSeconds(1);
     private static final Duration LOOK = Duration.ofMillis(250);
 
     private Orders() {}
@@ -25,19 +27,29 @@ public final class Orders {
      * @param rate orders a second
      * @param http the port of the job's page; 0: any that is free
      */
-    private record Options(Optional<String> jdbc, int rate, int http) {
+    private record Options(Optional<String> jdbc, int rate, int http, boolean isOnFlink) {
         static Options of(String[] args) {
-            var options = new Options(Optional.empty(), 200, 8080);
+            var options = new Options(Optional.empty(), 200, 8080, false);
             for (int i = 0; i < args.length; i += 2) {
                 var value = i + 1 < args.length ? args[i + 1] : "";
                 options = switch (args[i]) {
-                    case "--jdbc" -> new Options(Optional.of(value), options.rate, options.http);
-                    case "--rate" -> new Options(options.jdbc, number(args[i], value, 1), options.http);
-                    case "--http" -> new Options(options.jdbc, options.rate, number(args[i], value, 0));
+                    case "--jdbc" -> new Options(Optional.of(value), options.rate, options.http, options.isOnFlink);
+                    case "--rate" ->
+                        new Options(options.jdbc, number(args[i], value, 1), options.http, options.isOnFlink);
+                    case "--http" ->
+                        new Options(options.jdbc, options.rate, number(args[i], value, 0), options.isOnFlink);
+                    case "--on" -> new Options(options.jdbc, options.rate, options.http, isFlink(value));
                     default -> throw new IllegalArgumentException("there is no option " + args[i]);
                 };
             }
             return options;
+        }
+
+        private static boolean isFlink(String engine) {
+            if (!engine.equals("gyre") && !engine.equals("flink")) {
+                throw new IllegalArgumentException("--on is gyre or flink, not \"" + engine + "\"");
+            }
+            return engine.equals("flink");
         }
 
         private static int number(String option, String value, int least) {
@@ -55,8 +67,8 @@ public final class Orders {
         try {
             options = Options.of(args);
         } catch (IllegalArgumentException e) {
-            System.err.println(
-                    e.getMessage() + "\nusage: connectors/orders/run [--jdbc URL] [--rate ORDERS] [--http PORT]");
+            System.err.println(e.getMessage()
+                    + "\nusage: connectors/orders/run [--jdbc URL] [--rate ORDERS] [--http PORT] [--on flink]");
             System.exit(2);
             return;
         }
@@ -95,25 +107,47 @@ public final class Orders {
     }
 
     private static void run(String jdbc, Options options) throws IOException, SQLException, InterruptedException {
-        var database = new PGSimpleDataSource();
-        database.setUrl(jdbc);
-        var settings = LocalJob.Settings.workers(2).upTo(4).snapshotEvery(Duration.ofSeconds(1));
+        var database = RevenueJob.database(jdbc);
         try (var connection = database.getConnection();
                 var statement = connection.createStatement();
                 var broker = new Broker()) {
             statement.execute(RevenueJob.TABLES);
             broker.create(RevenueJob.TOPIC, PARTITIONS);
-            try (var shop = new Sender(broker.servers(), options.rate);
-                    var running = LocalJob.start(RevenueJob.job(broker.servers(), database), settings);
-                    var page = JobServer.start(running, options.http)) {
+            System.out.println("the tables: psql '" + jdbc.replaceFirst("^jdbc:", "") + "'");
+            try (var shop = new Sender(broker.servers(), options.rate)) {
                 shop.start();
-                System.out.println("the job:    maelstrom-bin/job status --at " + page.uri() + ", or its graph: "
-                        + page.uri() + "/graph.svg");
-                System.out.println("the tables: psql '" + jdbc.replaceFirst("^jdbc:", "") + "'");
-                var board = new Board(System.out);
-                while (!running.await(LOOK)) {
-                    board.print(connection);
+                if (options.isOnFlink) {
+                    runOnFlink(broker.servers(), jdbc, connection);
+                } else {
+                    runHere(RevenueJob.job(broker.servers(), database), options.http, connection);
                 }
+            }
+        }
+    }
+
+    private static void runHere(Job job, int port, Connection tables)
+            throws IOException, SQLException, InterruptedException {
+        try (var running =
+                        LocalJob.start(job, LocalJob.Settings.workers(2).upTo(4).snapshotEvery(SNAPSHOT_EVERY));
+                var page = JobServer.start(running, port)) {
+            System.out.println(
+                    "the job:    " + page.uri() + "/ in a browser, or maelstrom-bin/job status --at " + page.uri());
+            var board = new Board(System.out);
+            while (!running.await(LOOK)) {
+                board.print(tables);
+            }
+        }
+    }
+
+    private static void runOnFlink(String brokers, String jdbc, Connection tables)
+            throws IOException, SQLException, InterruptedException {
+        try (var flink = new OnFlink(brokers, jdbc, SNAPSHOT_EVERY)) {
+            System.out.println("the job:    " + flink.cluster().getRestAddress().join() + "/jobs/overview");
+            var board = new Board(System.out);
+            while (true) {
+                Thread.sleep(LOOK);
+                flink.requireRunning();
+                board.print(tables);
             }
         }
     }

@@ -11,6 +11,7 @@ import dev.gyre.stream.api.Windows;
 import java.time.Duration;
 import javax.sql.DataSource;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** From orders to revenue: the part of this example that is yours to copy. */
 final class RevenueJob {
@@ -31,6 +32,12 @@ final class RevenueJob {
     private static final Duration IDLE = Duration.ofSeconds(5);
 
     private RevenueJob() {}
+
+    static DataSource database(String jdbc) {
+        var database = new PGSimpleDataSource();
+        database.setUrl(jdbc);
+        return database;
+    }
 
     static Job job(String brokers, DataSource database) {
         return Job.named(

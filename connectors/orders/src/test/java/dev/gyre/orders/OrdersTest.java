@@ -21,13 +21,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.opentest4j.TestAbortedException;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /** The whole way, with few orders. */
-@Timeout(60)
+@Timeout(240)
 class OrdersTest {
     private static final int ORDERS = 3_000;
     private static final int PARTITIONS = 2;
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Instant OPENED = Instant.parse("2026-06-01T08:00:00Z");
 
     private static PostgresServer database() throws IOException {
@@ -49,18 +49,18 @@ class OrdersTest {
         }
     }
 
-    /** Sends orders of some minutes, and of the next day, which closes them. What the good ones of the first come to. */
-    private static Sales send(String brokers) {
+    /** Sends orders of some minutes; behind the last, some of the next day, which closes them. Returns what the good ones come to. */
+    private static Sales send(String brokers, int from, int to) {
         var sales = Sales.NONE;
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", brokers), new StringSerializer(), new StringSerializer())) {
-            var shop = new Shop(7);
-            for (int i = 0; i < ORDERS; i++) {
+            var shop = new Shop(7 + from);
+            for (int i = from; i < to; i++) {
                 var line = shop.next(OPENED.plusMillis(100L * i));
                 var unused = producer.send(new ProducerRecord<>(RevenueJob.TOPIC, i % PARTITIONS, null, line));
                 sales = sales.and(parsed(line));
             }
-            for (int partition = 0; partition < PARTITIONS; partition++) {
+            for (int partition = 0; to == ORDERS && partition < PARTITIONS; partition++) {
                 var last = new Order(0, OPENED.plus(Duration.ofDays(1)), "tea", 1);
                 var unused = producer.send(new ProducerRecord<>(RevenueJob.TOPIC, partition, null, last.toLine()));
             }
@@ -77,26 +77,51 @@ class OrdersTest {
         }
     }
 
+    private static long broken(Connection connection) throws SQLException {
+        return read(connection, "(SELECT 1 AS orders, 0 AS cents FROM broken_orders) b")
+                .orders();
+    }
+
+    private static void awaitEachOnce(Connection connection, Sales sent) {
+        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> {
+            assertThat(read(connection, "revenue").and(read(connection, "late_orders")))
+                    .isEqualTo(sent);
+            assertThat(broken(connection)).isEqualTo(ORDERS - sent.orders());
+        });
+    }
+
+    @Test
+    void flinkComesToTheSameTotalsThoughATaskManagerDies() throws Exception {
+        try (var server = database();
+                var broker = new Broker();
+                var connection = RevenueJob.database(server.url()).getConnection();
+                var statement = connection.createStatement()) {
+            statement.execute(RevenueJob.TABLES);
+            broker.create(RevenueJob.TOPIC, PARTITIONS);
+            var first = send(broker.servers(), 0, ORDERS / 2);
+            try (var flink = new OnFlink(broker.servers(), server.url(), Duration.ofMillis(200))) {
+                Awaitility.await().atMost(PATIENCE).until(() -> broken(connection) == ORDERS / 2 - first.orders());
+                flink.cluster().terminateTaskManager(0).get();
+                var second = send(broker.servers(), ORDERS / 2, ORDERS);
+                flink.cluster().startTaskManager();
+                awaitEachOnce(connection, first.and(second));
+            }
+        }
+    }
+
     @Test
     void eachOrderIsInTheRevenueOrLateOrBroken() throws Exception {
         try (var server = database();
                 var broker = new Broker()) {
-            var database = new PGSimpleDataSource();
-            database.setUrl(server.url());
+            var database = RevenueJob.database(server.url());
             broker.create(RevenueJob.TOPIC, PARTITIONS);
-            var sent = send(broker.servers());
+            var sent = send(broker.servers(), 0, ORDERS);
             try (var connection = database.getConnection();
                     var statement = connection.createStatement()) {
                 statement.execute(RevenueJob.TABLES);
                 var settings = LocalJob.Settings.workers(2).snapshotEvery(Duration.ofMillis(100));
                 try (var running = LocalJob.start(RevenueJob.job(broker.servers(), database), settings)) {
-                    Awaitility.await().untilAsserted(() -> {
-                        assertThat(read(connection, "revenue").and(read(connection, "late_orders")))
-                                .isEqualTo(sent);
-                        assertThat(read(connection, "(SELECT 1 AS orders, 0 AS cents FROM broken_orders) b")
-                                        .orders())
-                                .isEqualTo(ORDERS - sent.orders());
-                    });
+                    awaitEachOnce(connection, sent);
                     assertThat(running.failure()).isEmpty();
                 }
                 assertThat(read(connection, "late_orders").orders()).isBetween(1L, ORDERS / 50L);
