@@ -2,6 +2,7 @@ package dev.gyre.bench;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -15,10 +16,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A JVM for one measurement: none inherits another's compiled code, garbage or threads. Its task is an argument; its results go to stdout, a line each that starts with a mark, and whatever
@@ -26,6 +30,8 @@ import java.util.function.Consumer;
  */
 public final class ChildJvm {
     private static final String MARK = "@bench ";
+    private static final String TAKES_TURNS = "GYRE_BENCH_TAKES_TURNS";
+    private static final Duration AFTER_STOP = Duration.ofMillis(100);
 
     /** What makes other systems run on a new JDK, at their best, and quietly. */
     private static final List<String> FOR_PEERS = List.of(
@@ -98,20 +104,31 @@ public final class ChildJvm {
 
     /** The command that runs a class in a JVM like this one. */
     public static List<String> command(List<String> options, Class<?> main, List<String> arguments) {
+        return command(withOneNetty("gyre"), options, main, arguments);
+    }
+
+    private static List<String> command(String classPath, List<String> options, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
         command.addAll(List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp"));
-        command.addAll(List.of(System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of(classPath, main.getName()));
         command.addAll(arguments);
         return command;
     }
 
-    /** The command that runs a class with a task, and with what other systems need. */
-    public static List<String> command(List<String> options, Class<?> main, Serializable task) {
+    /** The command that runs a class with a task of a contender, and with what other systems need. */
+    public static List<String> command(String contender, List<String> options, Class<?> main, Serializable task) {
         var all = new ArrayList<>(FOR_PEERS);
         all.addAll(options);
-        return command(all, main, List.of(write(task)));
+        return command(withOneNetty(contender), all, main, List.of(write(task)));
+    }
+
+    /** SOFAJRaft brings an old Netty in one jar: that comes first for it, and last for all others. */
+    private static String withOneNetty(String contender) {
+        return Stream.of(Baseline.classPath(contender).split(File.pathSeparator))
+                .sorted(Comparator.comparing(entry -> entry.contains("netty-all-") != contender.equals("sofajraft")))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     /**
@@ -122,20 +139,88 @@ public final class ChildJvm {
      */
     public static int run(ProcessBuilder command, Duration patience, Consumer<Object> results)
             throws IOException, InterruptedException {
+        return inTurn(List.of(new Run(command, results)), patience).getFirst();
+    }
+
+    /** A command, and what takes its results. */
+    public record Run(ProcessBuilder command, Consumer<Object> results) {}
+
+    /**
+     * Runs commands by turns, one {@link Window} of each at a time, while the others are stopped by a signal. So all meet the same machine, whose speed changes from minute to minute.
+     *
+     * @param patience for each of them
+     * @return their exit codes
+     */
+    public static List<Integer> inTurn(List<Run> runs, Duration patience) throws IOException, InterruptedException {
+        List<Process> processes = new ArrayList<>();
+        for (boolean goesOn = true; goesOn; ) {
+            goesOn = false;
+            for (int i = 0; i < runs.size(); i++) {
+                if (i == processes.size()) {
+                    runs.get(i).command.environment().put(TAKES_TURNS, Boolean.toString(runs.size() > 1));
+                    processes.add(start(runs.get(i).command, patience.multipliedBy(runs.size())));
+                } else if (runs.size() > 1 && processes.get(i).isAlive()) {
+                    signal("CONT", processes.get(i));
+                    processes
+                            .get(i)
+                            .outputWriter(StandardCharsets.UTF_8)
+                            .append('\n')
+                            .flush();
+                }
+                boolean hasMore = readWindow(processes.get(i), runs.get(i).results);
+                if (hasMore && runs.size() > 1) {
+                    signal("STOP", processes.get(i));
+                }
+                goesOn |= hasMore;
+            }
+        }
+        return processes.stream().map(Process::exitValue).toList();
+    }
+
+    private static Process start(ProcessBuilder command, Duration patience) throws IOException {
         var process = command.start();
         // A benchmark that is killed leaves no JVM behind; of one that has ended, this does nothing.
         Runtime.getRuntime().addShutdownHook(new Thread(() -> kill(process), "last"));
-        var stopper = new Thread(() -> stopAfter(process, patience), "patience");
-        stopper.setDaemon(true);
-        stopper.start();
-        try (var lines = process.inputReader(StandardCharsets.UTF_8)) {
-            for (var line = lines.readLine(); line != null; line = lines.readLine()) {
-                if (line.startsWith(MARK)) {
-                    results.accept(read(line.substring(MARK.length())));
+        Thread.ofPlatform().daemon().name("patience").start(() -> stopAfter(process, patience));
+        return process;
+    }
+
+    /** Takes results up to the next window. Returns false when the process has ended. */
+    private static boolean readWindow(Process process, Consumer<Object> results)
+            throws IOException, InterruptedException {
+        var lines = process.inputReader(StandardCharsets.UTF_8);
+        for (var line = lines.readLine(); line != null; line = lines.readLine()) {
+            if (line.startsWith(MARK)) {
+                var result = read(line.substring(MARK.length()));
+                results.accept(result);
+                if (result instanceof Window) {
+                    return true;
                 }
             }
         }
-        return process.waitFor();
+        process.waitFor();
+        return false;
+    }
+
+    private static void signal(String name, Process process) throws IOException, InterruptedException {
+        if (new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+                        .inheritIO()
+                        .start()
+                        .waitFor()
+                != 0) {
+            throw new IOException("process " + process.pid() + " does not take the signal " + name);
+        }
+    }
+
+    /** In the JVM that was started: waits until the others have had their windows, and its own load flows again. */
+    private static void awaitTurn() {
+        try {
+            if (System.in.read() >= 0) {
+                Thread.sleep(AFTER_STOP);
+            }
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException("the benchmark has ended", e);
+        }
     }
 
     private static void stopAfter(Process process, Duration patience) {
@@ -163,7 +248,12 @@ public final class ChildJvm {
         System.setOut(System.err); // some peers print what they do
         int status = 0;
         try {
-            measurement.run((T) read(arguments[0]), result -> parent.println(MARK + write(result)));
+            measurement.run((T) read(arguments[0]), result -> {
+                parent.println(MARK + write(result));
+                if (result instanceof Window && Boolean.parseBoolean(System.getenv(TAKES_TURNS))) {
+                    awaitTurn();
+                }
+            });
         } catch (Exception e) {
             e.printStackTrace();
             var cause = e instanceof ExecutionException ? e.getCause() : e;

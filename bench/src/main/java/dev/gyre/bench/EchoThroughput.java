@@ -9,13 +9,14 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A million echo requests piped through one node: ours, and one written plainly with Jackson's trees, in turn. Both run in
+ * A million echo requests piped through one node: ours, and one written plainly with Jackson's trees or ours on a {@link Baseline}, in turn. Both run in
  * JVMs of their own with the same flags; both are warm before anything is measured, and every reply of one round is checked.
  */
 public final class EchoThroughput {
     private static final int REQUESTS = 1_000_000;
     private static final int WARM_UP_ROUNDS = 3;
-    private static final int ROUNDS = 7;
+    private static final int ROUNDS = 15;
+    private static final String ECHO_NODE = "dev.gyre.examples.echo.EchoNode";
 
     private EchoThroughput() {}
 
@@ -23,21 +24,24 @@ public final class EchoThroughput {
     public static void main(String[] args) throws IOException {
         var requests = requests();
         long sumOfIds = (long) REQUESTS * (REQUESTS + 1) / 2;
-        try (var ours = NodeUnderTest.start("gyre", "dev.gyre.examples.echo.EchoNode");
-                var plain = NodeUnderTest.start("plain", PlainEchoNode.class.getName())) {
-            for (var node : List.of(ours, plain)) {
+        var twin = Baseline.withTwin("gyre").getLast();
+        try (var ours = NodeUnderTest.start("gyre", ECHO_NODE);
+                var other = Baseline.isTwin(twin)
+                        ? NodeUnderTest.start(twin, ECHO_NODE)
+                        : NodeUnderTest.start("plain", PlainEchoNode.class.getName())) {
+            for (var node : List.of(ours, other)) {
                 node.check(requests, REQUESTS, sumOfIds);
                 for (int i = 0; i < WARM_UP_ROUNDS; i++) {
                     node.exchange(requests, REQUESTS);
                 }
             }
             List<Double> ratios = new ArrayList<>();
-            System.out.printf("%-6s %14s %14s %8s%n", "round", "gyre req/s", "plain req/s", "ratio");
+            System.out.printf("%-6s %14s %14s %8s%n", "round", "gyre req/s", other.name(), "ratio");
             for (int i = 1; i <= ROUNDS; i++) {
-                double plainRate = REQUESTS / plain.exchange(requests, REQUESTS);
+                double otherRate = REQUESTS / other.exchange(requests, REQUESTS);
                 double rate = REQUESTS / ours.exchange(requests, REQUESTS);
-                ratios.add(rate / plainRate);
-                System.out.printf("%-6d %,14.0f %,14.0f %8.2f%n", i, rate, plainRate, rate / plainRate);
+                ratios.add(rate / otherRate);
+                System.out.printf("%-6d %,14.0f %,14.0f %8.2f%n", i, rate, otherRate, rate / otherRate);
             }
             Collections.sort(ratios);
             System.out.printf("median ratio %.2f (JDK %s)%n", ratios.get(ROUNDS / 2), Runtime.version());

@@ -6,12 +6,16 @@ import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** Processor time that was not this process's, from {@code /proc/stat}; not a number where there is none. */
 public final class OtherProcesses {
     /** Above so many processors, a window says little. */
     public static final double NOISY = 0.2;
+
+    /** A system property: the other children of this process's parent are a part of what is measured. */
+    public static final String WITH_SIBLINGS = "gyre.bench.withSiblings";
 
     private static final Path STAT = Path.of("/proc/stat");
     private static final double TICKS_PER_SECOND = 100; // USER_HZ, on every Linux that runs a JVM
@@ -37,6 +41,16 @@ public final class OtherProcesses {
     }
 
     private double ownSeconds() {
+        if (Boolean.getBoolean(WITH_SIBLINGS)) {
+            return ProcessHandle.current()
+                            .parent()
+                            .orElseThrow()
+                            .children()
+                            .flatMap(one -> one.info().totalCpuDuration().stream())
+                            .mapToLong(Duration::toNanos)
+                            .sum()
+                    / 1e9;
+        }
         return ownProcess.getProcessCpuTime() / 1e9;
     }
 

@@ -13,10 +13,10 @@ public record RaftContender(String name, String settings, Starter starter) {
     @FunctionalInterface
     public interface Starter {
         /**
-         * Starts the three replicas of a new group in this JVM. There need not be a leader yet.
+         * Starts those replicas of a new group that are placed in this JVM. There need not be a leader yet.
          *
          * @param dir an empty folder for whatever it keeps; deleted by the caller
          */
-        Group start(Mode mode, Timing timing, Path dir) throws Exception;
+        Group start(Mode mode, Timing timing, Path dir, Placement placement) throws Exception;
     }
 }

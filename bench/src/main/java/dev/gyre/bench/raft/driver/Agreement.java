@@ -4,6 +4,7 @@ import dev.gyre.bench.raft.Applied;
 import dev.gyre.bench.raft.Group;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Whether all replicas have applied the same. A group whose follower stalls is fast, and so is one that loses operations.
@@ -14,8 +15,9 @@ import java.util.List;
  */
 record Agreement(boolean holds, long behind, List<Applied> found) {
     /** Waits until the replicas agree, not longer than a while. */
-    static Agreement await(Group group, LoadClient load, Duration patience) throws InterruptedException {
-        var applied = group.applied();
+    static Agreement await(Supplier<List<Applied>> replicas, LoadClient load, Duration patience)
+            throws InterruptedException {
+        var applied = replicas.get();
         long behind = applied.stream().mapToLong(Applied::count).max().orElse(0)
                 - applied.stream().mapToLong(Applied::count).min().orElse(0);
         long deadline = System.nanoTime() + patience.toNanos();
@@ -24,7 +26,7 @@ record Agreement(boolean holds, long behind, List<Applied> found) {
                 return new Agreement(false, behind, applied);
             }
             Thread.sleep(1);
-            applied = group.applied();
+            applied = replicas.get();
         }
         return new Agreement(true, behind, applied);
     }

@@ -1,19 +1,20 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.Baseline;
+import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.Mode;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
+import dev.gyre.bench.raft.gyre.GyreRaft;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
         name = "bench/run raft",
         sortOptions = false,
         mixinStandardHelpOptions = true,
-        description = "Measures Rafts side by side: throughput, latency and fail-over of three replicas in one JVM.")
+        description = "Measures Rafts side by side: throughput, latency and fail-over of three replicas .")
 public final class RaftBench implements Callable<Integer> {
     private static final int FAIL_OVER_PAYLOAD = 16;
     private static final int FAIL_OVER_OUTSTANDING = 16;
@@ -37,11 +38,22 @@ public final class RaftBench implements Callable<Integer> {
         FAIL_OVER
     }
 
+    /** How replicas reach each other. */
+    enum Transport {
+        LOCAL,
+        TCP
+    }
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Contenders, instead of all.")
     private List<String> only = List.of();
+
+    @Option(
+            names = "--transport",
+            description = "local: all replicas in one JVM (default); tcp: each in its own, and no fail-overs.")
+    private Transport transport = Transport.LOCAL;
 
     @Option(names = "--mode", split = ",", description = "memory, durable (default: both).")
     private List<Mode> modes = List.of(Mode.values());
@@ -77,6 +89,9 @@ public final class RaftBench implements Callable<Integer> {
     @Option(names = "--heap", defaultValue = "4g", description = "-Xmx of each contender's JVM (default: 4g).")
     private String heap = "4g";
 
+    @Option(names = "--jvm", paramLabel = "OPTION", description = "One more option for each JVM; may be repeated.")
+    private List<String> jvmOptions = List.of();
+
     @Option(names = "--dir", description = "Where logs go; must be on a disk (default: java.io.tmpdir).")
     private Path dir = Path.of(System.getProperty("java.io.tmpdir"));
 
@@ -107,6 +122,7 @@ public final class RaftBench implements Callable<Integer> {
         }
         return RaftContenders.all().stream()
                 .filter(contender -> only.isEmpty() || only.contains(contender.name()))
+                .filter(contender -> transport == Transport.TCP || !contender.equals(GyreRaft.WITH_TLS))
                 .toList();
     }
 
@@ -114,6 +130,9 @@ public final class RaftBench implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         if (runs < 1) {
             throw new ParameterException(spec.commandLine(), "--runs is 1 or more, not " + runs);
+        }
+        if (transport == Transport.TCP && (countsForces || Baseline.given().isPresent())) {
+            throw new ParameterException(spec.commandLine(), "--count-forces and --beside need --transport local");
         }
         var contenders = contenders();
         var table = new RaftTable(System.out);
@@ -123,14 +142,14 @@ public final class RaftBench implements Callable<Integer> {
                         dir + " is on " + scratch.fileSystem() + ", which is no disk; name a folder with --dir");
                 return 2;
             }
-            table.header(contenders, heap, scratch.fileSystem());
+            table.header(contenders, heap, scratch.fileSystem(), transport == Transport.TCP);
             boolean sound = true;
             if (parts.contains(Part.LOAD)) {
                 for (var cell : cells()) {
                     sound &= row(cell, contenders, scratch, table);
                 }
             }
-            if (parts.contains(Part.FAIL_OVER)) {
+            if (parts.contains(Part.FAIL_OVER) && transport == Transport.LOCAL) {
                 sound &= failOver(contenders, scratch, table);
             }
             return sound ? 0 : 1;
@@ -153,14 +172,25 @@ public final class RaftBench implements Callable<Integer> {
             throws IOException, InterruptedException {
         table.startRow(cell);
         boolean sound = true;
-        var outcomes = contenders.stream().map(contender -> new RaftOutcome()).toList();
+        var outcomes = new HashMap<String, RaftOutcome>();
         for (int last = runs - 1; last >= 0; last--) {
-            for (int i = 0; i < contenders.size(); i++) {
-                var outcome = outcomes.get(i);
-                outcome.add(run(job(contenders.get(i), RaftJob.Kind.LOAD, cell, Timing.DEFAULT, scratch)));
-                if (last == 0) {
-                    sound &= outcome.fault().isEmpty();
-                    table.add(contenders.get(i).name(), outcome);
+            for (var contender : contenders) {
+                var twins = contender.equals(GyreRaft.CONTENDER)
+                        ? Baseline.withTwin(contender.name())
+                        : List.of(contender.name());
+                var jobs = twins.stream()
+                        .map(name -> job(name, RaftJob.Kind.LOAD, cell, Timing.DEFAULT, scratch))
+                        .toList();
+                var found = transport == Transport.TCP
+                        ? List.of(launcher().runApart(jobs.getFirst()))
+                        : launcher().runInTurn(jobs);
+                for (int i = 0; i < twins.size(); i++) {
+                    var outcome = outcomes.computeIfAbsent(twins.get(i), absent -> new RaftOutcome());
+                    outcome.add(found.get(i));
+                    if (last == 0) {
+                        sound &= outcome.fault().isEmpty();
+                        table.add(twins.get(i), outcome);
+                    }
                 }
             }
         }
@@ -182,11 +212,11 @@ public final class RaftBench implements Callable<Integer> {
         table.startFailOver();
         for (var contender : contenders) {
             for (var timing : Timing.values()) {
-                var outcome = run(job(contender, RaftJob.Kind.FAIL_OVER, cell, timing, scratch));
+                var outcome = run(job(contender.name(), RaftJob.Kind.FAIL_OVER, cell, timing, scratch));
                 sound &= outcome.error().isEmpty() && outcome.failedTrials().isEmpty();
                 table.addFailOver(contender.name(), "silent, " + timing, outcome);
             }
-            var outcome = run(job(contender, RaftJob.Kind.TRANSFER, cell, Timing.DEFAULT, scratch));
+            var outcome = run(job(contender.name(), RaftJob.Kind.TRANSFER, cell, Timing.DEFAULT, scratch));
             sound &= outcome.error().isEmpty() && outcome.failedTrials().isEmpty();
             table.addFailOver(contender.name(), "transfer", outcome);
         }
@@ -194,50 +224,22 @@ public final class RaftBench implements Callable<Integer> {
     }
 
     private RaftOutcome run(RaftJob job) throws IOException, InterruptedException {
-        var folder = Files.createDirectories(Path.of(job.dir()));
-        var options = new ArrayList<>(List.of("-Xmx" + heap));
+        return launcher().runInTurn(List.of(job)).getFirst();
+    }
+
+    private RaftLauncher launcher() {
+        var options = new ArrayList<>(jvmOptions);
+        options.add("-Xmx" + heap);
+        options.add("-D" + OtherProcesses.WITH_SIBLINGS + "=" + (transport == Transport.TCP));
         if (breaksReplica) {
             options.add("-D" + CountingStateMachine.BROKEN_REPLICA + "=2");
         }
-        var command = ChildJvm.command(options, RaftProcess.class, job);
-        var forces = folder.resolve("forces");
-        if (countsForces) {
-            var strace = List.of("strace", "-f", "-c", "-e", "trace=fsync,fdatasync,msync", "-o", forces.toString());
-            command.addAll(0, strace);
-        }
-        var outcome = new RaftOutcome();
-        try {
-            int status = ChildJvm.run(
-                    new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())),
-                    job.patience(),
-                    outcome::add);
-            if (status != 0) {
-                outcome.fail("ended with status " + status + "; see " + log);
-            }
-            if (countsForces) {
-                outcome.countForces(forces(forces));
-            }
-            return outcome;
-        } finally {
-            Scratch.delete(folder);
-        }
+        return new RaftLauncher(options, countsForces, log);
     }
 
-    /** Calls and names, from the summary of strace. */
-    private static String forces(Path summary) throws IOException {
-        if (!Files.exists(summary)) {
-            return "strace left no counts";
-        }
-        return Files.readAllLines(summary).stream()
-                .map(line -> line.strip().split(" +", -1))
-                .filter(words -> words.length >= 5 && words[words.length - 1].contains("sync"))
-                .map(words -> words[3] + " " + words[words.length - 1])
-                .collect(Collectors.joining(", "));
-    }
-
-    private RaftJob job(RaftContender contender, RaftJob.Kind kind, Cell cell, Timing timing, Scratch scratch) {
+    private RaftJob job(String contender, RaftJob.Kind kind, Cell cell, Timing timing, Scratch scratch) {
         return new RaftJob(
-                contender.name(),
+                contender,
                 kind,
                 cell,
                 timing,

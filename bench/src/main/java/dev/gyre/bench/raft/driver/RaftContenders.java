@@ -1,5 +1,6 @@
 package dev.gyre.bench.raft.driver;
 
+import dev.gyre.bench.Baseline;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.gyre.GyreRaft;
 import dev.gyre.bench.raft.peer.JGroupsRaft;
@@ -18,10 +19,17 @@ final class RaftContenders {
 
     static List<RaftContender> all() {
         return List.of(
-                GyreRaft.CONTENDER, MicroRaft.CONTENDER, JGroupsRaft.CONTENDER, SofaJRaft.CONTENDER, Ratis.CONTENDER);
+                GyreRaft.CONTENDER,
+                GyreRaft.WITH_TLS,
+                MicroRaft.CONTENDER,
+                JGroupsRaft.CONTENDER,
+                SofaJRaft.CONTENDER,
+                Ratis.CONTENDER);
     }
 
     static Optional<RaftContender> named(String name) {
-        return all().stream().filter(contender -> contender.name().equals(name)).findFirst();
+        return all().stream()
+                .filter(contender -> contender.name().equals(Baseline.contender(name)))
+                .findFirst();
     }
 }

@@ -17,7 +17,7 @@ final class RaftOutcome {
     private String forces = "";
 
     /** Takes in a result. */
-    void add(Object result) {
+    synchronized void add(Object result) {
         switch (result) {
             case RaftWindow window -> windows.add(window);
             case Double time -> millis.add(time);

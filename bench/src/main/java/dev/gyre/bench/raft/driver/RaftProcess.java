@@ -1,14 +1,18 @@
 package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.raft.Applied;
 import dev.gyre.bench.raft.Group;
+import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
 import java.io.Serializable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** What is done in the JVM in which one contender runs. */
 public final class RaftProcess {
@@ -38,14 +42,23 @@ public final class RaftProcess {
      */
     record Ended(long submitted, boolean agrees, long behind, String found) implements Serializable {}
 
+    /** A job, and which of its replicas are in this JVM. */
+    record Task(RaftJob job, Placement placement) implements Serializable {}
+
     /** Runs one job. */
     public static void main(String[] args) {
-        ChildJvm.<RaftJob>measure((job, results) -> new RaftProcess(job, results).run(), args);
+        ChildJvm.<Task>measure((task, results) -> new RaftProcess(task.job, results).run(task.placement), args);
     }
 
-    private void run() throws Exception {
+    private void run(Placement placement) throws Exception {
         switch (job.kind()) {
-            case LOAD -> load();
+            case LOAD -> {
+                if (placement.isApart()) {
+                    loadApart(placement);
+                } else {
+                    loadTogether(placement);
+                }
+            }
             case FAIL_OVER, TRANSFER -> {
                 for (int i = 0; i < job.times(); i++) {
                     trial(Files.createDirectories(Path.of(job.dir(), "trial-" + i)));
@@ -56,7 +69,7 @@ public final class RaftProcess {
 
     /** One fail-over, of a group of its own. If it fails, the next may not. */
     private void trial(Path dir) throws Exception {
-        try (var group = contender.starter().start(job.cell().mode(), job.timing(), dir)) {
+        try (var group = contender.starter().start(job.cell().mode(), job.timing(), dir, Placement.together())) {
             awaitLeader(group);
             var failOver = new FailOver(group, job);
             failOver.warmUp();
@@ -66,23 +79,44 @@ public final class RaftProcess {
         }
     }
 
-    private void load() throws Exception {
-        var cell = job.cell();
-        try (var group = contender.starter().start(cell.mode(), job.timing(), Path.of(job.dir()))) {
+    private Group start(Placement placement) throws Exception {
+        return contender.starter().start(job.cell().mode(), job.timing(), Path.of(job.dir()), placement);
+    }
+
+    private void loadTogether(Placement placement) throws Exception {
+        try (var group = start(placement)) {
             awaitLeader(group);
-            try (var load = new LoadClient(group, cell.payload(), cell.outstanding())) {
-                load.measure(job.warmUp());
-                for (int i = 0; i < job.times(); i++) {
-                    results.accept(load.measure(job.window()));
-                }
-                boolean ended = load.stop(DRAIN_PATIENCE);
-                var agreement = Agreement.await(group, load, AGREEMENT_PATIENCE);
-                results.accept(new Ended(
-                        load.submitted(),
-                        ended && agreement.holds(),
-                        agreement.behind(),
-                        String.valueOf(agreement.found())));
+            load(group, group::applied);
+        }
+    }
+
+    /** The replica ends with its process: some take long to close when their peers have gone. */
+    private void loadApart(Placement placement) throws Exception {
+        var others = new Rendezvous(Path.of(job.dir()), placement.here().getFirst());
+        var group = start(placement);
+        if (others.awaitLead(group)) {
+            try {
+                load(group, () -> others.applied(group));
+            } finally {
+                others.done();
             }
+        }
+    }
+
+    private void load(Group group, Supplier<List<Applied>> applied) throws InterruptedException {
+        var cell = job.cell();
+        try (var load = new LoadClient(group, cell.payload(), cell.outstanding())) {
+            load.measure(job.warmUp());
+            for (int i = 0; i < job.times(); i++) {
+                results.accept(load.measure(job.window()));
+            }
+            boolean ended = load.stop(DRAIN_PATIENCE);
+            var agreement = Agreement.await(applied, load, AGREEMENT_PATIENCE);
+            results.accept(new Ended(
+                    load.submitted(),
+                    ended && agreement.holds(),
+                    agreement.behind(),
+                    String.valueOf(agreement.found())));
         }
     }
 

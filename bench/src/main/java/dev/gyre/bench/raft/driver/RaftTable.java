@@ -1,8 +1,10 @@
 package dev.gyre.bench.raft.driver;
 
+import dev.gyre.bench.Baseline;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.raft.RaftContender;
+import dev.gyre.bench.raft.gyre.GyreRaft;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,11 +21,13 @@ final class RaftTable {
         this.out = out;
     }
 
-    void header(List<RaftContender> contenders, String heap, String fileSystem) {
+    void header(List<RaftContender> contenders, String heap, String fileSystem, boolean isApart) {
         out.println(ChildJvm.machine() + ", heap " + heap + ", disk " + fileSystem);
-        out.println(
-                "Three replicas in one JVM, a JVM a contender and row; one client thread; others: processors that other"
-                        + " processes kept busy (! above " + OtherProcesses.NOISY + ": discard).");
+        out.println((isApart
+                        ? "Three replicas in three JVMs, the client in that of the leader"
+                        : "Three replicas in one JVM")
+                + ", new for each contender and row; one client thread; others: processors that other"
+                + " processes kept busy (! above " + OtherProcesses.NOISY + ": discard).");
         contenders.forEach(contender -> out.printf("  %s: %s%n", contender.name(), contender.settings()));
     }
 
@@ -76,9 +80,17 @@ final class RaftTable {
     /** Prints the ratio of ours to the best of the others. */
     void endRow() {
         var best = results.stream()
-                .filter(result -> !result.name().equals(RaftContenders.OURS))
+                .filter(result -> !result.name().startsWith(RaftContenders.OURS) || Baseline.isTwin(result.name()))
                 .max(Comparator.comparingDouble(Result::rate));
         for (var ours : results) {
+            if (ours.name().equals(GyreRaft.WITH_TLS.name())
+                    && results.getFirst().name().equals(RaftContenders.OURS)) {
+                out.printf(
+                        "  %s / %s = %.2f%n",
+                        ours.name(),
+                        RaftContenders.OURS,
+                        ours.rate() / results.getFirst().rate());
+            }
             if (ours.name().equals(RaftContenders.OURS) && best.isPresent()) {
                 out.printf(
                         "  %s / %s = %.2f%n",

@@ -26,9 +26,17 @@ public final class GyreRaft {
     /** As a contender. */
     public static final RaftContender CONTENDER = new RaftContender(
             "gyre",
-            "RaftService on LocalHost, by reference, syncs inline, a snapshot each 14 MiB; default: election 150-300 ms, heartbeat 40 ms;"
+            "RaftService on LocalHost, by reference, syncs inline, or on NetNode; a snapshot each 14 MiB; default: election 150-300 ms, heartbeat 40 ms;"
                     + " tight: election 40-80 ms, heartbeat 10 ms",
-            Replicas::new);
+            (mode, timing, dir, placement) -> placement.isApart()
+                    ? new ServerReplica(options(mode, timing), dir, placement, false)
+                    : new Replicas(mode, timing, dir));
+
+    /** The same with encryption: only for replicas in JVMs of their own. */
+    public static final RaftContender WITH_TLS = new RaftContender(
+            "gyre-tls",
+            "the same with TLS 1.3 and certificates on both sides",
+            (mode, timing, dir, placement) -> new ServerReplica(options(mode, timing), dir, placement, true));
 
     private GyreRaft() {}
 

@@ -84,7 +84,11 @@ final class Replica implements Service<Replica.Command, RaftEvent<Replica.Op>> {
     }
 
     Replica(NodeContext<Command, RaftEvent<Op>> node, RaftOptions<Op> options, View view) {
-        raft = RaftService.embed(node, options, event -> event);
+        this(RaftService.embed(node, options, event -> event), view);
+    }
+
+    Replica(RaftService<Op> raft, View view) {
+        this.raft = raft;
         this.view = view;
     }
 
@@ -102,7 +106,7 @@ final class Replica implements Service<Replica.Command, RaftEvent<Replica.Op>> {
         }
     }
 
-    private void follow(RaftEvent<Op> event) {
+    void follow(RaftEvent<Op> event) {
         switch (event) {
             case RaftEvent.Committed<Op>(var index, var term, var op, var here) -> {
                 view.tally.apply(op.value);

@@ -4,24 +4,25 @@ import dev.gyre.bench.raft.Applied;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.Mode;
+import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import org.jgroups.JChannel;
 import org.jgroups.protocols.FD_ALL3;
 import org.jgroups.protocols.FD_SOCK;
 import org.jgroups.protocols.FRAG4;
 import org.jgroups.protocols.FlowControl;
-import org.jgroups.protocols.LOCAL_PING;
 import org.jgroups.protocols.MERGE3;
 import org.jgroups.protocols.MFC;
 import org.jgroups.protocols.TCP;
+import org.jgroups.protocols.TCPPING;
 import org.jgroups.protocols.UFC;
 import org.jgroups.protocols.UNICAST3;
 import org.jgroups.protocols.VERIFY_SUSPECT;
@@ -58,10 +59,10 @@ public final class JGroupsRaft {
     private JGroupsRaft() {}
 
     private static final class Replicas extends PeerGroup<Replica> {
-        Replicas(Mode mode, Timing timing, Path dir) throws Exception {
-            var cluster = "bench-" + UUID.randomUUID(); // in-memory logs are static, by name
-            var ports = Ports.free(REPLICAS);
-            for (int i = 0; i < REPLICAS; i++) {
+        Replicas(Mode mode, Timing timing, Path dir, Placement placement) throws Exception {
+            var cluster = "bench-" + placement.ports().hashCode(); // in-memory logs are static, by name
+
+            for (int i : placement.here()) {
                 var raft = new RAFT()
                         .raftId("r" + i)
                         .members(List.of("r0", "r1", "r2"))
@@ -70,15 +71,15 @@ public final class JGroupsRaft {
                         .logPrefix(cluster + "-" + i)
                         .logClass((mode == Mode.DURABLE ? FileBasedLog.class : InMemoryLog.class).getName())
                         .logUseFsync(mode == Mode.DURABLE);
-                var replica =
-                        new Replica(new JChannel(stack(raft, ports.get(i), timing)), raft, new CountingStateMachine(i));
+                var replica = new Replica(
+                        new JChannel(stack(raft, placement.ports(), i, timing)), raft, new CountingStateMachine(i));
                 raft.stateMachine(replica);
                 replicas.add(replica);
                 replica.channel.name("r" + i).connect(cluster);
             }
         }
 
-        private static Protocol[] stack(RAFT raft, int port, Timing timing) throws Exception {
+        private static Protocol[] stack(RAFT raft, List<Integer> ports, int replica, Timing timing) throws Exception {
             boolean tight = timing == Timing.TIGHT;
             var loopback = InetAddress.getLoopbackAddress();
             var election = new ELECTION();
@@ -87,8 +88,12 @@ public final class JGroupsRaft {
                 election.voteTimeout(100);
             }
             return new Protocol[] {
-                new TCP().setBindAddress(loopback).setBindPort(port),
-                new LOCAL_PING(),
+                new TCP().setBindAddress(loopback).setBindPort(ports.get(replica)),
+                new TCPPING()
+                        .setInitialHosts(ports.stream()
+                                .map(port -> new InetSocketAddress(loopback, port))
+                                .toList())
+                        .setPortRange(0),
                 new MERGE3().setMinInterval(10_000).setMaxInterval(30_000),
                 new FD_SOCK().setBindAddress(loopback),
                 new FD_ALL3(),

@@ -4,6 +4,7 @@ import dev.gyre.bench.raft.Applied;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.Mode;
+import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
 import io.microraft.RaftConfig;
@@ -14,6 +15,8 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.statemachine.StateMachine;
 import io.microraft.store.sqlite.RaftSqliteStore;
 import io.microraft.transport.Transport;
+import java.io.IOException;
+import java.io.Serializable;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -29,13 +32,13 @@ public final class MicroRaft {
     /** As a contender. */
     public static final RaftContender CONTENDER = new RaftContender(
             "microraft",
-            "MicroRaft 0.7, by reference in one JVM, default executor; durable: its SQLite store; tight: election 100 ms, heartbeat"
+            "MicroRaft 0.7, by reference in one JVM, else on plain sockets; default executor; durable: its SQLite store; tight: election 100 ms, heartbeat"
                     + " 1 s, heartbeat time-out 1 s (whole seconds are its least)",
             Replicas::new);
 
     private MicroRaft() {}
 
-    record Endpoint(Integer number) implements RaftEndpoint {
+    record Endpoint(Integer number) implements RaftEndpoint, Serializable {
         @Override
         public Object getId() {
             return number;
@@ -53,18 +56,18 @@ public final class MicroRaft {
     }
 
     private static final class Replicas extends PeerGroup<Replica> {
-        Replicas(Mode mode, Timing timing, Path dir) {
+        Replicas(Mode mode, Timing timing, Path dir, Placement placement) throws IOException {
             List<RaftEndpoint> members = IntStream.range(0, REPLICAS)
                     .<RaftEndpoint>mapToObj(Endpoint::new)
                     .toList();
-            for (int i = 0; i < REPLICAS; i++) {
+            for (int i : placement.here()) {
                 var replica = new Replica(i, replicas);
                 var builder = RaftNode.newBuilder()
                         .setGroupId("bench")
                         .setLocalEndpoint(members.get(i))
                         .setInitialGroupMembers(members)
                         .setConfig(config(timing))
-                        .setTransport(replica)
+                        .setTransport(placement.isApart() ? new MicroRaftSockets(placement, replica::receive) : replica)
                         .setStateMachine(replica);
                 if (mode == Mode.DURABLE) {
                     var models = new DefaultRaftModelFactory();
@@ -116,7 +119,7 @@ public final class MicroRaft {
 
     private static final class Replica extends PeerGroup.Member implements Transport, StateMachine {
         private final List<Replica> replicas;
-        private @Nullable RaftNode node;
+        private volatile @Nullable RaftNode node;
 
         Replica(int number, List<Replica> replicas) {
             super(new CountingStateMachine(number));
@@ -125,6 +128,12 @@ public final class MicroRaft {
 
         RaftNode node() {
             return Objects.requireNonNull(node, "not built yet");
+        }
+
+        void receive(RaftMessage message) {
+            if (node != null) {
+                node().handle(message);
+            }
         }
 
         @Override

@@ -3,6 +3,7 @@ package dev.gyre.bench.raft.peer;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.Mode;
+import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.RaftClient;
@@ -53,6 +55,7 @@ public final class Ratis {
 
     private static RaftProperties properties(Mode mode, Timing timing, Path dir, int port) {
         var properties = new RaftProperties();
+        GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(properties, port);
         RaftServerConfigKeys.setStorageDir(properties, List.of(dir.toFile()));
         RaftServerConfigKeys.Log.setUseMemory(properties, mode == Mode.MEMORY);
@@ -71,8 +74,8 @@ public final class Ratis {
         private volatile int firstLeader = -1;
         private long calls;
 
-        Replicas(Mode mode, Timing timing, Path dir) throws IOException {
-            var ports = Ports.free(REPLICAS);
+        Replicas(Mode mode, Timing timing, Path dir, Placement placement) throws IOException {
+            var ports = placement.ports();
             List<RaftPeer> peers = new ArrayList<>();
             for (int i = 0; i < REPLICAS; i++) {
                 peers.add(RaftPeer.newBuilder()
@@ -80,8 +83,8 @@ public final class Ratis {
                         .setAddress("127.0.0.1:" + ports.get(i))
                         .build());
             }
-            group = RaftGroup.valueOf(RaftGroupId.randomId(), peers);
-            for (int i = 0; i < REPLICAS; i++) {
+            group = RaftGroup.valueOf(RaftGroupId.valueOf(new UUID(1, ports.hashCode())), peers);
+            for (int i : placement.here()) {
                 var tally = new CountingStateMachine(i);
                 var server = RaftServer.newBuilder()
                         .setServerId(peers.get(i).getId())

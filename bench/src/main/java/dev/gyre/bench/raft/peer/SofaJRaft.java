@@ -17,6 +17,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.Mode;
+import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
 import java.io.IOException;
@@ -44,11 +45,11 @@ public final class SofaJRaft {
     private SofaJRaft() {}
 
     private static final class Replicas extends PeerGroup<Replica> {
-        Replicas(Mode mode, Timing timing, Path dir) throws IOException {
-            var peers = Ports.free(REPLICAS).stream()
+        Replicas(Mode mode, Timing timing, Path dir, Placement placement) throws IOException {
+            var peers = placement.ports().stream()
                     .map(port -> new PeerId("127.0.0.1", port))
                     .toList();
-            for (int i = 0; i < REPLICAS; i++) {
+            for (int i : placement.here()) {
                 var tally = new CountingStateMachine(i);
                 var options = options(mode, timing, Files.createDirectory(dir.resolve("replica-" + i)));
                 options.setFsm(new SofaStateMachine(tally));

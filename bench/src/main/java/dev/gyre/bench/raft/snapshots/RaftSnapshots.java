@@ -87,7 +87,7 @@ public final class RaftSnapshots implements Callable<Integer> {
         var task = new SnapshotRun.Task(size, away, Duration.ofMinutes(minutes), Duration.ofMillis(electionMillis));
         var found = new ArrayList<>();
         ChildJvm.run(
-                new ProcessBuilder(ChildJvm.command(List.of("-Xmx" + heap), SnapshotRun.class, task))
+                new ProcessBuilder(ChildJvm.command("gyre", List.of("-Xmx" + heap), SnapshotRun.class, task))
                         .redirectError(ProcessBuilder.Redirect.INHERIT),
                 task.most().multipliedBy(3),
                 found::add);

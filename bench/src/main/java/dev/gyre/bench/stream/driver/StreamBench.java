@@ -1,5 +1,6 @@
 package dev.gyre.bench.stream.driver;
 
+import dev.gyre.bench.Baseline;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
@@ -108,33 +109,44 @@ public final class StreamBench implements Callable<Integer> {
                 if (gap.isPresent()) {
                     continue;
                 }
-                var those = runs.computeIfAbsent(contender.name(), absent -> new ArrayList<>());
-                those.add(run(contender, workload));
-                if (isLast) {
-                    var outcome = StreamOutcome.of(those);
-                    table.add(contender.name(), outcome);
-                    isSound &= outcome.fault().isEmpty();
+                boolean isOurs = StreamContenders.engine(contender.name()).equals(StreamContenders.OURS);
+                var twins = isOurs ? Baseline.withTwin(contender.name()) : List.of(contender.name());
+                var outcomes = run(twins, workload).iterator();
+                for (var name : twins) {
+                    var those = runs.computeIfAbsent(name, absent -> new ArrayList<>());
+                    those.add(outcomes.next());
+                    if (isLast) {
+                        var outcome = StreamOutcome.of(those);
+                        table.add(name, outcome);
+                        isSound &= outcome.fault().isEmpty();
+                    }
                 }
             }
         }
         return isSound;
     }
 
-    private StreamOutcome run(StreamContender contender, Workload workload) throws IOException, InterruptedException {
+    private List<StreamOutcome> run(List<String> twins, Workload workload) throws IOException, InterruptedException {
         var warmUp = warmUpSeconds.map(Duration::ofSeconds).orElse(workload.warmUp());
         var window = seconds.map(Duration::ofSeconds).orElse(workload.window());
-        var job = new StreamJob(contender.name(), workload, warmUp, window, windows);
+        var job = new StreamJob(twins.getFirst(), workload, warmUp, window, windows);
         var memory = heap.orElse(workload.heap());
         var all = new ArrayList<>(List.of("-Xms" + memory, "-Xmx" + memory));
         all.addAll(options);
-        var command = new ProcessBuilder(ChildJvm.command(all, StreamProcess.class, job))
-                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        var outcome = new StreamOutcome();
-        int status = ChildJvm.run(command, job.length().plus(GRACE), outcome::add);
-        if (status != 0) {
-            outcome.fail("FAILED: ended with status " + status + "; see --log");
+        var outcomes = twins.stream().map(name -> new StreamOutcome()).toList();
+        List<ChildJvm.Run> runs = new ArrayList<>();
+        for (int i = 0; i < twins.size(); i++) {
+            var command = new ProcessBuilder(ChildJvm.command(twins.get(i), all, StreamProcess.class, job))
+                    .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+            runs.add(new ChildJvm.Run(command, outcomes.get(i)::add));
         }
-        return outcome;
+        var codes = ChildJvm.inTurn(runs, job.length().plus(GRACE));
+        for (int i = 0; i < twins.size(); i++) {
+            if (codes.get(i) != 0) {
+                outcomes.get(i).fail("FAILED: ended with status " + codes.get(i) + "; see --log");
+            }
+        }
+        return outcomes;
     }
 
     private List<StreamContender> contenders() {

@@ -3,6 +3,7 @@ package dev.gyre.bench.stream.driver;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.baseline.HandWritten;
 import dev.gyre.bench.stream.flink.FlinkContender;
+import dev.gyre.bench.stream.flink.GyreOnFlink;
 import dev.gyre.bench.stream.gyre.GyreStream;
 import dev.gyre.bench.stream.gyre.ThreeNodes;
 import dev.gyre.bench.stream.jet.JetCore;
@@ -27,6 +28,7 @@ final class StreamContenders {
                 new ThreeNodes(ThreeNodes.Kept.ON_DISK),
                 new JetCore(),
                 new FlinkContender(),
+                new GyreOnFlink(),
                 new HandWritten(false),
                 new HandWritten(true));
     }

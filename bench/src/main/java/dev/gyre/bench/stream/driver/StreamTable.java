@@ -1,9 +1,11 @@
 package dev.gyre.bench.stream.driver;
 
+import dev.gyre.bench.Baseline;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
+import dev.gyre.bench.stream.flink.GyreOnFlink;
 import dev.gyre.bench.stream.gyre.ThreeNodes;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -40,17 +42,17 @@ final class StreamTable {
         out.printf("%n%s %s, heap %s%n", workload.id(), workload.title(), heap);
         var columns = isPaced ? "%10s %10s".formatted("p50 ms", "p99 ms") : "";
         out.printf(
-                "  %-16s %14s %14s %s %22s %7s  %14s%n",
+                "  %-22s %14s %14s %s %22s %7s  %14s%n",
                 "", "records/s", "a busy CPU", columns, "snapshots (mean ms)", "others", "results in all");
     }
 
     void addGap(String name, String reason) {
-        out.printf("  %-16s %s%n", name, reason);
+        out.printf("  %-22s %s%n", name, reason);
     }
 
     void add(String name, StreamOutcome outcome) {
         if (!outcome.fault().isEmpty()) {
-            out.printf("  %-16s !!! %s%n", name, outcome.fault());
+            out.printf("  %-22s !!! %s%n", name, outcome.fault());
             return;
         }
         var window = outcome.window();
@@ -59,7 +61,7 @@ final class StreamTable {
         var snapshots =
                 window.snapshots() == 0 ? "" : "%d (%.1f)".formatted(window.snapshots(), window.snapshotMillis());
         out.printf(
-                "  %-16s %,14.0f %,14.0f %s %22s %7.2f%-1s %,15d%s%n",
+                "  %-22s %,14.0f %,14.0f %s %22s %7.2f%-1s %,15d%s%n",
                 name,
                 window.rate(),
                 window.ratePerProcessor(),
@@ -77,9 +79,18 @@ final class StreamTable {
     /** Prints the ratios of ours, in each of its forms, to the best peer and to the bounds: of rates, or of the 99th percentiles. */
     void end() {
         rows.stream().filter(StreamTable::isOurs).forEach(ours -> {
-            best(row -> !isOurs(row) && !isBound(row) && !isThree(row)).ifPresent(peer -> ratio(ours, peer));
+            Baseline.withTwin(ours.name()).stream()
+                    .skip(1)
+                    .forEach(twin -> named(twin).ifPresent(old -> ratio(ours, old)));
+            best(row -> !isOurs(row)
+                            && !Baseline.isTwin(row.name())
+                            && !isBound(row)
+                            && !isThree(row)
+                            && !row.name().equals(GyreOnFlink.NAME))
+                    .ifPresent(peer -> ratio(ours, peer));
             rows.stream().filter(StreamTable::isBound).forEach(bound -> ratio(ours, bound));
         });
+        named(GyreOnFlink.NAME).ifPresent(hosted -> named("flink").ifPresent(flink -> ratio(hosted, flink)));
         var three = named(ThreeNodes.NAME);
         rows.stream()
                 .filter(row -> isThree(row) && !row.name().equals(ThreeNodes.NAME))
@@ -107,7 +118,7 @@ final class StreamTable {
     }
 
     private static boolean isOurs(Row row) {
-        return StreamContenders.engine(row.name()).equals(StreamContenders.OURS);
+        return StreamContenders.engine(row.name()).equals(StreamContenders.OURS) && !Baseline.isTwin(row.name());
     }
 
     /** Ours on three nodes, which are compared among themselves. */

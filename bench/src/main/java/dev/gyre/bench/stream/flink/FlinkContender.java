@@ -54,7 +54,7 @@ public final class FlinkContender implements StreamContender {
         environment.execute(workload.id());
     }
 
-    private static Configuration configuration(Workload workload) {
+    static Configuration configuration(Workload workload) {
         var configuration = new Configuration();
         configuration.set(PipelineOptions.OBJECT_REUSE, true);
         configuration.set(PipelineOptions.GENERIC_TYPES, false); // no silent fallback to a slow serializer

@@ -54,7 +54,8 @@ public final class GyreStream implements StreamContender {
         }
     }
 
-    static Job job(Workload workload) {
+    /** The job of a workload. */
+    public static Job job(Workload workload) {
         return switch (workload) {
             case SUM, SUM_WITH_SNAPSHOTS -> sum();
             case STATELESS -> stateless();
@@ -66,7 +67,8 @@ public final class GyreStream implements StreamContender {
     private static Job windows(long millis) {
         return Job.named(
                 "windows",
-                flow -> flow.source("feed", FeedSource.ofEvents())
+                flow -> flow.types(Event.class)
+                        .source("feed", FeedSource.ofEvents())
                         .assignTimestamps(event -> event.millis() * NANOS_PER_MILLI)
                         .inOrder()
                         .keyBy("key", event -> Long.valueOf(event.key()))
@@ -79,7 +81,8 @@ public final class GyreStream implements StreamContender {
     private static Job sum() {
         return Job.named(
                 "sum",
-                flow -> flow.source("feed", FeedSource.ofEvents())
+                flow -> flow.types(Event.class)
+                        .source("feed", FeedSource.ofEvents())
                         .keyBy("key", event -> Long.valueOf(event.key()))
                         .fold("sum", 0L, (sum, event) -> sum + event.value())
                         .entries()

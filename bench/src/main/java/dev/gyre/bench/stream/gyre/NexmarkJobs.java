@@ -71,7 +71,7 @@ final class NexmarkJobs {
     }
 
     private static void localItems(Job.Flow flow) {
-        asked(flow.types(LocalJoin.Known.class), Asked.LOCAL)
+        asked(flow.types(LocalJoin.Known.class, MarketEvent.class), Asked.LOCAL)
                 .keyBy("person", Query::person)
                 .stateful("known", new LocalJoin())
                 .sink("tally", tally());
@@ -82,7 +82,7 @@ final class NexmarkJobs {
      * second exchange.
      */
     private static void hotItems(Job.Flow flow) {
-        timed(asked(flow, Asked.BIDS))
+        timed(asked(flow.types(Bid.class), Asked.BIDS))
                 .keyBy("part", bid -> bid.auction() & (PARTS - 1))
                 .window(PANES)
                 .aggregate("pane", AuctionCounts.ofBids())

@@ -1,0 +1,139 @@
+package dev.gyre.bench.kafka;
+
+import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.Scratch;
+import dev.gyre.bench.kafka.Counters.Engine;
+import dev.gyre.orders.Broker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code bench/run kafka}. The time is from the start of an engine's JVM until its last count is committed: an engine may read far ahead of what it has committed, so no later moment is a fair beginning.
+ */
+@Command(
+        name = "bench/run kafka",
+        sortOptions = false,
+        mixinStandardHelpOptions = true,
+        description =
+                "Counts records of 200 bytes by 10,000 keys, from topic to topic, exactly once; engines in turn on one broker.")
+public final class KafkaBench implements Callable<Integer> {
+    private static final int KEYS = 10_000;
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    @Option(names = "--records", description = "In the topic (default: 10000000).")
+    private int records = 10_000_000;
+
+    @Option(names = "--only", split = ",", description = "gyre, streams, flink (default: all).")
+    private List<Engine> engines = List.of(Engine.values());
+
+    @Option(names = "--jvm", paramLabel = "OPTION", description = "Options of each JVM (default: -Xmx2g).")
+    private List<String> options = List.of("-Xmx2g");
+
+    private final Map<String, Integer> written = new HashMap<>();
+    private final Map<String, Double> rates = new LinkedHashMap<>();
+
+    /** Runs the benchmark. */
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new KafkaBench())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(args));
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        System.out.printf("%s; writing %,d records%n", ChildJvm.machine(), records);
+        try (var broker = new Broker();
+                var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")))) {
+            var input = new Topics(broker.servers(), "records", "");
+            broker.create(input.in(), Topics.PARTITIONS);
+            fill(input);
+            countInALoop(input);
+            for (var engine : engines) {
+                var topics =
+                        new Topics(input.servers(), input.in(), engine.name().toLowerCase(Locale.ROOT));
+                broker.create(topics.out(), Topics.PARTITIONS);
+                measure(new Counters.Task(engine, topics, scratch.next().toString()));
+            }
+        }
+        var ours = rates.remove("gyre");
+        if (ours != null) {
+            rates.forEach((name, rate) -> System.out.printf("gyre / %s = %.2f%n", name, ours / rate));
+        }
+        return 0;
+    }
+
+    private void fill(Topics topics) {
+        var random = new SplittableRandom(1);
+        var value = new byte[200];
+        try (var producer = topics.producer()) {
+            for (int i = 0; i < records; i++) {
+                var key = "k" + random.nextInt(KEYS);
+                var unused = producer.send(new ProducerRecord<>(topics.in(), key, value)); // the loop below checks
+                written.merge(key, 1, Integer::sum);
+            }
+        }
+    }
+
+    /** The bound: it writes nothing, and keeps nothing. */
+    private void countInALoop(Topics topics) {
+        long begin = System.nanoTime();
+        var counts = new HashMap<String, Integer>();
+        try (var consumer = topics.consumer(topics.in(), new ByteArrayDeserializer())) {
+            for (int read = 0; read < records && System.nanoTime() - begin < PATIENCE.toNanos(); ) {
+                var batch = consumer.poll(Topics.POLL);
+                batch.forEach(record -> counts.merge(record.key(), 1, Integer::sum));
+                read += batch.count();
+            }
+        }
+        print("bare consumer", System.nanoTime() - begin, counts.equals(written) ? "" : "not what was written");
+    }
+
+    private void measure(Counters.Task task) throws IOException, InterruptedException {
+        var topics = task.topics();
+        long begin = System.nanoTime();
+        var process = new ProcessBuilder(ChildJvm.command(topics.out(), options, Counters.class, task))
+                .inheritIO()
+                .start();
+        try (var consumer = topics.consumer(topics.out(), new ByteArrayDeserializer())) {
+            // Only offsets are watched, which costs the engine no processor. Ends of transactions have offsets, too.
+            long committed = 0;
+            long lastNanos = begin;
+            while (committed < records || System.nanoTime() - lastNanos < 3 * Counters.COMMIT_EVERY.toNanos()) {
+                if (!process.isAlive() || System.nanoTime() - begin > PATIENCE.toNanos()) {
+                    throw new IOException(topics.out() + " has ended or hangs, after " + committed + " counts");
+                }
+                Thread.sleep(Topics.POLL);
+                long now = consumer.endOffsets(consumer.assignment()).values().stream()
+                        .mapToLong(end -> end)
+                        .sum();
+                lastNanos = committed < records ? System.nanoTime() : lastNanos;
+                committed = now;
+            }
+            print(topics.out(), lastNanos - begin, topics.counts().fault(written));
+        } finally {
+            process.destroy();
+            process.waitFor();
+        }
+    }
+
+    private void print(String name, long nanos, String fault) {
+        if (!fault.isEmpty()) {
+            throw new IllegalStateException("the counts of " + name + " are wrong: " + fault);
+        }
+        rates.put(name, records * 1e9 / nanos);
+        System.out.printf("%-14s %6.1f s %,12.0f records/s%n", name, nanos / 1e9, rates.get(name));
+    }
+}

@@ -1,0 +1,44 @@
+package dev.gyre.bench.raft;
+
+import java.io.IOException;
+import java.io.Serializable;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Where the replicas of a group are.
+ *
+ * @param here the numbers of those in this JVM: all, or one
+ * @param ports of all, on the loopback interface
+ */
+public record Placement(List<Integer> here, List<Integer> ports) implements Serializable {
+    /** All in this JVM, at ports that were free a moment ago. */
+    public static Placement together() throws IOException {
+        List<ServerSocket> sockets = new ArrayList<>();
+        try {
+            for (int i = 0; i < Group.REPLICAS; i++) {
+                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+            }
+            return new Placement(
+                    IntStream.range(0, Group.REPLICAS).boxed().toList(),
+                    sockets.stream().map(ServerSocket::getLocalPort).toList());
+        } finally {
+            for (var socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    /** The same group, for the JVM of one replica. */
+    public Placement only(int replica) {
+        return new Placement(List.of(replica), ports);
+    }
+
+    /** Whether the other replicas are in other JVMs. */
+    public boolean isApart() {
+        return here.size() == 1;
+    }
+}

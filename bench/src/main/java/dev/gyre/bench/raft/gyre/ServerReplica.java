@@ -1,0 +1,116 @@
+package dev.gyre.bench.raft.gyre;
+
+import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.Completion;
+import dev.gyre.bench.raft.Group;
+import dev.gyre.bench.raft.Placement;
+import dev.gyre.core.Event;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Service;
+import dev.gyre.net.Address;
+import dev.gyre.net.NetNode;
+import dev.gyre.net.NetSettings;
+import dev.gyre.net.Tls;
+import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftService;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeMap;
+
+/** The one replica of a JVM, as a server with the defaults of {@link NetNode}. */
+final class ServerReplica implements Group {
+    private static final String HOST = "127.0.0.1";
+
+    private final Replica.View view;
+    private final NetNode<Nothing, Signal> server;
+
+    /** Its only messages are those of Raft. */
+    sealed interface Nothing {
+        record None() implements Nothing {}
+    }
+
+    private sealed interface Signal {
+        record Submit(Replica.Op op) implements Signal {}
+
+        record OfRaft(RaftEvent<Replica.Op> event) implements Signal {}
+    }
+
+    ServerReplica(RaftOptions<Replica.Op> options, Path dir, Placement placement, boolean isSecure)
+            throws IOException, InterruptedException {
+        int number = placement.here().getFirst();
+        var peers = new TreeMap<String, Address>();
+        placement.ports().forEach(port -> peers.put("n" + peers.size(), new Address(HOST, port)));
+        var settings = NetSettings.of("n" + number)
+                .listeningAt(HOST + ":" + placement.ports().get(number))
+                .withPeers(peers)
+                .dataIn(dir);
+        view = new Replica.View(number);
+        server = NetNode.start(
+                isSecure ? settings.securedBy(certificate(dir)) : settings,
+                Nothing.class,
+                (NodeContext<Nothing, Signal> node) -> service(node, options));
+    }
+
+    private Service<Nothing, Signal> service(NodeContext<Nothing, Signal> node, RaftOptions<Replica.Op> options) {
+        var raft = RaftService.embed(node, options, Signal.OfRaft::new);
+        var replica = new Replica(raft, view);
+        return (event, network) -> {
+            if (event instanceof Event.Signal<Nothing, Signal>(var signal)) {
+                switch (signal) {
+                    case Signal.Submit(var op) -> raft.propose(op);
+                    case Signal.OfRaft(var told) -> replica.follow(told);
+                }
+            }
+        };
+    }
+
+    /** One for all three, made by the replica that starts first. */
+    private static Tls certificate(Path dir) throws IOException, InterruptedException {
+        var files = new Tls(dir.resolve("nodes.pem"), dir.resolve("nodes.key"), dir.resolve("nodes.pem"));
+        var command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=nodes"
+                + " -addext subjectAltName=DNS:n0,DNS:n1,DNS:n2 -keyout nodes.key -out nodes.pem";
+        if (!Files.exists(dir.resolve("nodes.pem"))
+                && new ProcessBuilder(command.split(" "))
+                                .directory(dir.toFile())
+                                .inheritIO()
+                                .start()
+                                .waitFor()
+                        != 0) {
+            throw new IOException("no certificate was made by: " + command);
+        }
+        return files;
+    }
+
+    @Override
+    public void submit(byte[] value, Completion completion) {
+        server.signal(new Signal.Submit(new Replica.Op(value, completion)));
+    }
+
+    @Override
+    public List<Applied> applied() {
+        return List.of(view.tally().applied());
+    }
+
+    @Override
+    public int leader() {
+        return view.leads() ? view.number() : -1;
+    }
+
+    @Override
+    public void stopSilently(int replica) {
+        throw new IllegalStateException("fail-overs are measured in one JVM");
+    }
+
+    @Override
+    public boolean transferLeadership(int from) {
+        return false;
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}
