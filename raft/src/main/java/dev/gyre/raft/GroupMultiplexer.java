@@ -19,7 +19,6 @@ import dev.gyre.raft.wire.RaftWire.RaftHeartbeatAck;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +52,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private final Timer turnEnd;
     private final Map<String, Group<?>> groups = new TreeMap<>();
     /** The same, for the look-up that each message needs. */
-    private final Map<String, Group<?>> byName = new HashMap<>();
+    private final Map<String, Group<?>> byName = new LinkedHashMap<>();
 
     private final Map<String, GroupBootstrap<?>> entrances = new TreeMap<>();
     private final ArrayDeque<Group<?>> waiting = new ArrayDeque<>();
