@@ -37,6 +37,9 @@ final class MakeRelease {
     /** A job that was killed, too: its last snapshot has only what has changed since the one before. From format 2 on. */
     static final String CHANGED_JOB = "changed-job.zip";
 
+    /** A savepoint, and the output up to it. From format 5 on. */
+    static final String SAVEPOINT = "savepoint.zip";
+
     static final String STREAM_COUNT = "stream-count.zip";
 
     /** Beside the folders of a job: its lines when nothing interrupts it. */
@@ -65,6 +68,7 @@ final class MakeRelease {
         store(release.resolve(KILLED_JOB), folder -> killedJob(Sales::job, folder, 60, 90, 110));
         store(release.resolve(CHANGED_JOB), folder -> killedJob(Cards::job, folder, 100, 110, 115));
         store(release.resolve(COMPLETE_JOB), MakeRelease::completeJob);
+        store(release.resolve(SAVEPOINT), MakeRelease::savepoint);
         store(release.resolve(STREAM_COUNT), MakeRelease::streamCount);
     }
 
@@ -212,6 +216,21 @@ final class MakeRelease {
         try (var running =
                 start(Sales::job, new Orders(FIRST_ORDERS), TextFiles.transactional(output(folder)), folder)) {
             running.await();
+        }
+    }
+
+    private static void savepoint(Path folder) throws Exception {
+        expect(Sales::job, folder);
+        var orders = new Orders(FIRST_ORDERS, ORDERS);
+        try (var running = LocalJob.start(
+                Sales.job(orders, TextFiles.transactional(output(folder))), LocalJob.Settings.workers(3))) {
+            awaitRead(orders);
+            var answer = running.suspend()
+                    .thenCompose(suspended -> running.savepoint(folder.resolve("savepoint")))
+                    .join();
+            if (!(answer instanceof Answer.Done)) {
+                throw new IllegalStateException("there is no savepoint: " + answer);
+            }
         }
     }
 

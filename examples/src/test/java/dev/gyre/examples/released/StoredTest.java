@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +97,28 @@ class StoredTest {
         Archive.unpack(release.resolve(MakeRelease.CHANGED_JOB), folder);
         goOn(Cards::job);
         assertThat(MakeRelease.lines(folder)).isEqualTo(expected());
+    }
+
+    @ParameterizedTest
+    @MethodSource(RELEASES)
+    void newJobStartsFromASavepoint(Path release) throws Exception {
+        assumeThat(release.resolve(MakeRelease.SAVEPOINT))
+                .as("what this format does not have")
+                .exists();
+        Archive.unpack(release.resolve(MakeRelease.SAVEPOINT), folder);
+        var before = MakeRelease.lines(folder);
+        try (var parts = Files.newDirectoryStream(MakeRelease.output(folder), "part-*")) {
+            for (var part : parts) {
+                Files.delete(part); // a job that began from nothing would write these lines again
+            }
+        }
+        goOn((orders, lines) -> Sales.job(orders, lines).startingFrom(folder.resolve("savepoint")));
+
+        assertThat(before).isNotEmpty();
+        assertThat(Stream.concat(before.stream(), MakeRelease.lines(folder).stream())
+                        .sorted()
+                        .toList())
+                .isEqualTo(expected());
     }
 
     /** What a window makes of records that come behind the end of a job is not promised; what it has made before is. */
