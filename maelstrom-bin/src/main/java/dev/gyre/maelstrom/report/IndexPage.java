@@ -10,7 +10,7 @@ public final class IndexPage {
     private static final String STYLE = """
             body{margin:0;font:15px/1.5 FONT;color:INK;background:#f4f6f8}
             main{max-width:1080px;margin:0 auto;padding:24px 20px 60px}
-            section{background:#fff;border:1px solid GRID;border-radius:8px;padding:16px 20px;margin:0 0 18px}
+            section{background:#fff;border:1px solid GRID;border-radius:8px;padding:16px 20px;margin:0 0 18px;overflow-x:auto}
             h1{font-size:22px;margin:0 0 4px}
             h2{font-size:16px;margin:0 0 8px}
             .verdict{border-left:8px solid}
