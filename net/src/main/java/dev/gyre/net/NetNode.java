@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -57,6 +58,7 @@ public final class NetNode<M, S> implements AutoCloseable {
     private final PayloadTypes<M> types;
     private final ServiceFactory<M, S> factory;
     private final Inbox<InboundMessage> inbox = new Inbox<>(INBOX_MESSAGES);
+    private final Semaphore roomForSignals = new Semaphore(INBOX_MESSAGES);
     private final Door door = new Door();
     private final ConnectionManager wire;
     private final InProcessCalls<M> calls;
@@ -125,10 +127,24 @@ public final class NetNode<M, S> implements AutoCloseable {
         return calls.call(payload, timeout);
     }
 
-    /** Brings something into the service as one of its signals: the result of another thread, for instance. Not when the node has ended. */
+    /**
+     * Brings something into the service as one of its signals: the result of another thread, for instance. Does nothing when the node has ended. While 65,536 signals are waiting for the node, the calling thread waits too.
+     */
     public void signal(S signal) {
         var signals = ready.join();
-        inbox.perform(() -> signals.send(signal));
+        if (Thread.currentThread().equals(thread)) {
+            inbox.perform(() -> signals.send(signal)); // it would wait for itself
+            return;
+        }
+        roomForSignals.acquireUninterruptibly();
+        if (ended.isDone()) {
+            roomForSignals.release(); // for the next thread that waits
+            return;
+        }
+        inbox.perform(() -> {
+            roomForSignals.release();
+            signals.send(signal);
+        });
     }
 
     /** How the node is connected. */
@@ -207,6 +223,7 @@ public final class NetNode<M, S> implements AutoCloseable {
             ready.completeExceptionally(cause);
             ended.completeExceptionally(cause);
         }
+        roomForSignals.release();
     }
 
     private void live() throws InterruptedException {

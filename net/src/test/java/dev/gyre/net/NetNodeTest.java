@@ -8,10 +8,12 @@ import static org.mockito.Mockito.when;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Service;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -90,6 +92,23 @@ class NetNodeTest {
                         .isEqualTo(new Outcome.Ok<>(
                                 new Msg.EchoOk("early", n1.status().node())));
             }
+        }
+    }
+
+    @Test
+    void threadThatSignalsWaitsForASlowNodeAndNotForOneThatHasEnded() throws Exception {
+        var stuck = new CompletableFuture<Void>();
+        Service<Msg, String> service = (event, network) -> stuck.join();
+        try (var node = NetNode.start(NetSettings.of("n0").listeningAt("localhost:0"), Msg.class, () -> service)) {
+            var sender = Thread.ofPlatform().daemon().start(() -> {
+                for (int i = 0; i < 200_000; i++) {
+                    node.signal("more");
+                }
+            });
+            Awaitility.await().until(() -> sender.getState() == Thread.State.WAITING);
+            assertThat(node.stop(Duration.ofMillis(1))).isFalse();
+            stuck.complete(null);
+            assertThat(sender.join(Duration.ofSeconds(30))).isTrue();
         }
     }
 
