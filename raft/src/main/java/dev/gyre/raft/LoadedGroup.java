@@ -24,7 +24,7 @@ final class LoadedGroup<E> {
     final Proposals<E> proposals;
     Notice.LeadershipChanged leadership;
 
-    /** The last input of the core, if that was a heartbeat and all that came of it was an answer. */
+    /** The last input of the core, if that was a heartbeat and all that came of it was a confirmation. */
     private Message.@Nullable Heartbeat<Proposal<E>> last;
 
     private Message.@Nullable Heartbeat<Proposal<E>> waiting;
@@ -43,7 +43,8 @@ final class LoadedGroup<E> {
             core.step(new Input.Received<>(before), waitingNanos); // it was answered
         }
         var output = core.step(input, nowNanos);
-        last = input instanceof Input.Received<Proposal<E>>(Message.Heartbeat<Proposal<E>> beat) && isAnswer(output)
+        last = input instanceof Input.Received<Proposal<E>>(Message.Heartbeat<Proposal<E>> beat)
+                        && onlyConfirms(output, beat)
                 ? beat
                 : null;
         return output;
@@ -60,9 +61,11 @@ final class LoadedGroup<E> {
         waiting = last;
     }
 
-    private static boolean isAnswer(Output<?> output) {
+    /** A deposed leader gets an answer too, with the later term. That one confirms nothing. */
+    private static boolean onlyConfirms(Output<?> output, Message.Heartbeat<?> beat) {
         return output.send().size() == 1
-                && output.send().getFirst() instanceof Message.HeartbeatAck
+                && output.send().getFirst() instanceof Message.HeartbeatAck<?> ack
+                && ack.term() == beat.term()
                 && output.sendWhenDurable().isEmpty()
                 && output.write().isEmpty()
                 && output.committed().isEmpty()
