@@ -8,6 +8,7 @@ import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.operator.Terminal;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,7 +137,15 @@ public final class OperatorKit<T, O> {
     public boolean step() {
         renew();
         var items = exchange.step();
-        items.forEach(this::take);
+        try {
+            items.forEach(this::take);
+        } catch (RecordFailure failure) { // a test expects what its function has thrown
+            switch (failure.thrown()) {
+                case RuntimeException thrown -> throw thrown;
+                case Error thrown -> throw thrown;
+                default -> throw failure;
+            }
+        }
         return !items.isEmpty();
     }
 
