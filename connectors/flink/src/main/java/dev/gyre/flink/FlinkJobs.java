@@ -32,8 +32,11 @@ import org.apache.flink.streaming.runtime.partitioner.StreamPartitioner;
  * <p>Parallelism, state backend, checkpoints, restarts and deployment are Flink's, and set as for any job of Flink.
  */
 public final class FlinkJobs {
-    /** How often Flink compares how far partitions are, where some are to be held back. */
-    private static final Duration ALIGNED_EVERY = Duration.ofMillis(200);
+    /**
+     * Flink compares the times of partitions at an interval, and event time advances by {@code maxDrift} per interval at most: a long one slows a replay down. Each subtask sends a report per interval, so the interval
+     * grows with their number.
+     */
+    private static final Duration ALIGNMENT_INTERVAL_PER_SUBTASK = Duration.ofMillis(5);
 
     private final SharedJob shared;
     private final Job job;
@@ -110,7 +113,8 @@ public final class FlinkJobs {
         long drift = HostedSource.maxDrift(job.plan(), stage);
         var times = WatermarkStrategy.<Cargo>noWatermarks();
         if (drift < Long.MAX_VALUE) {
-            times = times.withWatermarkAlignment(job.name(), Duration.ofNanos(drift), ALIGNED_EVERY);
+            var interval = ALIGNMENT_INTERVAL_PER_SUBTASK.multipliedBy(Math.max(1, environment.getParallelism()));
+            times = times.withWatermarkAlignment(job.name(), Duration.ofNanos(drift), interval);
         }
         var read = environment.fromSource(new PartitionSource(shared, stage.index()), times, name, type);
         read.uid(Uids.ofSource(job, stage));
