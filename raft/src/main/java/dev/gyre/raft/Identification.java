@@ -79,14 +79,14 @@ final class Identification {
             return;
         }
         boolean hasLog = state.snapshot().last().index() > 0 || !state.entries().isEmpty();
-        boolean isWhole = storage.damages().isEmpty();
-        boolean isNamed = !storage.identity().equals(GroupIdentity.NONE);
-        take(storage.identity(), storage.identity().isCertain() || (hasLog && isWhole && !isNamed));
-        var last = newCore.status().last();
-        if (!last.isAtLeastAsUpToDateAs(own.learnsUpTo())
-                && own.learnsUpTo().isAtLeastAsUpToDateAs(newCore.lacksUpTo())) {
-            newCore.lacksUpTo(own.learnsUpTo());
+        var stored = storage.identity();
+        if (!newCore.status().last().isAtLeastAsUpToDateAs(stored.learnsUpTo())
+                && stored.learnsUpTo().isAtLeastAsUpToDateAs(newCore.lacksUpTo())) {
+            newCore.lacksUpTo(stored.learnsUpTo());
         }
+        boolean isWhole = storage.damages().isEmpty();
+        boolean isNamed = stored.namesGroup();
+        take(stored, stored.isCertain() || (hasLog && isWhole && !isNamed));
         var first = state.snapshot().membership();
         boolean isNew = !hasLog && isWhole && !isNamed && state.hardState().equals(HardState.INITIAL);
         // what an admitting group does instead is told in Entrance

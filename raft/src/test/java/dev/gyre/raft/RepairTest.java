@@ -22,6 +22,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disks that lose what they had synced: what was acknowledged comes back from the others, and no leader is elected that lacks it. */
 class RepairTest {
@@ -86,8 +88,9 @@ class RepairTest {
         return probes.at(node).raft().status().core().leadership().role() == RoleName.LEADER;
     }
 
-    @Test
-    void entryThatRottedAtTheEndOfALogIsTakenFromWhoHasIt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void entryThatRottedAtTheEndOfALogIsTakenFromWhoHasIt(boolean losesPledgeLater) {
         var probes = new Probe.All(List.of(OPTIONS));
         run(probes, run -> {
             propose(run, 1, "n0", 2);
@@ -103,6 +106,13 @@ class RepairTest {
                 run.inject(new Fault.Restart("n0"));
                 run.inject(new Fault.Restart("n2"));
             });
+            if (losesPledgeLater) {
+                run.after(Duration.ofSeconds(10), () -> {
+                    run.inject(new Fault.Crash("n0"));
+                    damages.put("n0", storage -> storage.delete("raft.pledge"));
+                    run.inject(new Fault.Restart("n0"));
+                });
+            }
             run.after(Duration.ofSeconds(12), () -> {
                 assertThat(probes.at("n0").raft().lacksUpTo().index()).isPositive();
                 assertThat(leads(probes, "n0") || leads(probes, "n2")).isFalse();

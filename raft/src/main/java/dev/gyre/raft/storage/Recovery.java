@@ -228,7 +228,8 @@ final class Recovery<E> implements SegmentWalk.Visitor {
     /** Where the log stands. */
     LogPosition mark() {
         var mark = replay.mark();
-        return mark.with(Pledge.later(mark.hardState(), pledge.hardState()));
+        return mark.with(Pledge.later(mark.hardState(), pledge.hardState()))
+                .with(mark.identity().learningUpTo(lacksUpTo));
     }
 
     /** Where the log ended once, if damage took a part of it that is needed; else {@link Position#START}. */
@@ -272,6 +273,9 @@ final class Recovery<E> implements SegmentWalk.Visitor {
     void putMended(ByteSink sink) {
         if (!damages.isEmpty() || !mark().hardState().equals(replay.mark().hardState())) {
             Records.putHardState(sink, mark().hardState());
+        }
+        if (!lacksUpTo.equals(Position.START)) {
+            Records.putIdentity(sink, mark().identity()); // the pledge tells of the loss too, but may be lost itself
         }
         if (isSnapshotLost) {
             Records.putSnapshot(sink, Records.SNAPSHOT_INSTALLED, mark().snapshot());
