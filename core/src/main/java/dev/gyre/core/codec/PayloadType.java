@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One record of a protocol and its name on the wire. Its reader and writer are made at first use: a node does not wait at
- * its start for what it may never need.
+ * its start for what it may never need. Nodes of one process share it.
  *
  * @param <M> a supertype of the record
  */
@@ -25,8 +25,8 @@ public final class PayloadType<M> {
     private final Class<? extends M> payloadClass;
     private final boolean isEmpty;
     private final Optional<FlatRecord> plain;
-    private @Nullable ObjectReader reader;
-    private @Nullable JsonSerializer<Object> fields;
+    private volatile @Nullable ObjectReader reader;
+    private volatile @Nullable JsonSerializer<Object> fields;
 
     PayloadType(String name, Class<? extends M> payloadClass) {
         this.name = name;

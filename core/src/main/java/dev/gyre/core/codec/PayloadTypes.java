@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param <M> the sealed interface
  */
 public final class PayloadTypes<M> {
+    private static final Cache MESSAGES = new Cache(SerializableTypes.OF_MESSAGES);
+    private static final Cache PARTS = new Cache(SerializableTypes.OF_PARTS);
+
     private final Class<M> protocol;
     private final SequencedMap<String, PayloadType<? extends M>> byName = new LinkedHashMap<>();
     private final Map<Class<?>, PayloadType<? extends M>> byClass = new HashMap<>();
@@ -36,14 +39,33 @@ public final class PayloadTypes<M> {
      *     the package of a record is closed to Jackson
      */
     public static <M> PayloadTypes<M> of(Class<M> protocol) {
-        return checked(protocol, SerializableTypes.OF_MESSAGES);
+        return MESSAGES.of(protocol);
     }
 
     /**
      * Records that are not messages, but parts of them, or stored: as {@link #of}, and these have no numbers of messages beside them.
      */
     public static <M> PayloadTypes<M> ofParts(Class<M> protocol) {
-        return checked(protocol, SerializableTypes.OF_PARTS);
+        return PARTS.of(protocol);
+    }
+
+    /** Reflection is slow, and a simulation starts thousands of nodes. */
+    private static final class Cache extends ClassValue<PayloadTypes<?>> {
+        private final Set<String> taken;
+
+        Cache(Set<String> taken) {
+            this.taken = taken;
+        }
+
+        @Override
+        protected PayloadTypes<?> computeValue(Class<?> protocol) {
+            return checked(protocol, taken);
+        }
+
+        @SuppressWarnings("unchecked") // each is kept under its own protocol
+        <M> PayloadTypes<M> of(Class<M> protocol) {
+            return (PayloadTypes<M>) get(protocol);
+        }
     }
 
     private static <M> PayloadTypes<M> checked(Class<M> protocol, Set<String> taken) {
