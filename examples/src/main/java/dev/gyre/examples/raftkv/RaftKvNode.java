@@ -51,8 +51,11 @@ public final class RaftKvNode extends ReplicatedNode<KvMessage, RaftKvNode.Store
             };
         }
 
-        /** A key as JSON. Called for each entry when a log is replayed, so texts, which most keys are, have a fast path. */
+        /** A key as JSON. Called for each entry when a log is replayed, so texts and integers, which most keys are, have a fast path. */
         private static String nameOf(JsonNode key) {
+            if (key.isIntegralNumber()) {
+                return key.asText();
+            }
             return key.isTextual()
                     ? '"' + String.valueOf(JsonStringEncoder.getInstance().quoteAsString(key.textValue())) + '"'
                     : key.toString();
