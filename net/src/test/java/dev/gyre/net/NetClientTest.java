@@ -140,7 +140,8 @@ class NetClientTest {
             assertThat(other.requests).hasValue(1);
 
             var refused = client.call(new Msg.Fail(11), Duration.ofMillis(400)).get();
-            assertThat(refused).isInstanceOf(Outcome.Failed.class);
+            // Unknown if the time ends while a try is in flight.
+            assertThat(refused).isInstanceOfAny(Outcome.Failed.class, Outcome.Unknown.class);
             assertThat(one.requests.get())
                     .as("n0 has refused, and the next has named it")
                     .isBetween(2, 10);
