@@ -137,10 +137,10 @@ gyre_unlock() {
     rm -rf "$1"
 }
 
-# Tells which module is being built, as the log of the build has it, until it is killed.
+# Tells which module is being built, as the log of the build has it, until it or its parent is killed.
 gyre_tell_progress() {
     said=
-    while sleep 1; do
+    while sleep 1 && kill -0 "$$" 2>/dev/null; do
         now=$(sed -n 's/^\[INFO\] Building \(.*[^ ]\)  *\[\([0-9]*\)\/\([0-9]*\)\]$/\1 (\2 of \3)/p' "$1" | tail -n 1)
         [ "$now" = "$said" ] || echo "gyre: building $now" >&2
         said=$now
@@ -164,11 +164,12 @@ run the build elsewhere: mvn package -DskipTests in $gyre_home/.."
         : >"$gyre_work/build.log"
         gyre_tell_progress "$gyre_work/build.log" </dev/null >/dev/null &
         teller=$!
-        trap 'kill "$teller" 2>/dev/null; gyre_unlock "$lock"' EXIT
+        # Not SIGTERM: a subshell that has just been forked still has our trap, and loses that signal.
+        trap 'kill -9 "$teller" 2>/dev/null; gyre_unlock "$lock"' EXIT
         built=0
         (cd "$gyre_home/.." && mvn -B -ntp package -Dmaven.test.skip=true -pl maelstrom-bin -am) \
             >"$gyre_work/build.log" 2>&1 </dev/null || built=$?
-        kill "$teller" 2>/dev/null
+        kill -9 "$teller" 2>/dev/null
         wait "$teller" 2>/dev/null
         trap 'gyre_unlock "$lock"' EXIT
         if [ "$built" != 0 ]; then
