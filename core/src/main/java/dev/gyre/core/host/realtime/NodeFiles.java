@@ -1,5 +1,6 @@
 package dev.gyre.core.host.realtime;
 
+import dev.gyre.core.MemoryStorage;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import java.util.function.Consumer;
@@ -40,6 +41,11 @@ final class NodeFiles implements AutoCloseable {
             storage = opened;
         }
         return opened;
+    }
+
+    /** Returns whether the node uses files, and they are not just in memory. */
+    boolean isOnDisk() {
+        return files != null && !(files instanceof MemoryStorage);
     }
 
     /** Whether a sync or a long work is under way, or its end has not been taken yet. */

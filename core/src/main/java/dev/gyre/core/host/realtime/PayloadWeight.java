@@ -66,17 +66,19 @@ public final class PayloadWeight {
         if (depth > MAX_DEPTH) {
             return 0;
         }
-        if (value
-                instanceof
-                Record record) { // with the next one nearly all that there is, and tested faster than in a switch
+        // These three are nearly all that there is, and are tested faster than in a switch.
+        if (value instanceof Record record) {
             return SHAPES.get(record.getClass()).bytes(record, depth);
         }
         if (value instanceof String text) {
             return TEXT_BYTES + text.length();
         }
+        if (value instanceof byte[] array) {
+            return (long) OBJECT_BYTES + array.length;
+        }
         return switch (value) {
             case null -> 0;
-            case byte[] array -> OBJECT_BYTES + array.length;
+
             case ByteBuffer buffer -> OBJECT_BYTES + buffer.capacity();
             case Collection<?> all -> OBJECT_BYTES + all.size() * (REFERENCE_BYTES + average(all, depth));
             case Map<?, ?> map ->

@@ -63,6 +63,7 @@ public final class RealTimeNode implements AutoCloseable {
     private final RandomGenerator random;
     private final NodeLoop loop;
     private final AdaptiveSpin vigil;
+    private final GroupCommitDelay groupCommit;
     /** Something has come since the node slept last: more is likely to. */
     private boolean hasHeard;
 
@@ -90,6 +91,7 @@ public final class RealTimeNode implements AutoCloseable {
                 ^ Long.rotateLeft(setup.id.hashCode(), 16));
         this.loop = new NodeLoop(new Port(), setup.id, setup.nodeIds, setup.arguments);
         this.vigil = new AdaptiveSpin(setup.spin.toNanos());
+        this.groupCommit = new GroupCommitDelay(RealTimeNode::nowNanos, inbox::isEmpty);
     }
 
     /** Makes the node's service. What the factory throws, this throws. */
@@ -110,7 +112,7 @@ public final class RealTimeNode implements AutoCloseable {
      */
     public void live() throws InterruptedException {
         while (!inbox.isKilled()) {
-            int taken = takeMessages() + takeActions();
+            int taken = takeBatch();
             loop.runDueTimers();
             if (inbox.isStopping() && end != End.LEAVING) {
                 worksEndNanos = Math.min(worksEndNanos, nowNanos() + WORK_PATIENCE_NANOS);
@@ -146,10 +148,27 @@ public final class RealTimeNode implements AutoCloseable {
         }
     }
 
-    /** Returns 0 only when there is no message. */
-    private int takeMessages() {
-        int taken = 0;
+    private int takeBatch() {
         long endNanos = nowNanos() + BATCH_NANOS;
+        int taken = 0;
+        do {
+            taken += takeMessages(endNanos) + takeActions();
+        } while (taken > 0 && taken < BATCH_MESSAGES && mayDelaySync(endNanos) && groupCommit.awaitMore(taken));
+        return taken;
+    }
+
+    /** Returns whether the turn has time left, and looks as if it will end with an fsync: a timer is due at a node with a disk. */
+    private boolean mayDelaySync(long endNanos) {
+        if (!files.isOnDisk() || inbox.isKilled()) {
+            return false;
+        }
+        long now = nowNanos();
+        return now < endNanos && loop.nextDeadlineNanos() <= now;
+    }
+
+    /** Returns 0 only when there is no message. */
+    private int takeMessages(long endNanos) {
+        int taken = 0;
         do {
             var message = transport.poll();
             if (message == null) {
