@@ -1,6 +1,7 @@
 package dev.gyre.core.codec;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ValueNode;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Array;
@@ -29,12 +30,14 @@ public final class RecordShape {
     };
 
     private final List<Part> parts;
+    private final Part[] required;
     /** Whether all that it refers to can never change, by the types alone. */
     private final boolean isFixed;
 
     /** @param isRequired it is an object, and not {@code @Nullable} */
     private record Part(String name, Method accessor, boolean isRequired, boolean isFixed) {
-        @Nullable Object of(Object value) {
+        @Nullable
+        Object of(Object value) {
             try {
                 return accessor.invoke(value);
             } catch (ReflectiveOperationException e) {
@@ -55,6 +58,7 @@ public final class RecordShape {
             }
         }
         parts = List.copyOf(found);
+        required = found.stream().filter(Part::isRequired).toArray(Part[]::new);
         isFixed = parts.stream().allMatch(Part::isFixed);
     }
 
@@ -80,8 +84,8 @@ public final class RecordShape {
      * @throws IllegalArgumentException with the name of the component
      */
     public static void requireComplete(Object payload) {
-        for (var part : ALL.get(payload.getClass()).parts) {
-            if (part.isRequired && part.of(payload) == null) {
+        for (var part : ALL.get(payload.getClass()).required) {
+            if (part.of(payload) == null) {
                 throw new IllegalArgumentException("\"" + part.name + "\" of "
                         + payload.getClass().getName()
                         + " is null, and who reads it would refuse it: give it a value, or mark it @Nullable");
@@ -111,13 +115,14 @@ public final class RecordShape {
 
     /** What a value is now, for a later {@link #changed}: the value itself when it can never change. */
     public static @Nullable Object frozen(@Nullable Object value) {
+        if (value instanceof String || value instanceof Number || value instanceof ValueNode) {
+            return value;
+        }
         if (value instanceof Record record) {
             var shape = ALL.get(record.getClass());
             return shape.isFixed ? record : shape.frozenParts(record);
         }
         return switch (value) {
-            case String text -> text;
-            case Number number -> number;
             case Collection<?> all -> frozenAll(all);
             case Map<?, ?> map -> List.of(frozenAll(map.keySet()), frozenAll(map.values()));
             case Optional<?> optional -> frozen(optional.orElse(null));
@@ -138,7 +143,7 @@ public final class RecordShape {
     private List<@Nullable Object> frozenParts(Record record) {
         List<@Nullable Object> copy = new ArrayList<>(parts.size());
         for (var part : parts) {
-            copy.add(frozen(part.of(record)));
+            copy.add(part.isFixed ? null : frozen(part.of(record)));
         }
         return copy;
     }
@@ -158,7 +163,7 @@ public final class RecordShape {
      * @return nothing when all are
      */
     public static Optional<String> changed(Object payload, @Nullable Object before) {
-        if (payload instanceof Record && ALL.get(payload.getClass()).isFixed) {
+        if (before instanceof Record) { // only one that cannot change is kept as it is
             return Optional.empty();
         }
         var now = frozen(payload);

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +67,7 @@ public final class NodeLoop {
     private final ServiceErrorLog defects;
     private final Map<String, NodePart<?, ?>> routes = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> signals = new ArrayDeque<>();
+    private final Runnable signalDelivery = this::deliverSignals;
     private @Nullable Message<?> current;
     private final List<Farewell> farewells = new ArrayList<>();
     private int openFarewells;
@@ -198,7 +200,7 @@ public final class NodeLoop {
 
     /** Fires the timers that are due; those that are set meanwhile are left for the next call. */
     public void runDueTimers() {
-        timers.runDue(this::deliverSignals);
+        timers.runDue(signalDelivery);
     }
 
     /** Runs what something outside has set off, such as a sync that is done. */
@@ -222,16 +224,22 @@ public final class NodeLoop {
     }
 
     /** The request at hand, if the node is serving one. */
-    @Nullable Message<?> current() {
+    @Nullable
+    Message<?> current() {
         return current;
     }
 
     /** Runs a step or a callback, and answers for what it throws to the request that it serves, if it serves one. */
     void guard(@Nullable Message<?> request, Runnable action) {
+        guard(request, Runnable::run, action);
+    }
+
+    /** The same for an action with an argument, which spares each event a lambda. */
+    <T> void guard(@Nullable Message<?> request, Consumer<T> action, T argument) {
         var outer = current;
         current = request;
         try {
-            action.run();
+            action.accept(argument);
         } catch (InvariantViolation | StorageException e) {
             throw e;
         } catch (RpcError e) {

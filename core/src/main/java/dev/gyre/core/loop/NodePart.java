@@ -18,17 +18,20 @@ import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.PayloadTypes;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** One part of a node: its own service or an embedded one, with the protocol, timers and signals that are its alone. */
 final class NodePart<M, S> implements NodeContext<M, S>, Timers<S>, EventSender<S> {
     private final NodeLoop node;
     private final PayloadTypes<M> types;
     private final Network<M> network;
-    private Optional<Service<M, S>> service = Optional.empty();
+    private final Consumer<Event<M, S>> step = this::step;
+    private final Consumer<S> stepOrEnd = this::stepOrEnd;
+    private @Nullable Service<M, S> service;
 
     NodePart(NodeLoop node, PayloadTypes<M> types) {
         this.node = node;
@@ -37,7 +40,7 @@ final class NodePart<M, S> implements NodeContext<M, S>, Timers<S>, EventSender<
     }
 
     void start(Service<M, S> made) {
-        service = Optional.of(made);
+        service = made;
     }
 
     PayloadTypes<M> types() {
@@ -47,17 +50,18 @@ final class NodePart<M, S> implements NodeContext<M, S>, Timers<S>, EventSender<
     void receive(IncomingMessage incoming, M payload) {
         var body = new Body<>(incoming.msgId(), incoming.inReplyTo(), payload);
         var message = new Message<>(incoming.src(), incoming.dest(), body);
-        node.guard(message, () -> step(new Event.Received<>(message)));
+        node.guard(message, step, new Event.Received<>(message));
     }
 
     void deliver(Event<M, S> event) {
-        node.guard(null, () -> step(event));
+        node.guard(null, step, event);
     }
 
     private void step(Event<M, S> event) {
-        service.orElseThrow(() -> new IllegalStateException(
-                        "an event before the service was made: " + ServiceErrorLog.typeOf(event)))
-                .step(event, network);
+        if (service == null) {
+            throw new IllegalStateException("an event before the service was made: " + ServiceErrorLog.typeOf(event));
+        }
+        service.step(event, network);
     }
 
     @Override
@@ -114,7 +118,7 @@ final class NodePart<M, S> implements NodeContext<M, S>, Timers<S>, EventSender<
     public EventSender<S> vitalSignals() {
         return signal -> {
             node.requireOwnThread("vitalSignals().send");
-            node.signal(() -> node.guard(null, () -> stepOrEnd(signal)));
+            node.signal(() -> node.guard(null, stepOrEnd, signal));
         };
     }
 

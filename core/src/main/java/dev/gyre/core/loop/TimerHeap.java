@@ -10,46 +10,75 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <E> what is in it
  */
-final class TimerHeap<E extends TimerHeap.Entry<E>> {
-    /** Something with a place in a heap. */
-    abstract static class Entry<E> {
+public final class TimerHeap<E extends TimerHeap.Entry> {
+    /** Something with a place in a heap: by its deadline, and among equals by when it was added. */
+    public abstract static class Entry {
         private int place = -1;
+        private long deadline;
+        private long sequence;
 
-        /** Whether this is to come out before another; never true both ways. */
-        abstract boolean isBefore(E other);
+        /** The deadline with which it was added last. */
+        public final long deadline() {
+            return deadline;
+        }
+
+        /** Returns whether it is in a heap. */
+        public final boolean isActive() {
+            return place >= 0;
+        }
+
+        final long sequence() {
+            return sequence;
+        }
+
+        private boolean isBefore(Entry other) {
+            return deadline < other.deadline || (deadline == other.deadline && sequence < other.sequence);
+        }
     }
 
     private static final int FIRST_CAPACITY = 16;
 
-    private @Nullable Object[] entries = new @Nullable Object[FIRST_CAPACITY];
+    private @Nullable Entry[] entries = new @Nullable Entry[FIRST_CAPACITY];
     private int size;
+    private long added;
 
     /** The first of all, if there is one. */
-    @Nullable E first() {
-        return size == 0 ? null : at(0);
+    @SuppressWarnings("unchecked") // only add() brings entries in
+    public @Nullable E first() {
+        return (E) entries[0];
     }
 
-    @SuppressWarnings("unchecked") // only put() stores
-    private E at(int place) {
-        return (E) Objects.requireNonNull(entries[place]);
+    /** The sequence number of the next entry that is added. */
+    long nextSequence() {
+        return added;
     }
 
-    private void put(E entry, int place) {
-        Entry<E> placed = entry;
-        placed.place = place;
+    private Entry at(int place) {
+        return Objects.requireNonNull(entries[place]);
+    }
+
+    private void put(Entry entry, int place) {
+        entry.place = place;
         entries[place] = entry;
     }
 
-    void add(E entry) {
+    /** Adds an entry that is not in a heap. */
+    public void add(E entry, long deadline) {
+        Entry placed = entry;
+        placed.deadline = deadline;
+        placed.sequence = added++;
         if (size == entries.length) {
             entries = Arrays.copyOf(entries, 2 * size);
         }
         rise(entry, size++);
     }
 
-    /** Takes out an entry that is in here. */
-    void remove(E entry) {
-        Entry<E> removed = entry;
+    /** Takes out an entry, if it is in here. */
+    public void remove(E entry) {
+        if (!entry.isActive()) {
+            return;
+        }
+        Entry removed = entry;
         int place = removed.place;
         removed.place = -1;
         var last = at(--size);
@@ -63,7 +92,7 @@ final class TimerHeap<E extends TimerHeap.Entry<E>> {
         }
     }
 
-    private void rise(E entry, int from) {
+    private void rise(Entry entry, int from) {
         int place = from;
         while (place > 0) {
             int parent = (place - 1) / 2;
@@ -76,7 +105,7 @@ final class TimerHeap<E extends TimerHeap.Entry<E>> {
         put(entry, place);
     }
 
-    private void sink(E entry, int from) {
+    private void sink(Entry entry, int from) {
         int place = from;
         while (2 * place + 1 < size) {
             int child = 2 * place + 1;

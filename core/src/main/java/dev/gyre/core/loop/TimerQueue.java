@@ -13,7 +13,6 @@ final class TimerQueue {
     private final LongSupplier clock;
     private final Consumer<String> threadCheck;
     private final TimerHeap<Entry> entries = new TimerHeap<>();
-    private long sequence;
 
     /** @param threadCheck is told of each method of a timer that is called, and throws on the wrong thread */
     TimerQueue(LongSupplier clock, Consumer<String> threadCheck) {
@@ -46,7 +45,7 @@ final class TimerQueue {
     /** When the next timer is due, or {@link #NEVER}. */
     long nextDeadline() {
         var first = entries.first();
-        return first == null ? NEVER : first.deadline;
+        return first == null ? NEVER : first.deadline();
     }
 
     /**
@@ -59,8 +58,8 @@ final class TimerQueue {
             return;
         }
         long now = clock.getAsLong();
-        long next = sequence;
-        while (first != null && first.deadline <= now && first.sequence < next) {
+        long next = entries.nextSequence();
+        while (first != null && first.deadline() <= now && first.sequence() < next) {
             entries.remove(first);
             run(first, now);
             afterEach.run();
@@ -68,11 +67,11 @@ final class TimerQueue {
         }
     }
 
-    private static void run(Entry due, long now) {
-        due.isActive = false;
+    private void run(Entry due, long now) {
+
         if (due.isPeriodic) {
-            long missed = (now - due.deadline) / due.delay;
-            due.start(saturatedAdd(due.deadline + missed * due.delay, due.delay));
+            long missed = (now - due.deadline()) / due.delay;
+            entries.add(due, saturatedAdd(due.deadline() + missed * due.delay, due.delay));
         }
         due.action.run();
     }
@@ -82,13 +81,10 @@ final class TimerQueue {
         return ((a ^ sum) & (b ^ sum)) < 0 ? NEVER : sum;
     }
 
-    private final class Entry extends TimerHeap.Entry<Entry> implements Timer {
+    private final class Entry extends TimerHeap.Entry implements Timer {
         private final boolean isPeriodic;
         private final Runnable action;
         private long delay;
-        private long deadline;
-        private long sequence;
-        private boolean isActive;
 
         Entry(long delay, boolean isPeriodic, Runnable action) {
             this.delay = delay;
@@ -97,47 +93,23 @@ final class TimerQueue {
             reset();
         }
 
-        private void start(long newDeadline) {
-            deadline = newDeadline;
-            sequence = TimerQueue.this.sequence++;
-            isActive = true;
-            entries.add(this);
-        }
-
-        @Override
-        boolean isBefore(Entry other) {
-            return deadline < other.deadline || (deadline == other.deadline && sequence < other.sequence);
-        }
-
         @Override
         public void cancel() {
             threadCheck.accept("Timer.cancel");
-            stop();
-        }
-
-        private void stop() {
-            if (isActive) {
-                entries.remove(this);
-                isActive = false;
-            }
+            entries.remove(this);
         }
 
         @Override
         public void reset() {
             threadCheck.accept("Timer.reset");
-            stop();
-            start(saturatedAdd(clock.getAsLong(), delay));
+            entries.remove(this);
+            entries.add(this, saturatedAdd(clock.getAsLong(), delay));
         }
 
         @Override
         public void reset(Duration newDelay) {
             delay = nanos(newDelay, isPeriodic ? 1 : 0);
             reset();
-        }
-
-        @Override
-        public boolean isActive() {
-            return isActive;
         }
     }
 }

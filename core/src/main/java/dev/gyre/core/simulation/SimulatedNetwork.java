@@ -3,6 +3,7 @@ package dev.gyre.core.simulation;
 import dev.gyre.core.codec.RecordShape;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +29,7 @@ public final class SimulatedNetwork {
     private final Timeline timeline;
     private final RandomGenerator random;
     private final Observer observer;
-    private final SortedMap<String, Endpoint> endpoints = new TreeMap<>();
+    private final Map<String, Endpoint> endpoints = new LinkedHashMap<>();
     /** Nodes whose ids do not look like it. */
     private final Set<String> otherNodes = new TreeSet<>();
 
@@ -85,7 +86,7 @@ public final class SimulatedNetwork {
 
     /** Whether an id is a client's. */
     public static boolean isClient(String id) {
-        return id.startsWith("c");
+        return !id.isEmpty() && id.charAt(0) == 'c';
     }
 
     /** Whether an id is a node's: {@code n} and a number. */
@@ -127,7 +128,7 @@ public final class SimulatedNetwork {
     public void send(Letter letter) {
         if (!knows(letter.dest())) {
             throw new IllegalArgumentException(
-                    "nobody is called " + letter.dest() + "; there are " + endpoints.keySet());
+                    "nobody is called " + letter.dest() + "; there are " + new TreeSet<>(endpoints.keySet()));
         }
         long number = sent++;
         observer.sent(number, letter);
@@ -152,11 +153,12 @@ public final class SimulatedNetwork {
      * a wire shows.
      */
     private static void requireUnchanged(Letter letter, @Nullable Object sentPayload) {
-        RecordShape.changed(letter.payload(), sentPayload).ifPresent(component -> {
-            throw new IllegalStateException("\"" + component + "\" of the payload "
+        var component = RecordShape.changed(letter.payload(), sentPayload);
+        if (component.isPresent()) {
+            throw new IllegalStateException("\"" + component.get() + "\" of the payload "
                     + letter.payload().getClass().getName() + " was changed after it was sent (" + letter
                     + "): send a copy, as List.copyOf makes one");
-        });
+        }
     }
 
     private long delayNanos(Letter letter) {
@@ -175,7 +177,8 @@ public final class SimulatedNetwork {
             held.add(() -> deliver(number, letter));
             return;
         }
-        var refusal = cut(letter).or(() -> endpoint.refusal(letter));
+        var cut = cut(letter);
+        var refusal = cut.isPresent() ? cut : endpoint.refusal(letter);
         if (refusal.isPresent()) {
             observer.dropped(number, letter, refusal.get());
         } else {

@@ -201,6 +201,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         private final RandomGenerator random;
         private final long firstMessageId;
         private final NodeLoop loop;
+        private final Runnable runDueTimers;
         private Timeline.Handle wake = timeline.at(0, () -> {});
         private final Storage storage = disk.mount(this);
         private boolean isOver;
@@ -212,6 +213,8 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             this.random = random;
             this.firstMessageId = 1 + number * MESSAGES_A_LIFE;
             this.loop = new NodeLoop(this, identity.id, identity.nodeIds, identity.arguments);
+            Runnable timers = loop::runDueTimers;
+            this.runDueTimers = () -> advance(timers);
             wake.cancel();
         }
 
@@ -228,7 +231,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
                 wake.cancel();
                 long deadline = loop.nextDeadlineNanos();
                 if (deadline != Long.MAX_VALUE) {
-                    wake = timeline.at(clock.whenItShows(deadline), () -> advance(loop::runDueTimers));
+                    wake = timeline.at(clock.whenItShows(deadline), runDueTimers);
                 }
             }
         }

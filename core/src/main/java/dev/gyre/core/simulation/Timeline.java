@@ -1,16 +1,15 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.loop.TimerHeap;
 import java.util.OptionalLong;
-import java.util.PriorityQueue;
 
 /**
  * What is due, ordered by time, and among equals by the order of scheduling. Time goes where its driver moves it: in a
  * simulation from one due action to the next, elsewhere along with a real clock. For one thread.
  */
 public final class Timeline {
-    private final PriorityQueue<Due> queue = new PriorityQueue<>();
+    private final TimerHeap<Due> queue = new TimerHeap<>();
     private long nowNanos;
-    private long sequence;
 
     /** The time in nanoseconds since the beginning. */
     public long nowNanos() {
@@ -24,9 +23,9 @@ public final class Timeline {
      * @return a handle to cancel it with
      */
     public Handle at(long nanos, Runnable action) {
-        var handle = new Handle(action);
-        queue.add(new Due(Math.max(nanos, nowNanos), sequence++, handle));
-        return handle;
+        var due = new Due(action);
+        queue.add(due, Math.max(nanos, nowNanos));
+        return new Handle(queue, due);
     }
 
     /** Runs an action when a time in nanoseconds, at least 0, has passed. */
@@ -36,20 +35,19 @@ public final class Timeline {
 
     /** When the next action is due; nothing when none is. */
     public OptionalLong nextNanos() {
-        while (!queue.isEmpty() && queue.element().handle.isDone()) {
-            queue.remove();
-        }
-        return queue.isEmpty() ? OptionalLong.empty() : OptionalLong.of(queue.element().atNanos);
+        var next = queue.first();
+        return next == null ? OptionalLong.empty() : OptionalLong.of(next.deadline());
     }
 
     /** Jumps to the next action that is due by a time and runs it; or says that there is none. */
     public boolean runNext(long untilNanos) {
-        var next = nextNanos();
-        if (next.isEmpty() || next.getAsLong() > untilNanos) {
+        var next = queue.first();
+        if (next == null || next.deadline() > untilNanos) {
             return false;
         }
-        nowNanos = next.getAsLong();
-        queue.remove().handle.run();
+        nowNanos = next.deadline();
+        queue.remove(next);
+        next.action.run();
         return true;
     }
 
@@ -62,37 +60,32 @@ public final class Timeline {
         nowNanos = until;
     }
 
-    private record Due(long atNanos, long sequence, Handle handle) implements Comparable<Due> {
-        @Override
-        public int compareTo(Due other) {
-            return atNanos == other.atNanos
-                    ? Long.compare(sequence, other.sequence)
-                    : Long.compare(atNanos, other.atNanos);
+    private static final class Due extends TimerHeap.Entry {
+        private final Runnable action;
+
+        Due(Runnable action) {
+            this.action = action;
         }
     }
 
     /** Something that is due once, unless it is cancelled before. */
     public static final class Handle {
-        private final Runnable action;
-        private boolean isDone;
+        private final TimerHeap<Due> queue;
+        private final Due due;
 
-        private Handle(Runnable action) {
-            this.action = action;
+        private Handle(TimerHeap<Due> queue, Due due) {
+            this.queue = queue;
+            this.due = due;
         }
 
         /** Whether the action has run or was cancelled. */
         public boolean isDone() {
-            return isDone;
+            return !due.isActive();
         }
 
         /** Makes sure that the action does not run, if it has not yet. */
         public void cancel() {
-            isDone = true;
-        }
-
-        private void run() {
-            isDone = true;
-            action.run();
+            queue.remove(due);
         }
     }
 }
