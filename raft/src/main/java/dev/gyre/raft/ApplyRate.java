@@ -21,6 +21,10 @@ final class ApplyRate {
     /** What the node did besides, between the last two rounds of a backlog. */
     private long elsewhereNanos;
 
+    /** Means of the last rounds. Their quotient weighs a round by its events: one event that was held up must not make the next rounds short. */
+    private double roundTookNanos = FIRST_NANOS;
+
+    private double roundEvents = 1;
     private long eventNanos = FIRST_NANOS;
     /** With all else that the node does between two rounds of a backlog. */
     private long backlogEventNanos = FIRST_NANOS;
@@ -50,7 +54,9 @@ final class ApplyRate {
      * @param isMore whether more waited then
      */
     void taken(int count, long begunNanos, long endNanos, boolean isMore) {
-        eventNanos = mean(eventNanos, (endNanos - begunNanos) / count);
+        roundTookNanos += (endNanos - begunNanos - roundTookNanos) / ROUNDS_A_MEAN;
+        roundEvents += (count - roundEvents) / ROUNDS_A_MEAN;
+        eventNanos = Math.round(roundTookNanos / roundEvents);
         elsewhereNanos = isBacklog ? begunNanos - lastEndNanos : 0;
         backlogEventNanos = isBacklog ? mean(backlogEventNanos, (endNanos - lastEndNanos) / count) : eventNanos;
         lastEndNanos = endNanos;

@@ -15,9 +15,11 @@ final class DuplicateFilter {
 
     /** Whether a number, at least 0, has not come before; it has from now on. */
     boolean isNew(long number) {
-        if (number > highest) {
-            long from = Math.max(highest + 1, number - SIZE + 1);
-            for (long passed = from; passed <= number; passed++) {
+        if (number - SIZE >= highest) {
+            known.clear();
+            highest = number;
+        } else if (number > highest) {
+            for (long passed = highest + 1; passed <= number; passed++) {
                 known.clear(slot(passed));
             }
             highest = number;

@@ -41,6 +41,7 @@ final class Group<E> {
     private final WireMessages<E> wire;
     private final Counters counters = new Counters();
     private final DeferredSends<Proposal<E>> held = new DeferredSends<>(this::send);
+    private final CommitNotices<Proposal<E>> commitNotices;
     private final AdminOperations changes = new AdminOperations();
     private final Reads reads;
     final EventDelivery<E> delivery;
@@ -58,6 +59,7 @@ final class Group<E> {
     Group(RaftOptions<E> options, GroupMultiplexer part, LogStorage<Proposal<E>> log, Consumer<RaftEvent<E>> events) {
         this.options = options;
         this.part = part;
+        this.commitNotices = new CommitNotices<>(part, this::send);
         this.memory = part.logMemory().share(this::giveUpLog);
         this.wire = new WireMessages<>(options.group(), options.codec());
         this.reads = new Reads(options.settings().limits().maxWaitingReads());
@@ -207,6 +209,9 @@ final class Group<E> {
             return;
         }
         admission.heard(message);
+        if (message instanceof RaftWire.RaftForward || message instanceof RaftWire.RaftReadIndex) {
+            commitNotices.hasClients(src);
+        }
         switch (message) {
             case RaftWire.RaftForward forward
             when now != null -> now.proposals.forwarded(src, forward, now.leadership, admission);
@@ -238,7 +243,9 @@ final class Group<E> {
         beginning.tell(now.core, disk);
         now.proposals.expire(nanos);
         now.proposals.repeat(now.leadership, nanos);
-        reads.expire(nanos, admission::whyNoRead);
+        if (!reads.isEmpty()) {
+            reads.expire(nanos, admission::whyNoRead);
+        }
         admission.caughtUp();
         if (ticks.takeTick(now.leadership, now.core.nextDeadlineNanos())) {
             step(new Input.Tick<>());
@@ -265,12 +272,12 @@ final class Group<E> {
         awaitsTurnEnd = false;
         var now = running;
         if (now != null) {
-            if (!departure.isHandingOver()) {
+            if (now.proposals.isAnyQueued() && !departure.isHandingOver()) {
                 now.proposals.flush(
                         now.leadership,
                         values -> step(new Input.Propose<>(values)).orElseThrow());
             }
-            if (now.leadership.leader().isPresent()) {
+            if (reads.isAnyWaiting() && now.leadership.leader().isPresent()) {
                 reads.flush(ticket -> step(new Input.Read<>(ticket)));
             }
             disk.sync();
@@ -293,16 +300,29 @@ final class Group<E> {
         return output.answer();
     }
 
+    /** Loops, not lambdas: most lists are empty, and without the optimising compiler each lambda costs a call into the JVM. */
     private void carryOut(LoadedGroup<E> now, Output<Proposal<E>> output) {
         identification.stepped(output);
-        output.send().forEach(this::send);
-        output.chunks().forEach(this::send);
-        output.write().ifPresent(disk::write);
+        for (var message : output.send()) {
+            commitNotices.send(message);
+        }
+        for (var chunk : output.chunks()) {
+            send(chunk);
+        }
+        if (output.write().isPresent()) {
+            disk.write(output.write().get());
+        }
         held.add(output.afterToken(), output.sendWhenDurable());
-        output.restore().ifPresent(delivery::restore);
+        if (output.restore().isPresent()) {
+            delivery.restore(output.restore().get());
+        }
         delivery.entries(output.committed());
-        output.reads().forEach(this::decided);
-        output.notices().forEach(notice -> noticed(now, notice));
+        for (var read : output.reads()) {
+            decided(read);
+        }
+        for (var notice : output.notices()) {
+            noticed(now, notice);
+        }
         if (output.restore().isPresent()) {
             // A follower that lags may be sent one after the other, and make none itself meanwhile.
             deleteOldSnapshots(now);

@@ -174,25 +174,31 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
 
     @Override
     public void step(Event<RaftWire, Runnable> event, Network<RaftWire> network) {
-        vital(() -> {
-            switch (event) {
-                case Event.Signal<RaftWire, Runnable>(var action) -> action.run();
-                case Event.EndOfInput<RaftWire, Runnable> end ->
-                    groups.values().forEach(group -> group.departure.handOver());
-                case Event.Received<RaftWire, Runnable>(var message) -> received(message.src(), message.payload());
+        try {
+            if (event instanceof Event.Signal<RaftWire, Runnable>(var action)) {
+                action.run();
+            } else if (event instanceof Event.Received<RaftWire, Runnable>(var message)) {
+                received(message.src(), message.payload());
+            } else {
+                groups.values().forEach(group -> group.departure.handOver());
             }
-        });
+        } catch (RuntimeException e) {
+            throw fatalIfUnforeseen(e);
+        }
     }
 
     /** Does something of which no half may remain undone: an exception that nobody foresaw ends the node. */
     void vital(Runnable action) {
         try {
             action.run();
-        } catch (RpcError | StorageException | InvariantViolation foreseen) {
-            throw foreseen;
         } catch (RuntimeException e) {
-            throw new InvariantViolation("Raft at " + node.nodeId() + " failed: " + e, e);
+            throw fatalIfUnforeseen(e);
         }
+    }
+
+    private RuntimeException fatalIfUnforeseen(RuntimeException e) {
+        boolean isForeseen = e instanceof RpcError || e instanceof StorageException || e instanceof InvariantViolation;
+        return isForeseen ? e : new InvariantViolation("Raft at " + node.nodeId() + " failed: " + e, e);
     }
 
     /** What was sent, if it can be read; nothing has changed if it cannot. */
@@ -324,8 +330,10 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         }
         files.endTurn();
         logMemory.relieve(node::nowNanos);
-        beats.forEach((dest, gathered) -> node.network().send(dest, liveness.message(gathered)));
-        beats.clear();
+        if (!beats.isEmpty()) {
+            beats.forEach((dest, gathered) -> node.network().send(dest, liveness.message(gathered)));
+            beats.clear();
+        }
         if (outbox.nextTurn()) {
             startTurn();
         }

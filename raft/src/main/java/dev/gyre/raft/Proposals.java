@@ -85,7 +85,8 @@ final class Proposals<E> {
     /** Takes one, if it may; its fate is told later. */
     void propose(E value, AdmissionControl admission) {
         counters.proposals++;
-        var refusal = refusal(admission);
+        long now = part.node().nowNanos();
+        var refusal = refusal(admission, now);
         if (refusal.isPresent()) {
             givenUp.accept(new RaftEvent.ProposalFailed<>(value, refusal.get()));
             return;
@@ -96,31 +97,31 @@ final class Proposals<E> {
             givenUp.accept(new RaftEvent.ProposalFailed<>(value, tooLarge(bytes.length, max)));
             return;
         }
-        long deadline = part.node().nowNanos() + options.proposals().timeout().toNanos();
+        long deadline = now + options.proposals().timeout().toNanos();
         var same = options.codec().afterJourney(value, bytes);
         queue.add(new Proposal<>(self, open.add(same, deadline), same, bytes));
     }
 
-    private Optional<String> refusal(AdmissionControl admission) {
+    private Optional<String> refusal(AdmissionControl admission, long nowNanos) {
         if (isClosed) {
             return Optional.of(self + " ends: ask another node");
         }
         if (open.count() >= options.proposals().waitingMax()) {
             return Optional.of(open.count() + " proposals wait already");
         }
-        var refusal = open.count() < FEW ? Optional.<String>empty() : noAnswers();
+        var refusal = open.count() < FEW ? Optional.<String>empty() : noAnswers(nowNanos);
         return refusal.isPresent() ? refusal : admission.refusal();
     }
 
     /** What nobody will answer in time costs those who still could be answered: a node that is given more than it can take in would at last do nothing else. */
-    private Optional<String> noAnswers() {
+    private Optional<String> noAnswers(long nowNanos) {
         sinceLeaderTicket = open.oldestFrom(sinceLeaderTicket);
         var oldest = open.find(sinceLeaderTicket);
         if (oldest == null || oldest.stage == Stage.WAITING) {
             return Optional.empty();
         }
         long timeout = options.proposals().timeout().toNanos();
-        long age = part.node().nowNanos() - (oldest.deadlineNanos - timeout);
+        long age = nowNanos - (oldest.deadlineNanos - timeout);
         return age < timeout / WAITS_A_TIMEOUT
                 ? Optional.empty()
                 : Optional.of(open.count() + " proposals wait, the oldest for " + age / 1_000_000 + " ms");
@@ -247,6 +248,9 @@ final class Proposals<E> {
 
     /** Hands the oldest on again that the leader should have by now: a message may be lost, and of copies it takes one. */
     void repeat(Notice.LeadershipChanged leadership, long nowNanos) {
+        if (open.count() == 0) {
+            return;
+        }
         long since = nowNanos - options.settings().timing().electionTimeoutMinNanos();
         var late = new ArrayDeque<Proposal<E>>();
         open.sendAgain(since, leadership.term(), nowNanos, (value, ticket) -> late.add(again(value, ticket)));

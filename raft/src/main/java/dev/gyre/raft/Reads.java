@@ -36,6 +36,10 @@ final class Reads {
         return count;
     }
 
+    boolean isEmpty() {
+        return waiting.isEmpty() && asked.isEmpty() && confirmed.isEmpty();
+    }
+
     boolean isAnyWaiting() {
         return !waiting.isEmpty();
     }

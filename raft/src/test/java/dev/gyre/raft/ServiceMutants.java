@@ -26,7 +26,7 @@ final class ServiceMutants {
             new Mutant(
                     "durable is told before the sync",
                     "Group",
-                    "output.write().ifPresent(disk::write);",
+                    "disk.write(output.write().get());",
                     "output.write().ifPresent(write -> { disk.write(write); part.signal(() -> step(new"
                             + " Input.Persisted<>(write.token()))); });"),
             new Mutant(
@@ -101,8 +101,8 @@ final class ServiceMutants {
             new Mutant(
                     "entries go on from before a restored state",
                     "Group",
-                    "output.restore().ifPresent(delivery::restore);\n        delivery.entries(output.committed());",
-                    "delivery.entries(output.committed());\n        output.restore().ifPresent(delivery::restore);"),
+                    "delivery.restore(output.restore().get());\n        }\n        delivery.entries(output.committed());",
+                    "}\n delivery.entries(output.committed());\n output.restore().ifPresent(delivery::restore);"),
             new Mutant(
                     "entries are told while a state is still read",
                     "EventDelivery",

@@ -157,4 +157,17 @@ class SlowStateMachineTest {
                 "raft", 1, new Position(10, 1), 5_010, Entries.of(List.of(), OPTIONS.codec()), null));
         assertThat(admission.whyNoRead()).contains("n2 is behind: it has applied up to entry 10, and 5000 more");
     }
+
+    @Test
+    void oneEventThatWasHeldUpDoesNotShortenTheRoundsOfAFastService() {
+        var rate = new ApplyRate(HEARTBEAT);
+        for (int i = 0; i < 50; i++) {
+            rate.taken(64, 0, 6_400, false);
+        }
+
+        rate.taken(1, 0, 500_000, false);
+
+        assertThat(rate.roundMax(1)).isGreaterThan(64);
+        assertThat(rate.isSlow()).isFalse();
+    }
 }

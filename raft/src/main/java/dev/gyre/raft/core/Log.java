@@ -4,6 +4,7 @@ import dev.gyre.core.InvariantViolation;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +15,15 @@ final class Log<E> {
     private static final int INITIAL_CAPACITY = 16;
 
     private @Nullable Object[] ring = new @Nullable Object[INITIAL_CAPACITY];
+
+    /** Beside each entry, the value of {@link #endOffset} before it: the size of a range is a difference. */
+    private long[] offsets = new long[INITIAL_CAPACITY];
+
     private Position base;
     private long lastIndex;
-    private long bytes;
+
+    /** The bytes of all entries up to the last, also of those that were dropped at the front. */
+    private long endOffset;
 
     /** The slice made last: followers at the same place, and the write, share it. */
     private List<Entry<E>> slice = List.of();
@@ -42,7 +49,7 @@ final class Log<E> {
 
     /** Of all entries held, as they count. */
     long bytes() {
-        return bytes;
+        return bytesOf(base.index() + 1, lastIndex);
     }
 
     /** The term at an index from that of {@link #base} to the last. */
@@ -62,12 +69,15 @@ final class Log<E> {
     // The ring holds what append() put there, at the indices after base.
     @SuppressWarnings("unchecked")
     Entry<E> entryAt(long index) {
-        Entry<E> entry = index > base.index() && index <= lastIndex ? (Entry<E>) ring[slot(index)] : null;
-        if (entry == null) {
+        requireHeld(index);
+        return (Entry<E>) Objects.requireNonNull(ring[slot(index)]);
+    }
+
+    private void requireHeld(long index) {
+        if (index <= base.index() || index > lastIndex) {
             throw new InvariantViolation("entry " + index + " was asked for; the log holds those after " + base.index()
                     + " up to " + lastIndex);
         }
-        return entry;
     }
 
     void append(Entry<E> entry) {
@@ -80,14 +90,14 @@ final class Log<E> {
         }
         ring[slot(entry.index())] = entry;
         lastIndex = entry.index();
-        bytes += entry.countedBytes();
+        offsets[slot(lastIndex)] = endOffset;
+        endOffset += entry.countedBytes();
     }
 
     /** Drops the entries from {@code index} on. */
     void truncateFrom(long index) {
-        for (long i = index; i <= lastIndex; i++) {
-            drop(i);
-        }
+        endOffset -= bytesOf(index, lastIndex);
+        drop(index, lastIndex);
         lastIndex = Math.min(lastIndex, index - 1);
         slice = List.of();
     }
@@ -96,9 +106,7 @@ final class Log<E> {
     void dropUpTo(long index) {
         if (index > base.index()) {
             var next = new Position(index, termAt(index));
-            for (long i = base.index() + 1; i <= index; i++) {
-                drop(i);
-            }
+            drop(base.index() + 1, index);
             base = next;
         }
     }
@@ -127,8 +135,8 @@ final class Log<E> {
     // The array holds entries only, and is not seen by anyone else.
     @SuppressWarnings("unchecked")
     private List<Entry<E>> copy(long first, long last) {
-        entryAt(first);
-        entryAt(last);
+        requireHeld(first);
+        requireHeld(last);
         var array = new Object[(int) (last - first + 1)];
         int from = slot(first);
         int untilWrap = Math.min(array.length, ring.length - from);
@@ -139,13 +147,11 @@ final class Log<E> {
 
     /** The last index of a batch from {@code first} on: as many as fit in {@code maxBytes}, but at least one. */
     long batchEnd(long first, long maxBytes) {
+        if (bytesOf(first, lastIndex) <= maxBytes) {
+            return lastIndex;
+        }
         long end = first;
-        long size = entryAt(first).countedBytes();
-        while (end < lastIndex) {
-            size += entryAt(end + 1).countedBytes();
-            if (size > maxBytes) {
-                break;
-            }
+        while (end < lastIndex && bytesOf(first, end + 1) <= maxBytes) {
             end++;
         }
         return end;
@@ -153,11 +159,12 @@ final class Log<E> {
 
     /** The bytes of the entries from {@code first} to {@code last}. */
     long bytesOf(long first, long last) {
-        long sum = 0;
-        for (long i = first; i <= last; i++) {
-            sum += entryAt(i).countedBytes();
+        if (last < first) {
+            return 0;
         }
-        return sum;
+        requireHeld(first);
+        requireHeld(last);
+        return (last == lastIndex ? endOffset : offsets[slot(last + 1)]) - offsets[slot(first)];
     }
 
     /**
@@ -178,9 +185,10 @@ final class Log<E> {
         return new Position(low, termAt(low));
     }
 
-    private void drop(long index) {
-        bytes -= entryAt(index).countedBytes();
-        ring[slot(index)] = null;
+    private void drop(long first, long last) {
+        for (long i = first; i <= last; i++) {
+            ring[slot(i)] = null;
+        }
     }
 
     /** The capacity is a power of two. */
@@ -190,9 +198,12 @@ final class Log<E> {
 
     private void grow() {
         var wider = new @Nullable Object[ring.length * 2];
+        var widerOffsets = new long[wider.length];
         for (long i = base.index() + 1; i <= lastIndex; i++) {
             wider[(int) i & (wider.length - 1)] = ring[slot(i)];
+            widerOffsets[(int) i & (wider.length - 1)] = offsets[slot(i)];
         }
         ring = wider;
+        offsets = widerOffsets;
     }
 }

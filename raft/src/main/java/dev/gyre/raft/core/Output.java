@@ -39,12 +39,12 @@ public final class Output<E> {
 
     /** Messages that may be sent at once. */
     public List<Message<E>> send() {
-        return Collections.unmodifiableList(send);
+        return view(send);
     }
 
     /** Parts of a snapshot to read and send. */
     public List<ChunkToSend> chunks() {
-        return Collections.unmodifiableList(chunks);
+        return view(chunks);
     }
 
     /** What to make durable. */
@@ -54,7 +54,7 @@ public final class Output<E> {
 
     /** Messages that promise what {@link #afterToken} makes true. */
     public List<Message<E>> sendWhenDurable() {
-        return Collections.unmodifiableList(sendWhenDurable);
+        return view(sendWhenDurable);
     }
 
     /** The write that must be durable, with all before it, before {@link #sendWhenDurable}; 0 if there was none so far. */
@@ -74,17 +74,21 @@ public final class Output<E> {
 
     /** Reads that are decided. */
     public List<ReadOutcome> reads() {
-        return Collections.unmodifiableList(reads);
+        return view(reads);
     }
 
     /** What else has happened. */
     public List<Notice> notices() {
-        return Collections.unmodifiableList(notices);
+        return view(notices);
     }
 
     /** The answer to a proposal, transfer or change. */
     public Optional<Answer> answer() {
         return Optional.ofNullable(answer);
+    }
+
+    private static <T> List<T> view(List<T> list) {
+        return list.isEmpty() ? Collections.emptyList() : Collections.unmodifiableList(list);
     }
 
     private static <T> List<T> added(List<T> list, T element) {

@@ -61,6 +61,9 @@ final class RemovedPeers<E> {
 
     /** Forgets who knows it, and who does not answer. */
     void advance() {
+        if (all.isEmpty()) {
+            return;
+        }
         all.entrySet().removeIf(entry -> {
             var leaving = entry.getValue();
             var peer = peers.find(entry.getKey());

@@ -178,7 +178,7 @@ public final class RaftLog<E> implements LogStorage<E> {
             Records.putTruncate(batch.bytes.sink(), write.truncateFrom());
             mark = mark.cutTo(write.truncateFrom() - 1);
         }
-        write.entries().forEach(this::append);
+        append(write.entries());
         if (batch.bytes.recordBytes() > Frame.MAX_PAYLOAD_BYTES - Frame.HEADER_BYTES) {
             throw new IllegalArgumentException("a batch has " + batch.bytes.recordBytes() + " bytes: sync more often");
         }
@@ -193,15 +193,21 @@ public final class RaftLog<E> implements LogStorage<E> {
         Objects.requireNonNull(pledges).membersChangeAt(snapshot.last().index());
     }
 
-    private void append(Entry<E> entry) {
-        if (entry.index() != mark.lastIndex() + 1) {
-            throw new IllegalArgumentException("entry " + entry.index() + " is to follow entry " + mark.lastIndex());
+    private void append(List<Entry<E>> entries) {
+        long last = mark.lastIndex();
+        for (var entry : entries) {
+            if (entry.index() != last + 1) {
+                throw new IllegalArgumentException("entry " + entry.index() + " is to follow entry " + last);
+            }
+            last++;
+            Records.putEntry(batch.bytes.sink(), entry, codec);
+            if (entry instanceof Entry.Configuration) {
+                Objects.requireNonNull(pledges).membersChangeAt(last);
+            }
         }
-        Records.putEntry(batch.bytes.sink(), entry, codec);
-        if (entry instanceof Entry.Configuration) {
-            Objects.requireNonNull(pledges).membersChangeAt(entry.index());
+        if (!entries.isEmpty()) {
+            mark = mark.endingAt(new Position(last, entries.getLast().term()));
         }
-        mark = mark.endingAt(new Position(entry.index(), entry.term()));
     }
 
     @Override
@@ -368,15 +374,19 @@ public final class RaftLog<E> implements LogStorage<E> {
     }
 
     private void whenSynced(List<Promise<Storage.Synced>> syncs, Runnable action) {
-        Promise.all(syncs).whenDone(outcomes -> {
-            for (var outcome : outcomes.orThrow()) {
-                if (!(outcome instanceof Outcome.Ok)) {
-                    hasEnded = true;
-                    throw segments.failedSync(outcome);
-                }
+        for (var sync : syncs) {
+            if (!sync.isDone()) {
+                sync.whenDone(outcome -> whenSynced(syncs, action));
+                return;
             }
-            action.run();
-        });
+        }
+        for (var sync : syncs) {
+            if (!(sync.outcome() instanceof Outcome.Ok)) {
+                hasEnded = true;
+                throw segments.failedSync(sync.outcome());
+            }
+        }
+        action.run();
     }
 
     private void giveUpCovered(long index) {

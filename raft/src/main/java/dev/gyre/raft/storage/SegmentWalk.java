@@ -153,6 +153,9 @@ final class SegmentWalk {
          */
         private boolean isUnused() {
             int zeros = 0;
+            while (at + zeros <= bytes.limit() - Long.BYTES && bytes.getLong(at + zeros) == 0) {
+                zeros += Long.BYTES;
+            }
             while (at + zeros < bytes.limit() && bytes.get(at + zeros) == 0) {
                 zeros++;
             }

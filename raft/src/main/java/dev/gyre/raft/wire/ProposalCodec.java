@@ -4,6 +4,7 @@ import dev.gyre.raft.storage.EntryCodec;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -41,11 +42,15 @@ public final class ProposalCodec<E> implements EntryCodec<Proposal<E>> {
     }
 
     /** One text for all entries that were proposed at a node, and not one for each. */
-    private String shared(String name) {
-        if (origins.size() >= MAX_SHARED_ORIGINS) {
-            origins.clear();
+    private String shared(byte[] name) {
+        if (!Arrays.equals(name, originBytes)) {
+            if (origins.size() >= MAX_SHARED_ORIGINS) {
+                origins.clear();
+            }
+            origin = origins.computeIfAbsent(new String(name, StandardCharsets.UTF_8), same -> same);
+            originBytes = name;
         }
-        return origins.computeIfAbsent(name, same -> same);
+        return origin;
     }
 
     @Override
@@ -81,7 +86,7 @@ public final class ProposalCodec<E> implements EntryCodec<Proposal<E>> {
             long ticket = from.getLong();
             var bytes = new byte[from.remaining()];
             from.get(bytes);
-            return Proposal.ofBytes(shared(new String(name, StandardCharsets.UTF_8)), ticket, bytes, values);
+            return Proposal.ofBytes(shared(name), ticket, bytes, values);
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("an entry of " + size + " bytes is too short", e);
         }
