@@ -15,6 +15,10 @@ final class ClientCall<M> {
     private String last = "no node could be reached";
 
     private boolean isOpen;
+
+    /** An earlier attempt has an unknown outcome, which no later refusal changes. */
+    private boolean mayHaveHappened;
+
     private boolean hasGoneOn;
 
     /** @param isRepeatable whether it may happen twice */
@@ -48,6 +52,7 @@ final class ClientCall<M> {
     /** Nobody will tell of the last attempt any more. Says whether the request may be sent again; else this is its outcome. */
     boolean lost(String reason) {
         if (isRepeatable) {
+            mayHaveHappened = true;
             last = reason;
             return true;
         }
@@ -58,7 +63,7 @@ final class ClientCall<M> {
     /** Its time is over. */
     void expire() {
         answer.complete(
-                isOpen
+                isOpen || mayHaveHappened
                         ? new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, "no reply came in time"))
                         : new Outcome.Failed<>(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, last)));
     }

@@ -136,8 +136,11 @@ public final class NetClient<M> implements AutoCloseable {
         var call = new ClientCall<>(type, request, isRepeatable);
         waiting.add(call);
         loop.execute(() -> send(call));
-        var unused = loop.schedule(() -> expire(call), timeout.toNanos(), TimeUnit.NANOSECONDS);
-        return call.answer.whenComplete((outcome, cancelled) -> waiting.remove(call));
+        var expiry = loop.schedule(() -> expire(call), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        return call.answer.whenComplete((outcome, cancelled) -> {
+            waiting.remove(call);
+            expiry.cancel(false);
+        });
     }
 
     private void send(ClientCall<M> call) {
@@ -220,7 +223,8 @@ public final class NetClient<M> implements AutoCloseable {
             if (outcome instanceof Outcome.Failed<M>(var error)
                     && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
                 refused(route, call, error.text());
-            } else if (outcome instanceof Outcome.Unknown<M> && call.isRepeatable()) {
+            } else if (outcome instanceof Outcome.Unknown<M>(var error) && call.isRepeatable()) {
+                call.lost(error.text());
                 sendLater(call);
             } else {
                 call.answer.complete(outcome);

@@ -169,4 +169,17 @@ class NetClientTest {
             assertThat(client.call(new Msg.Echo("a"), PATIENCE).get()).isInstanceOf(Outcome.Ok.class);
         }
     }
+
+    @Test
+    void repeatedRequestStaysUnknownWhenLaterAttemptsAreRefused() {
+        var call = new ClientCall<Msg>("echo", new Msg.Echo("a"), true);
+        call.sent();
+        assertThat(call.lost("the connection broke")).isTrue();
+        call.sent();
+        call.notDone("no leader");
+
+        call.expire();
+
+        assertThat(call.answer.join()).isInstanceOf(Outcome.Unknown.class);
+    }
 }
