@@ -39,7 +39,19 @@ public final class ClassCacheTraining {
             var flags = "test -w broadcast --node-count 2 --time-limit 0.6 --rate 100 --nemesis partition --latency 1"
                     + " --nemesis-interval 0.1 --final-wait 0 --bin " + java + " -- -cp "
                     + System.getProperty("java.class.path") + " " + ClassCacheTraining.class.getName() + " " + AS_NODE;
-            new Maelstrom(new Console(silence, silence, true), folder).run(flags.split(" "));
+            var workbench = new Maelstrom(new Console(silence, silence, true), folder);
+            for (var workload : List.of("lin-kv", "broadcast")) {
+                workbench.run(
+                        "simulate",
+                        "-w",
+                        workload,
+                        "--bin",
+                        workload,
+                        "--concurrency=2n",
+                        "--nemesis=all",
+                        "--seeds=2");
+            }
+            workbench.run(flags.split(" "));
         } finally {
             delete(folder);
         }

@@ -47,25 +47,33 @@ public final class Maelstrom {
         var theirs = all.subList(Math.min(end + 1, all.size()), all.size());
         try {
             mine.forEach(Maelstrom::rejectDashes);
-            return commandLine(theirs).execute(mine.toArray(String[]::new));
+            return commandLine(mine.isEmpty() ? "" : mine.getFirst(), theirs).execute(mine.toArray(String[]::new));
         } catch (UsageError e) {
             return usage(e.problem());
         }
     }
 
-    private CommandLine commandLine(List<String> binaryArguments) {
+    private CommandLine commandLine(String first, List<String> binaryArguments) {
         var commandLine = new CommandLine(this);
-        commandLine.addSubcommand(new TestCommand(console, store, binaryArguments));
-        commandLine.addSubcommand(new SimulateCommand(console, store, binaryArguments));
-        commandLine.addSubcommand(new ReplayCommand(console, store));
-        commandLine.addSubcommand(new ShrinkCommand(console, store));
-        commandLine.addSubcommand(new AnalyzeCommand(console, store));
-        commandLine.addSubcommand(new ServeCommand(console, store));
-        commandLine.addSubcommand(new DocCommand(console));
-        commandLine.addSubcommand(new RaftLogCommand(console));
-        commandLine.addSubcommand(new RaftRecoverCommand(console));
-        commandLine.addSubcommand(new ChallengeCommand(console, store, binaryArguments));
-        commandLine.addSubcommand(new DemoCommand(console, store));
+        List<Object> all = List.of(
+                new TestCommand(console, store, binaryArguments),
+                new SimulateCommand(console, store, binaryArguments),
+                new ReplayCommand(console, store),
+                new ShrinkCommand(console, store),
+                new AnalyzeCommand(console, store),
+                new ServeCommand(console, store),
+                new DocCommand(console),
+                new RaftLogCommand(console),
+                new RaftRecoverCommand(console),
+                new ChallengeCommand(console, store, binaryArguments),
+                new DemoCommand(console, store));
+        // Reading the flags of all commands takes long, and only help needs them.
+        var named = all.stream()
+                .filter(command -> Objects.requireNonNull(command.getClass().getAnnotation(Command.class))
+                        .name()
+                        .equals(first))
+                .toList();
+        (named.isEmpty() ? all : named).forEach(commandLine::addSubcommand);
         commandLine.setOut(new PrintWriter(console.results(), true, StandardCharsets.UTF_8));
         commandLine.setErr(new PrintWriter(console.notes(), true, StandardCharsets.UTF_8));
         commandLine.setUsageHelpWidth(100);

@@ -81,9 +81,9 @@ final class SimulateCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         FlagValues.atLeastOne("--seeds", seeds);
         long first = flags.seed().orElse(1L);
+        quieten(flags.logsNodes());
         var nodes = SimulatedNodes.of(flags, service, nodeArguments);
         flags.simulated(nodes.name(), first);
-        quieten(flags.logsNodes());
         int cores = Runtime.getRuntime().availableProcessors();
         long from = System.nanoTime();
         try (ExecutorService pool = Executors.newFixedThreadPool(cores)) {
@@ -103,7 +103,7 @@ final class SimulateCommand implements Callable<Integer> {
                 seed, outcome.results(), FaultFreeStats.of(outcome.run()), outcome.nanos() / NANOS_PER_SECOND);
     }
 
-    /** The nodes are in this process, and their logger is not made before the first of them. */
+    /** Must come before the nodes are looked up: that makes one of them, and the first logger fixes the level. */
     private static void quieten(boolean logsNodes) {
         if (!logsNodes) {
             System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off");
@@ -201,8 +201,8 @@ final class SimulateCommand implements Callable<Integer> {
 
     /** Makes the one run that the flags name smaller. */
     int shrink(Path folder) throws IOException, InterruptedException {
-        var nodes = SimulatedNodes.of(flags, service, nodeArguments);
         quieten(flags.logsNodes());
+        var nodes = SimulatedNodes.of(flags, service, nodeArguments);
         var settings = flags.simulated(nodes.name(), flags.seed().orElse(0L));
         var report = shrink(folder, settings, nodes, Shrinking.script(folder));
         if (report.isEmpty()) {
@@ -224,8 +224,8 @@ final class SimulateCommand implements Callable<Integer> {
     TestRunner.Report replay(TestSettings.Logging logging, Optional<Script> script)
             throws IOException, InterruptedException {
         long seed = flags.seed().orElse(0L);
-        var nodes = SimulatedNodes.of(flags, service, nodeArguments);
         quieten(logging.nodeLogs());
+        var nodes = SimulatedNodes.of(flags, service, nodeArguments);
         try {
             return record(flags.simulated(nodes.name(), seed).with(logging), nodes, seed, script);
         } catch (IllegalArgumentException e) {

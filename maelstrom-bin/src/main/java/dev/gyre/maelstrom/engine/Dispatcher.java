@@ -4,6 +4,7 @@ import dev.gyre.core.simulation.Timeline;
 import dev.gyre.core.simulation.Timeline.Handle;
 import dev.gyre.maelstrom.engine.RunPlan.Load;
 import dev.gyre.maelstrom.workload.Generator;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -75,9 +76,12 @@ final class Dispatcher<I> implements OperationSource {
     }
 
     private Optional<Worker<I, ?>> pick() {
-        var free = workers.stream()
-                .filter(worker -> !worker.isBusy() && !exhausted.get(worker.index()))
-                .toList();
+        var free = new ArrayList<Worker<I, ?>>(workers.size());
+        for (var worker : workers) {
+            if (!worker.isBusy() && !exhausted.get(worker.index())) {
+                free.add(worker);
+            }
+        }
         return free.isEmpty() ? Optional.empty() : Optional.of(free.get(random.nextInt(free.size())));
     }
 }

@@ -102,6 +102,7 @@ final class Surroundings {
     static SequencedMap<String, Integer> errors(List<? extends Operation<?, ?>> history) {
         var counts = new LinkedHashMap<String, Integer>();
         var first = new LinkedHashMap<String, String>();
+        var kinds = new LinkedHashMap<String, String>();
         for (var operation : history) {
             RpcError error = switch (operation.outcome()) {
                 case Outcome.Ok<?> ok -> null;
@@ -110,7 +111,8 @@ final class Surroundings {
             };
             if (error != null && !ANSWERS.contains(error.code())) {
                 var text = error.text().isEmpty() ? error.code().toString() : error.code() + ": " + error.text();
-                var kind = NUMBER.matcher(text).replaceAll("#");
+                var kind = kinds.computeIfAbsent(
+                        text, absent -> NUMBER.matcher(absent).replaceAll("#"));
                 first.putIfAbsent(kind, text.length() <= TEXT_MAX ? text : text.substring(0, TEXT_MAX) + "…");
                 counts.merge(kind, 1, Integer::sum);
             }

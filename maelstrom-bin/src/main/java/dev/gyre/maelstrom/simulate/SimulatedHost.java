@@ -7,10 +7,10 @@ import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.engine.NodeEvent;
 import dev.gyre.maelstrom.engine.NodeHost;
 import dev.gyre.maelstrom.json.Json;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -22,7 +22,7 @@ final class SimulatedHost implements NodeHost {
     private final List<String> nodeIds;
     private final Timeline timeline;
     private final RandomStreams streams;
-    private final Map<String, SimulatedNode<?, ?>> nodes = new TreeMap<>();
+    private final Map<String, SimulatedNode<?, ?>> nodes = new LinkedHashMap<>();
     private Consumer<NodeEvent> events = event -> {};
 
     SimulatedHost(Program<?, ?> program, List<String> nodeIds, Timeline timeline, RandomStreams streams) {
