@@ -1,6 +1,7 @@
 package dev.gyre.bench;
 
 import java.io.Serializable;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
@@ -12,6 +13,11 @@ public interface Window extends Serializable {
     /** Whether others were so busy that the window says little. */
     default boolean isNoisy() {
         return others() > OtherProcesses.NOISY;
+    }
+
+    /** The length of a window of so many seconds. */
+    static Duration length(double seconds) {
+        return Duration.ofMillis(Math.round(seconds * 1000));
     }
 
     /** The windows that count, in an order: the quiet ones; all, if none was quiet. The median is in the middle. */

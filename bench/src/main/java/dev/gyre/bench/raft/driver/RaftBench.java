@@ -3,6 +3,7 @@ package dev.gyre.bench.raft.driver;
 import dev.gyre.bench.Baseline;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.Scratch;
+import dev.gyre.bench.Window;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.Mode;
 import dev.gyre.bench.raft.RaftContender;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Spec;
         name = "bench/run raft",
         sortOptions = false,
         mixinStandardHelpOptions = true,
-        description = "Measures Rafts side by side: throughput, latency and fail-over of three replicas .")
+        description = "Measures Rafts side by side: throughput, latency and fail-over of three replicas.")
 public final class RaftBench implements Callable<Integer> {
     private static final int FAIL_OVER_PAYLOAD = 16;
     private static final int FAIL_OVER_OUTSTANDING = 16;
@@ -71,7 +72,7 @@ public final class RaftBench implements Callable<Integer> {
     private int warmUpSeconds;
 
     @Option(names = "--seconds", defaultValue = "10", description = "Length of a window (default: 10).")
-    private int seconds;
+    private double seconds;
 
     @Option(names = "--windows", defaultValue = "1", description = "Windows; the median of the quiet ones counts.")
     private int windows;
@@ -197,7 +198,7 @@ public final class RaftBench implements Callable<Integer> {
         if (cell.mode() == Mode.DURABLE) {
             for (boolean preallocated : new boolean[] {false, true}) {
                 var raw = RawDisk.measure(
-                        cell, scratch.dir(), preallocated, Duration.ofSeconds(1), Duration.ofSeconds(seconds));
+                        cell, scratch.dir(), preallocated, Duration.ofSeconds(1), Window.length(seconds));
                 table.addRaw(preallocated ? "raw, preallocated" : "raw append + force", raw);
             }
         }
@@ -244,7 +245,7 @@ public final class RaftBench implements Callable<Integer> {
                 cell,
                 timing,
                 Duration.ofSeconds(warmUpSeconds),
-                Duration.ofSeconds(seconds),
+                Window.length(seconds),
                 kind == RaftJob.Kind.LOAD ? windows : failOvers,
                 scratch.next().toString());
     }

@@ -75,6 +75,11 @@ final class RaftOutcome {
         return Window.counted(windows, Comparator.comparingDouble(RaftWindow::rate));
     }
 
+    /** The rate of each window, in the order of time. */
+    List<Double> series() {
+        return windows.stream().map(RaftWindow::rate).toList();
+    }
+
     List<Double> millis() {
         return millis.stream().sorted().toList();
     }

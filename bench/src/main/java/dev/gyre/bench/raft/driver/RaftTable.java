@@ -3,6 +3,7 @@ package dev.gyre.bench.raft.driver;
 import dev.gyre.bench.Baseline;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.PairedRatio;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.gyre.GyreRaft;
 import java.io.PrintStream;
@@ -15,7 +16,7 @@ final class RaftTable {
     private final PrintStream out;
     private final List<Result> results = new ArrayList<>();
 
-    private record Result(String name, double rate) {}
+    private record Result(String name, double rate, List<Double> series) {}
 
     RaftTable(PrintStream out) {
         this.out = out;
@@ -44,7 +45,7 @@ final class RaftTable {
             return;
         }
         var window = outcome.window();
-        results.add(new Result(name, window.rate()));
+        results.add(new Result(name, window.rate(), outcome.series()));
         var forces = outcome.forces().isEmpty() ? "" : "  " + outcome.forces() + " for " + outcome.submitted() + " ops";
         print(name, window, Long.toString(outcome.behind()), spread(outcome.sorted()) + forces);
     }
@@ -80,9 +81,16 @@ final class RaftTable {
     /** Prints the ratio of ours to the best of the others. */
     void endRow() {
         var best = results.stream()
-                .filter(result -> !result.name().startsWith(RaftContenders.OURS) || Baseline.isTwin(result.name()))
+                .filter(result -> !result.name().startsWith(RaftContenders.OURS))
                 .max(Comparator.comparingDouble(Result::rate));
         for (var ours : results) {
+            if (Baseline.isTwin(ours.name()) && results.getFirst().name().equals(RaftContenders.OURS)) {
+                out.printf(
+                        "  %s / %s = %s%n",
+                        RaftContenders.OURS,
+                        ours.name(),
+                        PairedRatio.of(results.getFirst().series(), ours.series()));
+            }
             if (ours.name().equals(GyreRaft.WITH_TLS.name())
                     && results.getFirst().name().equals(RaftContenders.OURS)) {
                 out.printf(

@@ -2,6 +2,7 @@ package dev.gyre.bench.stream.driver;
 
 import dev.gyre.bench.Baseline;
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.Window;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public final class StreamBench implements Callable<Integer> {
     private Optional<Integer> warmUpSeconds = Optional.empty();
 
     @Option(names = "--seconds", description = "Length of a window (default: 10; 40 for W6).")
-    private Optional<Integer> seconds = Optional.empty();
+    private Optional<Double> seconds = Optional.empty();
 
     @Option(
             names = "--windows",
@@ -128,7 +129,7 @@ public final class StreamBench implements Callable<Integer> {
 
     private List<StreamOutcome> run(List<String> twins, Workload workload) throws IOException, InterruptedException {
         var warmUp = warmUpSeconds.map(Duration::ofSeconds).orElse(workload.warmUp());
-        var window = seconds.map(Duration::ofSeconds).orElse(workload.window());
+        var window = seconds.map(Window::length).orElse(workload.window());
         var job = new StreamJob(twins.getFirst(), workload, warmUp, window, windows);
         var memory = heap.orElse(workload.heap());
         var all = new ArrayList<>(List.of("-Xms" + memory, "-Xmx" + memory));

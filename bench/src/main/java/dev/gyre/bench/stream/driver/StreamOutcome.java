@@ -72,6 +72,11 @@ final class StreamOutcome {
                 : Optional.of(sorted.stream().mapToDouble(StreamWindow::rate).summaryStatistics());
     }
 
+    /** The rate of each window, in the order of time. */
+    List<Double> series() {
+        return windows.stream().map(StreamWindow::rate).toList();
+    }
+
     private List<StreamWindow> sorted() {
         return Window.counted(
                 windows, Comparator.comparingDouble(StreamWindow::p99Millis).thenComparingDouble(StreamWindow::rate));

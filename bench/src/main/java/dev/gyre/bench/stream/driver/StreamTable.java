@@ -3,6 +3,7 @@ package dev.gyre.bench.stream.driver;
 import dev.gyre.bench.Baseline;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.PairedRatio;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.flink.GyreOnFlink;
@@ -21,7 +22,7 @@ final class StreamTable {
     private Optional<Row> plain = Optional.empty();
     private boolean isPaced;
 
-    private record Row(String name, StreamWindow window) {}
+    private record Row(String name, StreamWindow window, List<Double> series) {}
 
     StreamTable(PrintStream out) {
         this.out = out;
@@ -56,7 +57,7 @@ final class StreamTable {
             return;
         }
         var window = outcome.window();
-        rows.add(new Row(name, window));
+        rows.add(new Row(name, window, outcome.series()));
         var latency = isPaced ? "%,10.2f %,10.2f".formatted(window.p50Millis(), window.p99Millis()) : "";
         var snapshots =
                 window.snapshots() == 0 ? "" : "%d (%.1f)".formatted(window.snapshots(), window.snapshotMillis());
@@ -148,6 +149,8 @@ final class StreamTable {
                     ours.window().p50Millis() / other.window().p50Millis(),
                     ours.window().p99Millis() / other.window().p99Millis(),
                     mark);
+        } else if (Baseline.isTwin(other.name())) {
+            out.printf("  %s / %s = %s%n", ours.name(), other.name(), PairedRatio.of(ours.series(), other.series()));
         } else {
             out.printf(
                     "  %s / %s = %.2f%s%n",

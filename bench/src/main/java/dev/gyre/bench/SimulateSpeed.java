@@ -1,0 +1,31 @@
+package dev.gyre.bench;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+
+/** {@code bench/run simulate}: the time that {@code maelstrom simulate} takes for its 100 seeds, with its start. */
+public final class SimulateSpeed {
+    private static final int ROUNDS = 7;
+
+    private SimulateSpeed() {}
+
+    /** Takes names of workloads that have a node of the same name; by default one with Raft and one without. */
+    public static void main(String[] args) throws IOException, InterruptedException {
+        for (var workload : args.length == 0 ? List.of("lin-kv", "broadcast") : List.of(args)) {
+            Executables.time(workload + ", five nodes, all faults", ROUNDS, folder -> simulate(folder, workload));
+        }
+    }
+
+    private static void simulate(Path folder, String workload) throws IOException, InterruptedException {
+        var command = new ProcessBuilder(
+                folder.resolve("maelstrom").toString(), "simulate", "-w", workload, "--bin", workload);
+        command.command().addAll(List.of("--node-count=5", "--concurrency=2n", "--nemesis=all"));
+        var process = command.redirectErrorStream(true).start();
+        var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(command.command() + " failed:\n" + output);
+        }
+    }
+}
