@@ -1,8 +1,11 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,6 +94,7 @@ final class PartWriter implements Sink.Writer<Object> {
         var open = channel;
         if (open != null) {
             var name = names.prepared(generation, worker, snapshot);
+            requireFree(folder.resolve(names.part(name)));
             SinkDisk.on(writing(), "prepared as " + name, () -> {
                 disk.force(open);
                 channel = null;
@@ -103,6 +107,16 @@ final class PartWriter implements Sink.Writer<Object> {
         }
         // Those of a snapshot that was given up too: they are shown with this one.
         return prepared.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(prepared.values()));
+    }
+
+    /** Refuses before the snapshot counts, and for good: after a restart the next number might be free, and two runs would be mixed. */
+    private void requireFree(Path part) {
+        if (Files.exists(part)) {
+            var taken = new FileAlreadyExistsException(part.toString());
+            taken.initCause(new PermanentFailure(
+                    names.prefix(), "files of another run are in " + folder + ": empty it, or use another folder"));
+            throw SinkDisk.failure(part, "made", taken);
+        }
     }
 
     @Override

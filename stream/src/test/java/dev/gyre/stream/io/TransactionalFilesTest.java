@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.testing.SinkKit;
 import java.io.IOException;
@@ -150,10 +151,13 @@ class TransactionalFilesTest {
         kit.write("new");
         assertThatThrownBy(kit::snapshot)
                 .isInstanceOf(StorageException.class)
-                .hasMessage(
-                        part + " cannot be made of .part-1-0-1.prepared: it is there already, from another run: empty"
-                                + " the folder, or use another one");
+                .hasRootCauseInstanceOf(PermanentFailure.class)
+                .hasMessage(part + " cannot be made: it is there already, from another run: empty"
+                        + " the folder, or use another one");
         assertThat(part).hasContent("old");
+        assertThat(names())
+                .as("a leftover would make the next run restart under another number")
+                .noneMatch(name -> name.endsWith(".prepared"));
     }
 
     @Test
