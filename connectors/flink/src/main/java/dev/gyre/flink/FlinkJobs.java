@@ -33,10 +33,10 @@ import org.apache.flink.streaming.runtime.partitioner.StreamPartitioner;
  */
 public final class FlinkJobs {
     /**
-     * Flink compares the times of partitions at an interval, and event time advances by {@code maxDrift} per interval at most: a long one slows a replay down. Each subtask sends a report per interval, so the interval
-     * grows with their number.
+     * Flink compares the times of partitions at this interval, and lets each read on for three intervals before it pauses one. With less, the reports cost more than the
+     * records and come too late; with Flink's default of a second, a replay opens many more windows.
      */
-    private static final Duration ALIGNMENT_INTERVAL_PER_SUBTASK = Duration.ofMillis(5);
+    private static final Duration ALIGNMENT_INTERVAL = Duration.ofMillis(200);
 
     private final SharedJob shared;
     private final Job job;
@@ -113,8 +113,8 @@ public final class FlinkJobs {
         long drift = HostedSource.maxDrift(job.plan(), stage);
         var times = WatermarkStrategy.<Cargo>noWatermarks();
         if (drift < Long.MAX_VALUE) {
-            var interval = ALIGNMENT_INTERVAL_PER_SUBTASK.multipliedBy(Math.max(1, environment.getParallelism()));
-            times = times.withWatermarkAlignment(job.name(), Duration.ofNanos(drift), interval);
+
+            times = times.withWatermarkAlignment(job.name(), Duration.ofNanos(drift), ALIGNMENT_INTERVAL);
         }
         var read = environment.fromSource(new PartitionSource(shared, stage.index()), times, name, type);
         read.uid(Uids.ofSource(job, stage));
