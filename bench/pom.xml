@@ -143,6 +143,18 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <!-- Flink's connector reaches into the Kafka client, and runs only on the release that it was built for. -->
+            <id>kafka-client-of-flink</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifact>org.apache.kafka:kafka-clients:4.2.0</artifact>
+              <outputDirectory>${project.build.directory}/lib-flink</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

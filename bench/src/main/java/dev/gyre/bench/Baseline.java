@@ -1,6 +1,8 @@
 package dev.gyre.bench;
 
 import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -36,9 +38,13 @@ public record Baseline(String commit, String classes) {
         return isTwin(name) ? name.substring(0, name.indexOf(MARK)) : name;
     }
 
-    /** The class path of the JVM in which a contender is measured. */
+    /** The class path of the JVM in which a contender is measured. Libraries that it needs in another version come first. */
     public static String classPath(String name) {
         var own = System.getProperty("java.class.path");
+        var special = Path.of("bench", "target", "lib-" + name);
+        if (Files.isDirectory(special)) {
+            return special + File.separator + "*" + File.pathSeparator + own;
+        }
         return isTwin(name) ? given().orElseThrow().classes + File.pathSeparator + own : own;
     }
 }
