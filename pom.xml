@@ -490,8 +490,9 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- Mockito attaches an agent to its own JVM; class sharing would warn about that. -->
-            <argLine>-XX:+EnableDynamicAgentLoading -Xshare:off -Xmx1g</argLine>
+            <!-- Mockito attaches an agent to its own JVM; class sharing would warn about that. Simulations make
+                 short-lived garbage, which this collector handles at the least cost. -->
+            <argLine>-XX:+EnableDynamicAgentLoading -Xshare:off -Xmx1g -Xmn192m -XX:+UseParallelGC</argLine>
             <!-- Tests reach into packages: they run on the class path. -->
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
