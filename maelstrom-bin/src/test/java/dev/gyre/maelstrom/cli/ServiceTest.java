@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -116,5 +117,24 @@ class ServiceTest extends CommandLineTest {
                     .as(problems.toString())
                     .isTrue();
         }
+    }
+
+    /** In a JVM of its own, as the first logger of a process fixes the level. */
+    @Test
+    void simulatedNodesDoNotLogUnlessAsked() throws Exception {
+        var command = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Maelstrom.class.getName());
+        command.command().addAll(List.of("simulate -w lin-kv --bin lin-kv --concurrency 2n --seeds 1".split(" ")));
+
+        var process =
+                command.directory(folder().toFile()).redirectErrorStream(true).start();
+
+        assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+                .contains("1 seeds passed")
+                .doesNotContain("LEADER");
     }
 }
