@@ -46,6 +46,8 @@ record Brokers(TreeMap<String, Object> properties) {
         var all = new LinkedHashMap<String, Object>();
         all.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         all.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 5_000); // a worker takes thousands at a time
+        // The system sizes the buffer: with the client's 64 kB, one fetch takes many round trips.
+        all.put(ConsumerConfig.RECEIVE_BUFFER_CONFIG, -1);
         all.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         all.putAll(properties);
         all.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
