@@ -3,10 +3,8 @@ package dev.gyre.raft;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.raft.core.Answer;
-import dev.gyre.raft.core.ChunkToSend;
 import dev.gyre.raft.core.Input;
 import dev.gyre.raft.core.Membership;
-import dev.gyre.raft.core.Message;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.core.Output;
 import dev.gyre.raft.core.PersistedState;
@@ -40,8 +38,8 @@ final class Group<E> {
     final Identification identification;
     private final WireMessages<E> wire;
     private final Counters counters = new Counters();
-    private final DeferredSends<Proposal<E>> held = new DeferredSends<>(this::send);
-    private final CommitNotices<Proposal<E>> commitNotices;
+    private final DeferredSends<Proposal<E>> held;
+    private final GroupSender<E> sender;
     private final AdminOperations changes = new AdminOperations();
     private final Reads reads;
     final EventDelivery<E> delivery;
@@ -59,7 +57,6 @@ final class Group<E> {
     Group(RaftOptions<E> options, GroupMultiplexer part, LogStorage<Proposal<E>> log, Consumer<RaftEvent<E>> events) {
         this.options = options;
         this.part = part;
-        this.commitNotices = new CommitNotices<>(part, this::send);
         this.memory = part.logMemory().share(this::giveUpLog);
         this.wire = new WireMessages<>(options.group(), options.codec());
         this.reads = new Reads(options.settings().limits().maxWaitingReads());
@@ -67,6 +64,8 @@ final class Group<E> {
         this.disk = new LogWriter<>(
                 log, part, options.durability().stallTimeout(), self() + " " + name(), new Durable(), counters);
         this.identification = new Identification(part, options, disk, this::accepted);
+        this.sender = new GroupSender<>(part, wire, identification, disk);
+        this.held = new DeferredSends<>(sender::send);
         this.snapshots = new Snapshots<>(disk, part, events::accept);
         long heartbeatNanos = options.settings().timing().heartbeatIntervalNanos();
         this.ticks = new TickTimer(part, name(), options.settings().timing(), this::tick);
@@ -209,9 +208,7 @@ final class Group<E> {
             return;
         }
         admission.heard(message);
-        if (message instanceof RaftWire.RaftForward || message instanceof RaftWire.RaftReadIndex) {
-            commitNotices.hasClients(src);
-        }
+        sender.received(src, message);
         switch (message) {
             case RaftWire.RaftForward forward
             when now != null -> now.proposals.forwarded(src, forward, now.leadership, admission);
@@ -303,12 +300,7 @@ final class Group<E> {
     /** Loops, not lambdas: most lists are empty, and without the optimising compiler each lambda costs a call into the JVM. */
     private void carryOut(LoadedGroup<E> now, Output<Proposal<E>> output) {
         identification.stepped(output);
-        for (var message : output.send()) {
-            commitNotices.send(message);
-        }
-        for (var chunk : output.chunks()) {
-            send(chunk);
-        }
+        sender.sendReady(output);
         if (output.write().isPresent()) {
             disk.write(output.write().get());
         }
@@ -392,17 +384,5 @@ final class Group<E> {
         public void stalled() {
             step(new Input.StorageStalled<>());
         }
-    }
-
-    // ---- sending
-
-    private void send(Message<Proposal<E>> message) {
-        part.send(message.to(), identification.complete(message.to(), wire.toWire(message, identification.id())));
-    }
-
-    /** A snapshot that is gone meanwhile is asked for again. */
-    private void send(ChunkToSend chunk) {
-        disk.content(chunk.snapshot(), chunk.offset(), chunk.lengthBytes())
-                .ifPresent(bytes -> send(chunk.<Proposal<E>>with(bytes)));
     }
 }

@@ -35,4 +35,10 @@ record MessageSizeLimit(int bytes) {
                 compaction.snapshotAfterBytes(), compaction.retainedBytes(), Math.min(compaction.chunkBytes(), asText));
         return options.settings(new RaftSettings(settings.timing(), fitting, chunks, settings.leaseDrift()));
     }
+
+    /** The reason to refuse an entry of so many bytes. */
+    static String tooLarge(long bytes, long max) {
+        return "it can never be taken: it has " + bytes + " bytes, and an entry at most " + max
+                + ". Propose it in parts, or keep it elsewhere and propose where";
+    }
 }

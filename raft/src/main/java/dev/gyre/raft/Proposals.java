@@ -94,7 +94,7 @@ final class Proposals<E> {
         var bytes = options.codec().encode(value);
         int max = options.maxEntryBytes();
         if (bytes.length > max) {
-            givenUp.accept(new RaftEvent.ProposalFailed<>(value, tooLarge(bytes.length, max)));
+            givenUp.accept(new RaftEvent.ProposalFailed<>(value, MessageSizeLimit.tooLarge(bytes.length, max)));
             return;
         }
         long deadline = now + options.proposals().timeout().toNanos();
@@ -125,11 +125,6 @@ final class Proposals<E> {
         return age < timeout / WAITS_A_TIMEOUT
                 ? Optional.empty()
                 : Optional.of(open.count() + " proposals wait, the oldest for " + age / 1_000_000 + " ms");
-    }
-
-    private static String tooLarge(long bytes, long max) {
-        return "it can never be taken: it has " + bytes + " bytes, and an entry at most " + max
-                + ". Propose it in parts, or keep it elsewhere and propose where";
     }
 
     /** Takes no more, since this node ends. Returns whether nothing is open. */

@@ -4,7 +4,6 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
-import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.Snapshot;
@@ -178,7 +177,7 @@ public final class RaftLog<E> implements LogStorage<E> {
             Records.putTruncate(batch.bytes.sink(), write.truncateFrom());
             mark = mark.cutTo(write.truncateFrom() - 1);
         }
-        append(write.entries());
+        mark = batch.append(write.entries(), mark, codec, Objects.requireNonNull(pledges));
         if (batch.bytes.recordBytes() > Frame.MAX_PAYLOAD_BYTES - Frame.HEADER_BYTES) {
             throw new IllegalArgumentException("a batch has " + batch.bytes.recordBytes() + " bytes: sync more often");
         }
@@ -191,23 +190,6 @@ public final class RaftLog<E> implements LogStorage<E> {
         Records.putSnapshot(batch.bytes.sink(), Records.SNAPSHOT_INSTALLED, snapshot);
         mark = mark.with(snapshot).endingAt(snapshot.last());
         Objects.requireNonNull(pledges).membersChangeAt(snapshot.last().index());
-    }
-
-    private void append(List<Entry<E>> entries) {
-        long last = mark.lastIndex();
-        for (var entry : entries) {
-            if (entry.index() != last + 1) {
-                throw new IllegalArgumentException("entry " + entry.index() + " is to follow entry " + last);
-            }
-            last++;
-            Records.putEntry(batch.bytes.sink(), entry, codec);
-            if (entry instanceof Entry.Configuration) {
-                Objects.requireNonNull(pledges).membersChangeAt(last);
-            }
-        }
-        if (!entries.isEmpty()) {
-            mark = mark.endingAt(new Position(last, entries.getLast().term()));
-        }
     }
 
     @Override
