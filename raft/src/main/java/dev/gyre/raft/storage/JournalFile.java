@@ -3,9 +3,9 @@ package dev.gyre.raft.storage;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** One file of the journal, named after its first frame. */
@@ -24,7 +24,7 @@ final class JournalFile {
     private final String name;
     private final StorageFile file;
     /** The files that it has something for. */
-    private final TreeSet<String> names = new TreeSet<>();
+    private final Set<String> names = new LinkedHashSet<>();
 
     private long position;
 
@@ -54,7 +54,7 @@ final class JournalFile {
         return file;
     }
 
-    SortedSet<String> names() {
+    Set<String> names() {
         return names;
     }
 

@@ -42,6 +42,9 @@ final class JournalVolumes {
     JournalFile current(long sequence) {
         var now = current;
         if (now == null || now.sizeBytes() >= volumeBytes) {
+            if (now != null && !unsynced.contains(now)) {
+                unsynced.add(now); // only a sync passes a volume on to be let go
+            }
             now = new JournalFile(files, sequence);
             current = now;
             hasNewName = true;

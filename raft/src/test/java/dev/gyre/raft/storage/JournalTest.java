@@ -174,4 +174,21 @@ class JournalTest {
         assertThat(again.damages()).singleElement().asString().contains("raft-journal-", "frame 2");
         assertThat(open(again)).allMatch(log -> stateOf(log).entries().size() == 3);
     }
+
+    @Test
+    void volumeThatFillsUpWithItsLastSyncIsDeletedToo() {
+        var journal = new Journal(disk, () -> true, () -> {}, 1 << 10);
+        var logs = open(journal);
+
+        for (int index = 1; index <= 20; index++) {
+            append(logs, index);
+            journal.endTurn();
+        }
+        for (int turn = 0; turn < 10 * LOGS; turn++) {
+            journal.endTurn();
+        }
+
+        assertThat(JournalFile.list(disk)).hasSize(1);
+        assertThat(open(journal())).allMatch(log -> stateOf(log).entries().size() == 20);
+    }
 }
