@@ -40,6 +40,7 @@ final class Group<E> {
     private final Counters counters = new Counters();
     private final DeferredSends<Proposal<E>> held;
     private final GroupSender<E> sender;
+    private final ProposalBatching batching;
     private final AdminOperations changes = new AdminOperations();
     private final Reads reads;
     final EventDelivery<E> delivery;
@@ -57,6 +58,7 @@ final class Group<E> {
     Group(RaftOptions<E> options, GroupMultiplexer part, LogStorage<Proposal<E>> log, Consumer<RaftEvent<E>> events) {
         this.options = options;
         this.part = part;
+        this.batching = new ProposalBatching(part);
         this.memory = part.logMemory().share(this::giveUpLog);
         this.wire = new WireMessages<>(options.group(), options.codec());
         this.reads = new Reads(options.settings().limits().maxWaitingReads());
@@ -260,7 +262,7 @@ final class Group<E> {
     }
 
     private void atTurnEndIfNeeded(LoadedGroup<E> now) {
-        if (disk.hasUnsynced() || now.proposals.isAnyQueued() || reads.isAnyWaiting()) {
+        if (disk.hasUnsynced() || batching.isDue(now.proposals.queuedCount()) || reads.isAnyWaiting()) {
             atTurnEnd();
         }
     }
@@ -269,7 +271,7 @@ final class Group<E> {
         awaitsTurnEnd = false;
         var now = running;
         if (now != null) {
-            if (now.proposals.isAnyQueued() && !departure.isHandingOver()) {
+            if (batching.isDue(now.proposals.queuedCount()) && !departure.isHandingOver()) {
                 now.proposals.flush(
                         now.leadership,
                         values -> step(new Input.Propose<>(values)).orElseThrow());
@@ -300,6 +302,7 @@ final class Group<E> {
     /** Loops, not lambdas: most lists are empty, and without the optimising compiler each lambda costs a call into the JVM. */
     private void carryOut(LoadedGroup<E> now, Output<Proposal<E>> output) {
         identification.stepped(output);
+        batching.stepped(output);
         sender.sendReady(output);
         if (output.write().isPresent()) {
             disk.write(output.write().get());
@@ -340,6 +343,7 @@ final class Group<E> {
             case Notice.LeadershipChanged(var role, long term, var leader) -> {
                 now.leadership = (Notice.LeadershipChanged) notice;
                 quiescence.wake();
+                batching.leadershipChanged();
                 ticks.goOn(leader.isPresent());
                 counters.elections += role == RoleName.CANDIDATE ? 1 : 0;
                 counters.leaderships += role == RoleName.LEADER ? 1 : 0;
@@ -375,6 +379,9 @@ final class Group<E> {
             step(new Input.Persisted<>(token));
             snapshots.forEach(snapshot -> step(new Input.SnapshotTaken<>(snapshot)));
             var now = running;
+            if (now != null && batching.isDue(now.proposals.queuedCount())) {
+                atTurnEnd();
+            }
             if (now != null && !snapshots.isEmpty()) {
                 deleteOldSnapshots(now);
             }

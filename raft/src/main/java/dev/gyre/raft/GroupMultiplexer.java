@@ -58,6 +58,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private final ArrayDeque<Group<?>> waiting = new ArrayDeque<>();
     private final Map<String, List<Beat>> beats = new LinkedHashMap<>();
     private int groupsBehind;
+    private int busyGroups;
     private final LogMemory logMemory;
     private final Outbox outbox;
     private final SharedFolderSync files;
@@ -104,6 +105,15 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     /** Whether there are so many groups that what they write goes through a {@link Journal}, and idle ones {@linkplain Quiescence sleep}. */
     boolean hasManyGroups() {
         return groups.size() >= journaledFrom;
+    }
+
+    /** Returns whether many groups have {@linkplain ProposalBatching proposals in flight} from this node. */
+    boolean hasManyBusyGroups() {
+        return busyGroups >= journaledFrom;
+    }
+
+    void addBusyGroups(int change) {
+        busyGroups += change;
     }
 
     PeerLiveness liveness() {

@@ -78,8 +78,8 @@ final class Proposals<E> {
         return open.count();
     }
 
-    boolean isAnyQueued() {
-        return !queue.isEmpty();
+    int queuedCount() {
+        return queue.size();
     }
 
     /** Takes one, if it may; its fate is told later. */
