@@ -108,6 +108,20 @@ public final class RaftOverload {
         return tally.served.get() * 1_000_000_000L / (System.nanoTime() - begin);
     }
 
+    /** A client that is refused asks one other node, as the refusal advises. */
+    private void write(long number, boolean mayRepeat, Tally tally, Runnable done) {
+        long asked = System.nanoTime();
+        var unused = client.call("n" + number % 3, new Call.Write(TEXT), PATIENCE)
+                .thenAccept(outcome -> {
+                    tally.add(outcome, System.nanoTime() - asked);
+                    if (mayRepeat && outcome instanceof Outcome.Failed) {
+                        write(number + 1, false, tally, done);
+                    } else {
+                        done.run();
+                    }
+                });
+    }
+
     private void ask(String name, long most, int times) throws InterruptedException {
         int before = leaders.get();
         var tally = new Tally();
@@ -117,13 +131,8 @@ public final class RaftOverload {
         long sent = 0;
         for (long past = 0; past < seconds * 1_000_000_000L; past = System.nanoTime() - begin) {
             for (long due = past / 1_000 * rate / 1_000_000; sent < due; sent++) {
-                long asked = System.nanoTime();
                 open.incrementAndGet();
-                var unused = client.call("n" + sent % 3, new Call.Write(TEXT), PATIENCE)
-                        .thenAccept(outcome -> {
-                            tally.add(outcome, System.nanoTime() - asked);
-                            open.decrementAndGet();
-                        });
+                write(sent, true, tally, open::decrementAndGet);
             }
             LockSupport.parkNanos(1_000_000);
         }
