@@ -45,7 +45,9 @@ final class Updates implements Source<Long> {
     }
 
     private int key(int partition, long position) {
-        return (int) ((Feed.mix(Feed.sequence(partition, position)) >>> 1) % keys);
+        long sequence = Feed.sequence(partition, position);
+        // Each key once at first: by chance alone the state would never reach its full size.
+        return (int) (sequence < keys ? sequence : (Feed.mix(sequence) >>> 1) % keys);
     }
 
     @Override
