@@ -16,12 +16,16 @@ final class LocalPort implements Transport {
     private final LocalNode.Identity identity;
     private final LocalNode.World world;
     private final Inbox<LocalMessage> inbox;
+    private final boolean syncsInline;
     private final PendingWakeUps sleepers = new PendingWakeUps();
 
     LocalPort(LocalNode.Identity identity, LocalNode.World world, Inbox<LocalMessage> inbox) {
         this.identity = identity;
         this.world = world;
         this.inbox = inbox;
+        this.syncsInline = !identity.isClient()
+                && world.settings().folder().isPresent()
+                && world.settings().syncs() == Syncs.INLINE;
     }
 
     @Override
@@ -34,6 +38,10 @@ final class LocalPort implements Transport {
         var type = types.of(payload).name();
         var message = new LocalMessage(identity.id(), dest, type, msgId, inReplyTo, payload);
         var refusal = world.network().deliver(message, sleepers);
+        if (syncsInline && inReplyTo.isEmpty()) {
+            // Peers are to write their copies while this thread writes its own, and not after that.
+            sleepers.wakeAll();
+        }
         if (refusal.isPresent() && identity.isClient() && msgId.isPresent()) {
             // Its inbox has room for an answer to each call. Should it be lost, the call ends by its time-out.
             var unused = inbox.offer(LocalMessage.refusal(dest, identity.id(), msgId, refusal.get()));

@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param inboxMessages how many messages may wait for a node, at least 2; rounded up to a power of two. One that does not fit is
  *     dropped and counted
- * @param spin how long a node that has nothing to do looks for messages before its thread sleeps, at least zero. It spares
+ * @param spin how long a node that has nothing to do looks for messages before its thread sleeps, at least zero; five times that with files on a disk. It spares
  *     senders a system call, and the node the time to wake up. It offers its processor to others after each look, and sleeps at
  *     once for a while where they take it for long
  * @param folder below which each node has a folder of its name for its files; without one they are in memory

@@ -224,7 +224,8 @@ public final class NodeLoop {
     }
 
     /** The request at hand, if the node is serving one. */
-    @Nullable Message<?> current() {
+    @Nullable
+    Message<?> current() {
         return current;
     }
 

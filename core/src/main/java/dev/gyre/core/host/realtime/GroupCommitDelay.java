@@ -12,6 +12,9 @@ final class GroupCommitDelay {
     /** So many messages in one turn are a burst. */
     static final int BURST_MESSAGES = 8;
 
+    /** So many are worth an fsync of their own, during which the client makes the next. */
+    static final int ENOUGH_MESSAGES = 128;
+
     /** Another burst is expected for so many turns after one. */
     static final int BURST_TURNS = 8;
 
@@ -34,7 +37,7 @@ final class GroupCommitDelay {
         if (taken >= BURST_MESSAGES) {
             turnsLeft = BURST_TURNS;
         }
-        if (turnsLeft == 0) {
+        if (turnsLeft == 0 || taken >= ENOUGH_MESSAGES) {
             return false;
         }
         long from = clock.getAsLong();

@@ -39,6 +39,9 @@ public final class RealTimeNode implements AutoCloseable {
     /** The clock is read this seldom, since most steps take less time than that; but more often when a turn begins, as one message of a megabyte may take it all. */
     private static final int MESSAGES_A_LOOK = 1 << 4;
 
+    /** Those who answer a node with a disk have mostly fallen asleep during its fsync, so their answers take longer. */
+    private static final int SPINS_WITH_DISK = 5;
+
     /** How long work that blocks is waited for when the node ends: whoever ends a process waits some ten seconds, and then kills it. */
     private static final long WORK_PATIENCE_NANOS = 5_000_000_000L;
 
@@ -205,7 +208,8 @@ public final class RealTimeNode implements AutoCloseable {
         long now = nowNanos();
         boolean isAwaitingWork = works.isBusy() && now < worksEndNanos;
         long deadline = Math.min(loop.nextDeadlineNanos(), isAwaitingWork ? worksEndNanos : Long.MAX_VALUE);
-        long endNanos = hasHeard ? vigil.endNanos(now) : now;
+        long spinNanos = hasHeard ? vigil.endNanos(now) - now : 0;
+        long endNanos = now + spinNanos * (files.isOnDisk() ? SPINS_WITH_DISK : 1);
         boolean isAwake = true;
         while (isAwake && now - endNanos < 0) {
             if (!inbox.isEmpty() || mustNotSleep() || now >= deadline) {

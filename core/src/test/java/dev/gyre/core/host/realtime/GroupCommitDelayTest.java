@@ -33,4 +33,9 @@ class GroupCommitDelayTest {
         delay.awaitMore(taken);
         return nowNanos - before >= GroupCommitDelay.GAP_NANOS;
     }
+
+    @Test
+    void largeBatchDoesNotWait() {
+        assertThat(waits(GroupCommitDelay.ENOUGH_MESSAGES)).isFalse();
+    }
 }
