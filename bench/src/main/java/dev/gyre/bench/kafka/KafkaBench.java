@@ -42,6 +42,11 @@ public final class KafkaBench implements Callable<Integer> {
     @Option(names = "--jvm", paramLabel = "OPTION", description = "Options of each JVM (default: -Xmx2g).")
     private List<String> options = List.of("-Xmx2g");
 
+    @Option(
+            names = "--rounds",
+            description = "Runs of each engine; its best counts, as the first meets a cold broker (default: 2).")
+    private int rounds = 2;
+
     private final Map<String, Integer> written = new HashMap<>();
     private final Map<String, Double> rates = new LinkedHashMap<>();
 
@@ -61,11 +66,15 @@ public final class KafkaBench implements Callable<Integer> {
             broker.create(input.in(), Topics.PARTITIONS);
             fill(input);
             countInALoop(input);
-            for (var engine : engines) {
-                var topics =
-                        new Topics(input.servers(), input.in(), engine.name().toLowerCase(Locale.ROOT));
-                broker.create(topics.out(), Topics.PARTITIONS);
-                measure(new Counters.Task(engine, topics, scratch.next().toString()));
+            for (int round = 1; round <= rounds; round++) {
+                for (var engine : engines) {
+                    var name = engine.name().toLowerCase(Locale.ROOT);
+                    var topics = new Topics(input.servers(), input.in(), name + round);
+                    broker.create(topics.out(), Topics.PARTITIONS);
+                    measure(
+                            name,
+                            new Counters.Task(engine, topics, scratch.next().toString()));
+                }
             }
         }
         var ours = rates.remove("gyre");
@@ -101,10 +110,10 @@ public final class KafkaBench implements Callable<Integer> {
         print("bare consumer", System.nanoTime() - begin, counts.equals(written) ? "" : "not what was written");
     }
 
-    private void measure(Counters.Task task) throws IOException, InterruptedException {
+    private void measure(String name, Counters.Task task) throws IOException, InterruptedException {
         var topics = task.topics();
         long begin = System.nanoTime();
-        var process = new ProcessBuilder(ChildJvm.command(topics.out(), options, Counters.class, task))
+        var process = new ProcessBuilder(ChildJvm.command(name, options, Counters.class, task))
                 .inheritIO()
                 .start();
         try (var consumer = topics.consumer(topics.out(), new ByteArrayDeserializer())) {
@@ -122,7 +131,7 @@ public final class KafkaBench implements Callable<Integer> {
                 lastNanos = committed < records ? System.nanoTime() : lastNanos;
                 committed = now;
             }
-            print(topics.out(), lastNanos - begin, topics.counts().fault(written));
+            print(name, lastNanos - begin, topics.counts().fault(written));
         } finally {
             process.destroy();
             process.waitFor();
@@ -133,7 +142,8 @@ public final class KafkaBench implements Callable<Integer> {
         if (!fault.isEmpty()) {
             throw new IllegalStateException("the counts of " + name + " are wrong: " + fault);
         }
-        rates.put(name, records * 1e9 / nanos);
-        System.out.printf("%-14s %6.1f s %,12.0f records/s%n", name, nanos / 1e9, rates.get(name));
+        double rate = records * 1e9 / nanos;
+        rates.merge(name, rate, Math::max);
+        System.out.printf("%-14s %6.1f s %,12.0f records/s%n", name, nanos / 1e9, rate);
     }
 }
