@@ -36,8 +36,7 @@ public final class RecordShape {
 
     /** @param isRequired it is an object, and not {@code @Nullable} */
     private record Part(String name, Method accessor, boolean isRequired, boolean isFixed) {
-        @Nullable
-        Object of(Object value) {
+        @Nullable Object of(Object value) {
             try {
                 return accessor.invoke(value);
             } catch (ReflectiveOperationException e) {

@@ -224,8 +224,7 @@ public final class NodeLoop {
     }
 
     /** The request at hand, if the node is serving one. */
-    @Nullable
-    Message<?> current() {
+    @Nullable Message<?> current() {
         return current;
     }
 

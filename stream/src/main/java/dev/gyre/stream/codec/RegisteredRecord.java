@@ -84,8 +84,7 @@ final class RegisteredRecord implements RegisteredType {
     }
 
     /** The value of a component. */
-    @Nullable
-    Object value(Object tuple, int component) {
+    @Nullable Object value(Object tuple, int component) {
         try {
             return accessors[component].invoke(tuple);
         } catch (IllegalAccessException e) {
@@ -146,8 +145,7 @@ final class RegisteredRecord implements RegisteredType {
     }
 
     /** The value of a component that was not written. */
-    @Nullable
-    Object absent(int component) {
+    @Nullable Object absent(int component) {
         return components[component].getType() == Optional.class ? Optional.empty() : null;
     }
 }
