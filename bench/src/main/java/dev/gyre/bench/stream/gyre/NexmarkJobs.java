@@ -110,16 +110,30 @@ final class NexmarkJobs {
                 .sink("tally", tally());
     }
 
+    /** What query 8 needs of a person. The job that is written for Flink does not send the rest either. */
+    record Seller(long id, String name) {
+        Seller(Person person) {
+            this(person.id(), person.name());
+        }
+    }
+
+    /** What query 8 needs of an auction. */
+    record Offer(long seller, long reserve) {
+        Offer(Auction auction) {
+            this(auction.seller(), auction.reserve());
+        }
+    }
+
     /** Windows keep all that comes, so no partition is further ahead than one of them. */
     private static void newSellers(Job.Flow flow) {
-        var events = asked(flow.types(Person.class, Auction.class), Asked.NO_BIDS)
+        var events = asked(flow.types(Seller.class, Offer.class), Asked.NO_BIDS)
                 .assignTimestamps(event -> event.millis() * GyreStream.NANOS_PER_MILLI)
                 .maxDrift(Duration.ofMillis(Query.WINDOW_MILLIS))
                 .inOrder();
-        var persons = events.filter(event -> event instanceof Person).map(event -> (Person) event);
-        var auctions = events.filter(event -> event instanceof Auction).map(event -> (Auction) event);
-        persons.keyBy("person", Person::id)
-                .join(auctions.keyBy("seller", Auction::seller))
+        var persons = events.filter(event -> event instanceof Person).map(event -> new Seller((Person) event));
+        var auctions = events.filter(event -> event instanceof Auction).map(event -> new Offer((Auction) event));
+        persons.keyBy("person", Seller::id)
+                .join(auctions.keyBy("seller", Offer::seller))
                 .window(WINDOWS)
                 .with("offers", (person, auction) -> new NewSeller(person.id(), person.name(), auction.reserve()))
                 .sink("tally", tally());
