@@ -39,8 +39,11 @@ public final class RaftGroupsBench implements Callable<Integer> {
             description = "Writes of 256 bytes under way, in all groups together (default: 16000).")
     private int outstanding = 16_000;
 
-    @Option(names = "--seconds", description = "Of each warm-up and each measurement (default: 5).")
+    @Option(names = "--seconds", description = "Of each measurement (default: 5).")
     private int seconds = 5;
+
+    @Option(names = "--warm-up", description = "Seconds of writes before they are measured (default: 30).")
+    private int warmUpSeconds = 30;
 
     @Option(names = "--jvm", paramLabel = "OPTION", description = "One more option for each JVM; may be repeated.")
     private List<String> options = List.of();
@@ -65,9 +68,14 @@ public final class RaftGroupsBench implements Callable<Integer> {
         jvm.addAll(options);
         int status = 0;
         for (int count : counts) {
-            var arguments = List.of("--row=" + count, "--outstanding=" + outstanding, "--seconds=" + seconds);
+            var arguments = List.of(
+                    "--row=" + count,
+                    "--outstanding=" + outstanding,
+                    "--seconds=" + seconds,
+                    "--warm-up=" + warmUpSeconds);
             var command = new ProcessBuilder(ChildJvm.command(jvm, RaftGroupsBench.class, arguments));
-            status |= ChildJvm.run(command.inheritIO(), PATIENCE.plusSeconds(4L * seconds), result -> {});
+            status |=
+                    ChildJvm.run(command.inheritIO(), PATIENCE.plusSeconds(3L * seconds + warmUpSeconds), result -> {});
         }
         return status;
     }
@@ -92,16 +100,16 @@ public final class RaftGroupsBench implements Callable<Integer> {
             Thread.sleep(Duration.ofSeconds(seconds));
             System.out.printf("%8.1f %% of CPU", 100 * idle.ownProcessors());
 
-            var warm = load(client);
+            var warm = load(client, warmUpSeconds);
             begin = System.nanoTime();
-            var end = load(client);
+            var end = load(client, seconds);
             double rate = (end.applied() - warm.applied()) * 1e9 / (System.nanoTime() - begin);
             System.out.printf("%,11.0f %,21d%n", rate, end.elections() - warm.elections());
             host.nodeIds().forEach(host::kill);
         }
     }
 
-    private Call.Counts load(LocalClient<Call> client) throws InterruptedException {
+    private Call.Counts load(LocalClient<Call> client, int seconds) throws InterruptedException {
         int each = Math.max(1, outstanding / groups);
         for (long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos(); System.nanoTime() - end < 0; ) {
             ask(client, each);
