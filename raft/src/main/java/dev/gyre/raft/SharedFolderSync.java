@@ -74,6 +74,13 @@ final class SharedFolderSync implements Storage {
         return file;
     }
 
+    private void remove(String name) {
+        int at = Collections.binarySearch(names(), name);
+        if (at >= 0) {
+            names().remove(at);
+        }
+    }
+
     private void add(String name) {
         int at = Collections.binarySearch(names(), name);
         if (at < 0) {
@@ -84,14 +91,14 @@ final class SharedFolderSync implements Storage {
     @Override
     public void rename(String from, String to) {
         files.get().rename(from, to);
-        names().remove(from);
+        remove(from);
         add(to);
     }
 
     @Override
     public void delete(String name) {
         files.get().delete(name);
-        names().remove(name);
+        remove(name);
     }
 
     @Override

@@ -17,6 +17,8 @@ final class SegmentFiles {
     /** Zeros are written in pieces of this size. */
     private static final int ZEROS_BYTES = 64 << 10;
 
+    private static final byte[] ZEROS = new byte[ZEROS_BYTES];
+
     private final Storage storage;
     private final RaftLogSettings settings;
     private final List<Segment> segments;
@@ -80,7 +82,8 @@ final class SegmentFiles {
         long end = position + bytes.remaining() - (isReused ? Frame.HEADER_BYTES : 0);
         boolean hasGrown = end > file().size();
         file().write(position, bytes);
-        if (hasGrown) {
+        if (hasGrown && !JournaledStorage.isShared(storage)) { // nobody waits for the sync of a journaled file
+
             preallocate(end);
         }
         position = end;
@@ -107,7 +110,7 @@ final class SegmentFiles {
         long wanted = Math.min(
                 settings.segmentBytes(), end + Math.max(most, Math.min(ZEROS_BYTES, settings.preallocatedBytes())));
         for (long at = end; at < wanted; at = file().size()) {
-            file().write(at, ByteBuffer.allocate((int) Math.min(ZEROS_BYTES, wanted - at)));
+            file().write(at, ByteBuffer.wrap(ZEROS, 0, (int) Math.min(ZEROS_BYTES, wanted - at)));
         }
     }
 

@@ -7,6 +7,9 @@ import dev.gyre.core.StorageFile;
 final class TemporaryFiles {
     private static final String PREFIX = "incoming-";
 
+    /** A file up to this size is deleted in less time than it takes to hand it to another thread and sync it there. */
+    private static final long SMALL_BYTES = 64 << 10;
+
     private final Storage storage;
     private int count;
 
@@ -42,16 +45,22 @@ final class TemporaryFiles {
         delete(open(aside));
     }
 
-    /** Deletes one. Space takes time to give back, up to a second a gigabyte, so that is done beside the node's thread, and the name goes when the file is empty. */
+    /** Deletes one. Freeing space takes up to a second a gigabyte, so a large file is first emptied off the node's thread. */
     void delete(Passing passing) {
+        if (passing.file.size() <= SMALL_BYTES) {
+            unlink(passing);
+            return;
+        }
         SnapshotContentWorker.on(passing.file, "deleting " + passing.name, file -> {
                     file.truncate(0);
                     return passing;
                 })
-                .whenDone(emptied -> {
-                    passing.file.close();
-                    storage.delete(passing.name);
-                });
+                .whenDone(emptied -> unlink(passing));
+    }
+
+    private void unlink(Passing passing) {
+        passing.file.close();
+        storage.delete(passing.name);
     }
 
     /** Deletes those of an earlier life. To be called before there are any of this one. */
