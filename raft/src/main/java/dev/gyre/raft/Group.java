@@ -240,7 +240,7 @@ final class Group<E> {
         long nanos = part.node().nowNanos();
         disk.rest();
         beginning.tell(now.core, disk);
-        now.proposals.expire(nanos);
+        now.proposals.expire(nanos, now.leadership.role());
         now.proposals.repeat(now.leadership, nanos);
         if (!reads.isEmpty()) {
             reads.expire(nanos, admission::whyNoRead);

@@ -375,12 +375,12 @@ final class Proposals<E> {
     }
 
     /** Gives up those whose time is over. */
-    void expire(long nowNanos) {
+    void expire(long nowNanos, RoleName role) {
         var oldest = open.oldest();
         boolean isAnyQueued = false;
         while (oldest != null && oldest.deadlineNanos - nowNanos <= 0) {
             open.close(open.oldestTicket());
-            givenUp.accept(late(oldest));
+            givenUp.accept(late(oldest, role));
             isAnyQueued |= oldest.stage == Stage.WAITING;
             oldest = open.oldest();
         }
@@ -389,10 +389,11 @@ final class Proposals<E> {
         }
     }
 
-    private RaftEvent<E> late(Open<E> one) {
+    private RaftEvent<E> late(Open<E> one, RoleName role) {
+        var reason = role == RoleName.LEADER ? "the leader was too busy to append it" : "no leader was found";
         long millis = options.proposals().timeout().toMillis();
         return one.stage == Stage.WAITING
-                ? new RaftEvent.ProposalFailed<>(one.value, "no leader was found within " + millis + " ms")
+                ? new RaftEvent.ProposalFailed<>(one.value, reason + " within " + millis + " ms")
                 : new RaftEvent.ProposalUnknown<>(one.value, "not known to be committed within " + millis + " ms");
     }
 }
