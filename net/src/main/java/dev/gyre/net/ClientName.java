@@ -3,7 +3,7 @@ package dev.gyre.net;
 import java.util.Optional;
 
 /**
- * How the service sees a client: {@code c1#17@n0} is who calls itself {@code c1} on the seventeenth connection to {@code n0}. So no two clients of a cluster
+ * How the service sees a client: {@code c1#17@n0} is who calls itself {@code c1} on connection 17 of {@code n0}. So no two clients of a cluster
  * are the same, whatever they call themselves, and an answer finds its connection.
  *
  * @param given what the client calls itself, and is called in answers

@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  * beginning and the end.
  */
 final class ConnectionManager implements AutoCloseable {
-    /** Sockets cost little beside what the node does with their messages. */
-    private static final int THREADS = 2;
+    /** Sockets cost little beside what the node does with their messages. On a small machine a second thread only adds wake-ups. */
+    private static final int THREADS = Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1;
 
     /** Each node has a connection to each other: no cluster is that large, and a stranger cannot make it so. */
     private static final int MAX_PEERS = 1000;
@@ -70,7 +70,10 @@ final class ConnectionManager implements AutoCloseable {
     private final Map<String, PeerLink> awaited = new TreeMap<>();
 
     private final Map<Long, SendQueue> clients = new ConcurrentHashMap<>();
-    private final AtomicLong lastClient = new AtomicLong();
+
+    /** Starts far from the numbers of an earlier life: a late reply to one of its clients must not reach another. */
+    private final AtomicLong lastClient = new AtomicLong(random.nextLong(1L << 52));
+
     private final LoopbackLink itself;
     private final Optional<Certificates> certificates;
     private final HttpGuard guard;

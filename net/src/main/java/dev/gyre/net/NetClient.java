@@ -118,7 +118,7 @@ public final class NetClient<M> implements AutoCloseable {
         return call(request, timeout, false);
     }
 
-    /** As {@link #call}, for a request that changes nothing, or may happen twice: it is also asked again when nobody knows whether it has happened. */
+    /** As {@link #call}, for a request that changes nothing, or may happen twice: it is also asked again when nobody knows whether it has happened. An error of the service is then the answer to the last attempt only. */
     public CompletableFuture<Outcome<M>> ask(M request, Duration timeout) {
         return call(request, timeout, true);
     }

@@ -7,13 +7,16 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Event;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Request;
 import dev.gyre.core.Service;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -200,6 +203,24 @@ class NetNodeTest {
                             NetSettings.of("n1").listeningAt(node.address().toString())))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining(node.address() + " cannot be listened at");
+        }
+    }
+
+    @Test
+    void replyToAClientOfAnEarlierLifeDoesNotReachAClientOfThisOne() throws Exception {
+        var stored = new CopyOnWriteArrayList<Request>(); // as in a log on the disk
+        Service<Msg, String> service = (event, network) -> {
+            if (event instanceof Event.Received<Msg, String>(var message)) {
+                stored.forEach(old -> network.reply(old, new Msg.EchoOk("old", null)));
+                stored.add(message.request());
+                network.reply(message, new Msg.EchoOk("own", null));
+            }
+        };
+        for (int life = 0; life < 2; life++) {
+            try (var node = NetNode.start(NetSettings.of("n0"), Msg.class, () -> service);
+                    var client = new LineClient(node.address())) {
+                assertThat(client.ask("{\"type\":\"signals\",\"msg_id\":1}")).contains("own");
+            }
         }
     }
 }
