@@ -60,7 +60,8 @@ record Frame(OptionalLong msgId, OptionalLong inReplyTo, String type, byte[] pay
      *
      * @throws IllegalArgumentException when the payload is not of the protocol, cannot be written, or is too large; the buffer is as before then
      */
-    static <M> void write(ByteBuf out, OptionalLong msgId, OptionalLong inReplyTo, M payload, PayloadTypes<M> types) {
+    static <M> void write(
+            ByteBuf out, int protocol, OptionalLong msgId, OptionalLong inReplyTo, M payload, PayloadTypes<M> types) {
         int before = out.writerIndex();
         var type = types.of(payload).name();
         try {
@@ -69,7 +70,7 @@ record Frame(OptionalLong msgId, OptionalLong inReplyTo, String type, byte[] pay
             msgId.ifPresent(out::writeLong);
             inReplyTo.ifPresent(out::writeLong);
             writeType(out, type);
-            SmilePayloads.write(payload, new ByteBufOutputStream(out));
+            SmilePayloads.write(payload, protocol, new ByteBufOutputStream(out));
             int length = out.writerIndex() - before - LENGTH_BYTES;
             if (length > MAX_BYTES) {
                 throw new IllegalArgumentException(length + " bytes are more than a message's " + MAX_BYTES);

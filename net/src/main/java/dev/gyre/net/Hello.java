@@ -19,8 +19,13 @@ import java.nio.charset.StandardCharsets;
  * @param port where the sender listens, at the address that it calls from
  */
 record Hello(int version, int oldest, String cluster, String node, long life, int port) {
-    /** What this release speaks. */
-    static final int VERSION = 1;
+    /** The newest protocol of this release. */
+    static final int VERSION = 2;
+
+    static final int OLDEST = 1;
+
+    /** The first protocol with {@link dev.gyre.core.json.WireFeature#PACKED}. */
+    static final int PACKED_SINCE = 2;
 
     /** How the line begins. */
     static final String START = "{\"gyre\":";
@@ -40,7 +45,7 @@ record Hello(int version, int oldest, String cluster, String node, long life, in
     }
 
     static Hello of(String cluster, String node, long life, int port) {
-        return new Hello(VERSION, VERSION, cluster, node, life, port);
+        return new Hello(VERSION, OLDEST, cluster, node, life, port);
     }
 
     byte[] line() {

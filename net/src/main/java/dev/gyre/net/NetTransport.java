@@ -77,7 +77,7 @@ final class NetTransport implements Transport {
         }
         var link = dest.equals(nodeId) ? wire.itself() : wire.peer(dest);
         if (link != null) {
-            Frame.write(link.batch(), msgId, inReplyTo, payload, types);
+            Frame.write(link.batch(), link.protocol(), msgId, inReplyTo, payload, types);
             written(link);
         }
     }

@@ -59,6 +59,7 @@ final class PeerLink extends SendQueue {
     private volatile State state = State.DOWN;
     private volatile String place = "nowhere yet";
     private volatile @Nullable Channel channel;
+    private volatile int protocol = Hello.OLDEST;
     private long life;
     /** The number of the last attempt: what earlier ones tell of their ends is old. */
     private int attempt;
@@ -94,6 +95,11 @@ final class PeerLink extends SendQueue {
             state = State.DOWN;
             loseHeld();
         }
+    }
+
+    @Override
+    int protocol() {
+        return protocol;
     }
 
     boolean isUp() {
@@ -197,6 +203,7 @@ final class PeerLink extends SendQueue {
         state = State.UP;
         channel = open;
         life = hello.life();
+        protocol = Math.min(Hello.VERSION, hello.version());
         backoff.reset();
         hasTold = false;
         log.info("{} reaches {} at {}", setting.own().node(), peer, place);
@@ -224,6 +231,8 @@ final class PeerLink extends SendQueue {
         }
         state = State.DOWN;
         channel = null;
+        protocol = Hello.OLDEST; // the peer may come back with an older release
+
         loseHeld();
         var unused = loop.schedule((Runnable) this::connect, backoff.nextMillis(), TimeUnit.MILLISECONDS);
     }

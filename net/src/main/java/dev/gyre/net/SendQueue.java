@@ -75,6 +75,11 @@ abstract class SendQueue {
     /** Takes a batch over; {@link #gone} is to be called when it needs no memory any more. */
     abstract void send(ByteBuf full, int count);
 
+    /** Returns a protocol version that the receiver is known to read. */
+    int protocol() {
+        return Hello.OLDEST;
+    }
+
     /** A batch did not fit and was dropped. */
     void overflowed() {}
 

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.dataformat.smile.SmileGenerator;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadType;
+import dev.gyre.core.json.WireFeature;
 import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +38,8 @@ final class SmilePayloads {
         }
     };
 
-    private static final ClassValue<ObjectWriter> WRITERS = new ClassValue<>() {
-        @Override
-        protected ObjectWriter computeValue(Class<?> type) {
-            return Json.MAPPER.writerFor(type);
-        }
-    };
+    private static final Writers PLAIN = new Writers(Json.MAPPER.writer());
+    private static final Writers PACKED = new Writers(Json.MAPPER.writer().withAttribute(WireFeature.PACKED, true));
 
     static {
         SMILE.setCodec(Json.MAPPER);
@@ -50,10 +47,12 @@ final class SmilePayloads {
 
     private SmilePayloads() {}
 
-    /** Writes a payload. */
-    static void write(Object payload, OutputStream out) throws IOException {
+    /** Writes a payload in a version of the protocol. */
+    static void write(Object payload, int protocol, OutputStream out) throws IOException {
         try (var smile = new Writer(SMILE.createGenerator(out))) {
-            WRITERS.get(payload.getClass()).writeValue(smile, payload);
+            (protocol >= Hello.PACKED_SINCE ? PACKED : PLAIN)
+                    .get(payload.getClass())
+                    .writeValue(smile, payload);
         }
     }
 
@@ -63,6 +62,19 @@ final class SmilePayloads {
             return type.payloadClass().cast(READERS.get(type.payloadClass()).readValue(smile));
         } catch (IOException | RuntimeException e) {
             throw new MalformedPayload("a \"" + type.name() + "\" message does not fit: " + e.getMessage());
+        }
+    }
+
+    private static final class Writers extends ClassValue<ObjectWriter> {
+        private final ObjectWriter base;
+
+        Writers(ObjectWriter base) {
+            this.base = base;
+        }
+
+        @Override
+        protected ObjectWriter computeValue(Class<?> type) {
+            return base.forType(type);
         }
     }
 

@@ -95,8 +95,8 @@ class HostileConnectionsTest {
                 var tooLate = new LineClient(node.address())) {
             assertThat(later.ask(HELLO.strip().replace("\"gyre\":1", "\"gyre\":3,\"more\":true")))
                     .contains("\"node\":\"n0\"");
-            assertThat(tooLate.ask(HELLO.strip().replace("\"gyre\":1,\"oldest\":1", "\"gyre\":3,\"oldest\":2")))
-                    .contains("refused", "speaks the protocols 2 to 3");
+            assertThat(tooLate.ask(HELLO.strip().replace("\"gyre\":1,\"oldest\":1", "\"gyre\":4,\"oldest\":3")))
+                    .contains("refused", "speaks the protocols 3 to 4");
         }
     }
 

@@ -103,7 +103,7 @@ class SmilePayloadsTest {
 
     private static Sample carried(Sample payload) throws Exception {
         var wire = Unpooled.buffer();
-        Frame.write(wire, OptionalLong.of(7), OptionalLong.empty(), payload, TYPES);
+        Frame.write(wire, Hello.VERSION, OptionalLong.of(7), OptionalLong.empty(), payload, TYPES);
         var frame = Frame.read(wire.readSlice(wire.readInt()));
         assertThat(wire.isReadable()).isFalse();
         assertThat(frame).isNotNull();
@@ -134,7 +134,7 @@ class SmilePayloadsTest {
         new Random(1).nextBytes(bytes);
         var wire = Unpooled.buffer();
         var payload = new Sample.Bytes(bytes, ByteBuffer.wrap(bytes), List.of(bytes));
-        Frame.write(wire, OptionalLong.empty(), OptionalLong.empty(), payload, TYPES);
+        Frame.write(wire, Hello.VERSION, OptionalLong.empty(), OptionalLong.empty(), payload, TYPES);
 
         assertThat(wire.readableBytes()).isLessThan(3100); // Base64 would make it 4,000
         var read = (Sample.Bytes) carried(payload);
@@ -163,7 +163,7 @@ class SmilePayloadsTest {
                 new Connection(1, 2, 3), 1, "e0", new Stamp(3, 0), 3000, Optional.<String>empty(), body);
         var payload = new Sample.Linked(LinkMessage.of(item, codec));
         var wire = Unpooled.buffer();
-        Frame.write(wire, OptionalLong.empty(), OptionalLong.empty(), payload, TYPES);
+        Frame.write(wire, Hello.VERSION, OptionalLong.empty(), OptionalLong.empty(), payload, TYPES);
 
         assertThat(wire.readableBytes()).isLessThan(3200); // Base64 would make it 4,000
         assertThat(((Sample.Linked) carried(payload)).link().read(codec)).isEqualTo(item);
@@ -194,7 +194,7 @@ class SmilePayloadsTest {
         var random = new Random(42);
         var wire = Unpooled.buffer();
         var bytes = new Sample.Bytes(new byte[10], ByteBuffer.allocate(10), List.of());
-        Frame.write(wire, OptionalLong.of(1), OptionalLong.of(2), bytes, TYPES);
+        Frame.write(wire, Hello.VERSION, OptionalLong.of(1), OptionalLong.of(2), bytes, TYPES);
         var whole = new byte[wire.readableBytes() - Frame.LENGTH_BYTES];
         wire.skipBytes(Frame.LENGTH_BYTES).readBytes(whole);
         int read = 0;

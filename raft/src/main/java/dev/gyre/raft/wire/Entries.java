@@ -1,92 +1,122 @@
 package dev.gyre.raft.wire;
 
-import com.fasterxml.jackson.annotation.JsonCreator;
-import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.deser.ResolvableDeserializer;
+import dev.gyre.core.json.WireFeature;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.storage.EntryCodec;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Entries in a message. Within one process they are passed on as they are; they become JSON only when a host writes them, and entries again when
- * their receiver, who knows the codec, asks for them.
+ * Entries in a message. Within one process they are passed by reference. They are encoded only when a host writes them,
+ * and decoded when their receiver, which has the codec, asks for them.
  */
+@JsonSerialize(using = Entries.Writer.class)
+@JsonDeserialize(using = Entries.Reader.class)
 public final class Entries {
-    private final @Nullable List<?> entries;
-    private final @Nullable EntryCodec<?> codec;
-    private final @Nullable List<WireEntry> json;
+    private final Form form;
 
-    private Entries(@Nullable List<?> entries, @Nullable EntryCodec<?> codec, @Nullable List<WireEntry> json) {
-        this.entries = entries;
-        this.codec = codec;
-        this.json = json;
+    private sealed interface Form {}
+
+    private record InProcess<E>(List<Entry<Proposal<E>>> entries, EntryCodec<E> codec) implements Form {
+        Object encoded(boolean mayPack) {
+            var packed = mayPack ? PackedEntries.pack(entries, codec) : null;
+            return packed != null
+                    ? packed
+                    : entries.stream().map(entry -> WireEntry.of(entry, codec)).toList();
+        }
     }
 
-    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-    static Entries ofJson(List<WireEntry> json) {
-        return new Entries(null, null, List.copyOf(json));
+    private record Listed(List<WireEntry> entries) implements Form {}
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Packed(byte[] bytes) implements Form {}
+
+    private Entries(Form form) {
+        this.form = form;
     }
 
     /** Entries that are passed on by reference as long as they can be. */
     public static <E> Entries of(List<Entry<Proposal<E>>> entries, EntryCodec<E> codec) {
-        return new Entries(entries, codec, null);
+        return new Entries(new InProcess<>(entries, codec));
     }
 
-    // of() pairs the entries with the codec of their values.
-    @SuppressWarnings("unchecked")
-    @JsonValue
-    List<WireEntry> toJson() {
-        return json != null ? json : written((List<Entry<Proposal<Object>>>) entries(), (EntryCodec<Object>) codec());
-    }
-
-    private static <E> List<WireEntry> written(List<Entry<Proposal<E>>> entries, EntryCodec<E> codec) {
-        List<WireEntry> written = new ArrayList<>(entries.size());
-        entries.forEach(entry -> written.add(WireEntry.of(entry, codec)));
-        return written;
-    }
-
-    /** Whether there is none. */
+    /** Returns whether there are no entries. */
     public boolean isEmpty() {
-        return json == null ? entries().isEmpty() : json.isEmpty();
+        return switch (form) {
+            case InProcess<?> local -> local.entries.isEmpty();
+            case Listed listed -> listed.entries.isEmpty();
+            case Packed packed -> packed.bytes.length == 0;
+        };
     }
 
-    /** Of the entries, as they count against limits; 0 when they came as JSON. */
+    /** Returns the size of the entries as they count against limits; 0 when they came from another process. */
     public long sizeBytes() {
         long sum = 0;
-        for (var entry : entries()) {
-            sum += ((Entry<?>) entry).countedBytes();
+        if (form instanceof InProcess<?> local) {
+            for (var entry : local.entries) {
+                sum += entry.countedBytes();
+            }
         }
         return sum;
     }
 
-    private List<?> entries() {
-        return entries == null ? List.of() : entries;
-    }
-
-    private EntryCodec<?> codec() {
-        if (codec == null) {
-            throw new IllegalStateException("entries that came as JSON have no codec");
-        }
-        return codec;
-    }
-
     /**
-     * The entries.
+     * Returns the entries.
      *
      * @param first the index of the first of them
-     * @throws IllegalArgumentException when they came as JSON, and that is none of entries of this codec
+     * @throws IllegalArgumentException when they came from another process, and are not entries of this codec
      */
-    // Whoever sends to a group has the types of that group.
-    @SuppressWarnings("unchecked")
+    @SuppressWarnings("unchecked") // whoever sends to a group has the types of that group
     public <E> List<Entry<Proposal<E>>> read(long first, EntryCodec<E> valueCodec) {
-        if (json == null) {
-            return (List<Entry<Proposal<E>>>) entries();
+        return switch (form) {
+            case InProcess<?> local -> ((InProcess<E>) local).entries;
+            case Packed packed -> PackedEntries.unpack(packed.bytes, first, valueCodec);
+            case Listed listed -> {
+                List<Entry<Proposal<E>>> read = new ArrayList<>(listed.entries.size());
+                for (var entry : listed.entries) {
+                    read.add(entry.at(first + read.size(), valueCodec));
+                }
+                yield read;
+            }
+        };
+    }
+
+    static final class Writer extends JsonSerializer<Entries> {
+        @Override
+        public void serialize(Entries entries, JsonGenerator out, SerializerProvider provider) throws IOException {
+            Object encoded = switch (entries.form) {
+                case InProcess<?> local -> local.encoded(provider.getAttribute(WireFeature.PACKED) != null);
+                case Listed listed -> listed.entries;
+                case Packed packed -> packed.bytes;
+            };
+            provider.defaultSerializeValue(encoded, out);
         }
-        List<Entry<Proposal<E>>> read = new ArrayList<>(json.size());
-        for (var entry : json) {
-            read.add(entry.at(first + read.size(), valueCodec));
+    }
+
+    static final class Reader extends JsonDeserializer<Entries> implements ResolvableDeserializer {
+        /** Prepares the reader of entries with that of the message, so that the first append does not wait for it. */
+        @Override
+        public void resolve(DeserializationContext context) throws JsonMappingException {
+            context.findRootValueDeserializer(context.constructType(WireEntry[].class));
         }
-        return read;
+
+        @Override
+        public Entries deserialize(JsonParser in, DeserializationContext context) throws IOException {
+            return new Entries(
+                    in.getEmbeddedObject() instanceof byte[] bytes
+                            ? new Packed(bytes)
+                            : new Listed(List.of(context.readValue(in, WireEntry[].class))));
+        }
     }
 }

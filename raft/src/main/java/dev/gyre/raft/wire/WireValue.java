@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import dev.gyre.core.json.WireFeature;
 import dev.gyre.raft.storage.EntryCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +47,7 @@ record WireValue(byte[] bytes, boolean isJson) {
     static final class Writer extends JsonSerializer<WireValue> {
         @Override
         public void serialize(WireValue value, JsonGenerator out, SerializerProvider provider) throws IOException {
-            if (value.isJson()) {
+            if (value.isJson() && provider.getAttribute(WireFeature.PACKED) == null) {
                 out.writeRawValue(new String(value.bytes(), StandardCharsets.UTF_8));
             } else {
                 out.writeBinary(value.bytes());
