@@ -1,7 +1,9 @@
 package dev.gyre.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
@@ -9,13 +11,18 @@ import dev.gyre.core.Service;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -23,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The same {@code main} as on standard streams, started to listen. */
 class NodeProcessTest {
-    private static final int PATIENCE_SECONDS = 40;
+    private static final int PATIENCE_SECONDS = 120;
 
     private static final Pattern LISTENS = Pattern.compile("n0 listens at (\\S+)");
 
@@ -70,6 +77,8 @@ class NodeProcessTest {
         var command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
+                "-Xmx256m", // the bound of direct buffers too
+                "-XX:+ExitOnOutOfMemoryError",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Notebook.class.getName(),
@@ -127,5 +136,53 @@ class NodeProcessTest {
 
         assertThat(said).startsWith("error: --listen: an address is host:port");
         assertThat(process.waitFor()).isEqualTo(2);
+    }
+
+    @Test
+    void tenThousandIdleClientsAndAHundredBusyOnesAreServedInASmallHeap(@TempDir Path folder) throws Exception {
+        var system = ManagementFactory.getOperatingSystemMXBean();
+        assumeTrue(
+                system instanceof UnixOperatingSystemMXBean unix && unix.getMaxFileDescriptorCount() > 11_000,
+                "needs ulimit -n above 11,000");
+        var process = start(folder, "--listen", "localhost:0");
+        List<LineClient> idle = new ArrayList<>();
+        try (var threads = Executors.newCachedThreadPool()) {
+            var address = address(process.inputReader(StandardCharsets.UTF_8));
+            while (idle.size() < 10_000) {
+                idle.add(new LineClient(address));
+                read(idle.getLast(), 1);
+            }
+            Callable<Address> busy = () -> {
+                try (var client = new LineClient(address)) {
+                    for (int id = 1; id <= 200; id++) {
+                        read(client, id);
+                    }
+                }
+                return address;
+            };
+            for (var done : threads.invokeAll(Collections.nCopies(100, busy))) {
+                done.get();
+            }
+            for (var client : idle) {
+                read(client, 2);
+            }
+            var status = Path.of("/proc/" + process.pid() + "/status");
+            if (Files.exists(status)) {
+                long peakKilobytes =
+                        Long.parseLong(Files.readString(status).replaceFirst("(?s).*VmHWM:\\s*(\\d+).*", "$1"));
+                System.out.println("peak resident memory of the node: " + (peakKilobytes >> 10) + " MiB");
+                assertThat(peakKilobytes).isLessThan(1 << 20);
+            }
+        } finally {
+            process.destroyForcibly().waitFor(); // first, so that no client port lingers in TIME_WAIT
+            for (var client : idle) {
+                client.close();
+            }
+        }
+    }
+
+    private static void read(LineClient client, int id) throws IOException {
+        assertThat(client.ask("{\"type\":\"read\",\"msg_id\":" + id + "}"))
+                .contains("\"in_reply_to\":" + id + ",\"value\"");
     }
 }
