@@ -114,7 +114,8 @@ final class PartWriter implements Sink.Writer<Object> {
         if (Files.exists(part)) {
             var taken = new FileAlreadyExistsException(part.toString());
             taken.initCause(new PermanentFailure(
-                    names.prefix(), "files of another run are in " + folder + ": empty it, or use another folder"));
+                    names.prefix(),
+                    "is the prefix of files of another run in " + folder + ": empty it, or use another folder"));
             throw SinkDisk.failure(part, "made", taken);
         }
     }
