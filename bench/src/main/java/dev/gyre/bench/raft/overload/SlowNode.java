@@ -7,8 +7,12 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Request;
 import dev.gyre.core.Service;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
+import dev.gyre.raft.core.Compaction;
+import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.RoleName;
+import dev.gyre.raft.storage.EntryCodec;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -34,9 +38,18 @@ final class SlowNode implements Service<SlowNode.Call, RaftEvent<SlowNode.Entry>
     private long overslept;
 
     SlowNode(NodeContext<Call, RaftEvent<Entry>> node, Duration entryTime, AtomicInteger leaders) {
-        this.raft = RaftService.embed(node, Entry.class);
+        this.raft = RaftService.embed(node, options(), event -> event);
         this.entryNanos = entryTime.toNanos();
         this.leaders = leaders;
+    }
+
+    /** With the default, a log grows for half a minute between snapshots, which would hide a leak. */
+    private static RaftOptions<Entry> options() {
+        var defaults = RaftSettings.defaults();
+        var compaction = new Compaction(2 << 20, 2 << 20, defaults.compaction().chunkBytes());
+        return RaftOptions.of(EntryCodec.json(Entry.class))
+                .settings(new RaftSettings(defaults.timing(), defaults.limits(), compaction, defaults.leaseDrift()))
+                .inMemory();
     }
 
     @Override
