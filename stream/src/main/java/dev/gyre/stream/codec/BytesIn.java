@@ -103,6 +103,15 @@ public final class BytesIn {
         return bytes[take(1, "a number")];
     }
 
+    /** Reads the next byte if it is this one, and returns whether it was. */
+    boolean skip(byte expected) {
+        boolean isNext = at < end && bytes[at] == expected;
+        if (isNext) {
+            at++;
+        }
+        return isNext;
+    }
+
     /** Reads 4 bytes. */
     public int readInt() {
         return (int) INTS.get(bytes, take(Integer.BYTES, "a number"));

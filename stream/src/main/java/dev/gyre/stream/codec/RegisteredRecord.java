@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A registered record: how its components are taken out of it, and how it is made of them. */
 final class RegisteredRecord implements RegisteredType {
+    /** Compiling takes some milliseconds: about what reflection wastes on so many records. */
+    static final int COMPILED_AFTER_USES = 100_000;
+
     private final String name;
     private final Class<?> type;
     private final int id;
@@ -24,6 +27,11 @@ final class RegisteredRecord implements RegisteredType {
     private final Class<?>[] boxed;
     private final Method[] accessors;
     private final Constructor<?> constructor;
+
+    /** Threads race for these two. At worst a record is compiled later, or twice. */
+    private @Nullable CompiledRecord compiled;
+
+    private int uses;
 
     RegisteredRecord(String name, Class<?> type, int id) {
         this.name = name;
@@ -83,6 +91,46 @@ final class RegisteredRecord implements RegisteredType {
         return components;
     }
 
+    /** Appends all components of a record. */
+    void write(ValueWriter out, Object tuple) {
+        var fast = compiled();
+        if (fast != null) {
+            fast.write(out, tuple);
+            return;
+        }
+        for (int i = 0; i < components.length; i++) {
+            out.write(value(tuple, i));
+        }
+    }
+
+    /**
+     * Reads a record that was written with its first so many components.
+     *
+     * @throws InvocationTargetException when its constructor refuses them
+     */
+    Object read(ValueReader in, int written) throws InvocationTargetException {
+        var fast = compiled();
+        if (fast != null && written == components.length) {
+            return fast.read(in);
+        }
+        var values = new @Nullable Object[components.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = i < written ? new ComponentReader(this, i).read(in) : absent(i);
+        }
+        return create(values);
+    }
+
+    private @Nullable CompiledRecord compiled() {
+        if (compiled == null && components.length <= CompiledRecord.MAX_COMPONENTS && ++uses > COMPILED_AFTER_USES) {
+            try {
+                compiled = new CompiledRecord(this, constructor, accessors);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException(type.getName() + " was opened and is not open", e);
+            }
+        }
+        return compiled;
+    }
+
     /** The value of a component. */
     @Nullable Object value(Object tuple, int component) {
         try {
@@ -134,6 +182,9 @@ final class RegisteredRecord implements RegisteredType {
     }
 
     private static boolean mayBeLeftOut(RecordComponent component) {
+        if (component.getType().isPrimitive()) {
+            return false;
+        }
         return component.getType() == Optional.class
                 || Stream.of(
                                 component.getAnnotations(),

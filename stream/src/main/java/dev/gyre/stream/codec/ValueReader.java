@@ -88,6 +88,10 @@ public final class ValueReader {
         };
     }
 
+    BytesIn bytes() {
+        return in;
+    }
+
     private long[] longs() {
         var longs = new long[in.readCount(Long.BYTES)];
         for (int i = 0; i < longs.length; i++) {
@@ -296,22 +300,8 @@ public final class ValueReader {
     }
 
     private Object tuple(RegisteredRecord form, int components, int at) {
-        var values = new @Nullable Object[form.names().size()];
-        for (int i = 0; i < values.length; i++) {
-            int from = in.offset();
-            values[i] = i < components ? read() : form.absent(i);
-            if (!form.fits(i, values[i])) {
-                var found = values[i];
-                throw in.malformed(
-                        from,
-                        "component " + form.names().get(i) + " of "
-                                + form.type().getName() + " is " + form.declared(i)
-                                + ", and was written as "
-                                + (found == null ? "null" : found.getClass().getName()));
-            }
-        }
         try {
-            return form.create(values);
+            return form.read(this, components);
         } catch (InvocationTargetException e) {
             var cause = RegisteredType.cause(e);
             throw new CodecException(

@@ -64,8 +64,7 @@ public final class ValueWriter {
         if (value instanceof Long number) {
             writeLong(number);
         } else if (value instanceof String text) {
-            out.writeByte(Tags.STRING);
-            out.writeString(text);
+            writeText(text);
         } else if (value == null) {
             out.writeByte(Tags.NULL);
         } else {
@@ -91,6 +90,24 @@ public final class ValueWriter {
         out.writeZigzag(number);
     }
 
+    void writeInt(int number) {
+        writeNumber(Tags.INTEGER, number);
+    }
+
+    void writeDouble(double number) {
+        out.writeByte(Tags.DOUBLE);
+        out.writeDouble(number);
+    }
+
+    void writeText(@Nullable String text) {
+        if (text == null) {
+            out.writeByte(Tags.NULL);
+        } else {
+            out.writeByte(Tags.STRING);
+            out.writeString(text);
+        }
+    }
+
     private void enter(Class<?> type) {
         if (++depth > Tags.MAX_DEPTH) {
             throw new IllegalArgumentException(
@@ -112,11 +129,7 @@ public final class ValueWriter {
             out.writeVarint(number - 1);
         }
         switch (form) {
-            case RegisteredRecord record -> {
-                for (int i = 0; i < record.names().size(); i++) {
-                    write(record.value(value, i));
-                }
-            }
+            case RegisteredRecord record -> record.write(this, value);
             case RegisteredType.Constants constants -> out.writeVarint(((Enum<?>) value).ordinal());
             case RegisteredType.Coded coded -> {
                 int at = out.size();
@@ -148,12 +161,9 @@ public final class ValueWriter {
 
     private void writeBuiltIn(Object value) {
         switch (value) {
-            case Integer number -> writeNumber(Tags.INTEGER, number);
+            case Integer number -> writeInt(number);
             case Boolean flag -> out.writeByte(flag ? Tags.TRUE : Tags.FALSE);
-            case Double number -> {
-                out.writeByte(Tags.DOUBLE);
-                out.writeDouble(number);
-            }
+            case Double number -> writeDouble(number);
             case Byte number -> writeNumber(Tags.BYTE, number);
             case Short number -> writeNumber(Tags.SHORT, number);
             case Float number -> {
