@@ -5,19 +5,29 @@ import dev.gyre.core.link.Payloads;
 import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.exchange.Records;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What links have to know of frames that leave the process: what they are as bytes, and how many. A frame is asked for its size just before it is written or just after it
- * was read, so the bytes of the last one are kept. For one thread.
+ * What links have to know of frames that leave the process: what they are as bytes, and how many. A link asks for the size of each frame of a turn before it writes
+ * any, and again after it has read one, so the bytes of the latest frames are kept. For one thread.
  */
 final class SerializedFrameSizes implements Payloads<Frame>, PayloadCodec<Frame> {
+    /** More than a worker sends in one turn, and few enough to search. */
+    private static final int MAX_KEPT = 32;
+
     private final JobFrameCodec codec;
     private final int maxBytes;
-    private @Nullable Frame last;
-    private byte[] lastBytes = {};
+
+    /** The latest first. Those behind the first have no more than {@link #maxBytes} together. */
+    private final ArrayDeque<Encoded> kept = new ArrayDeque<>();
+
+    private long keptBytes;
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Encoded(Frame frame, byte[] bytes) {}
 
     /** @param maxBytes no more than that is ever written of a batch which can be split */
     SerializedFrameSizes(JobFrameCodec codec, int maxBytes) {
@@ -26,17 +36,31 @@ final class SerializedFrameSizes implements Payloads<Frame>, PayloadCodec<Frame>
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // frames are large, and only the very same one has the same bytes for sure
     public byte[] encode(Frame frame) {
-        if (last != frame) {
-            keep(frame, codec.encode(frame));
+        var bytes = find(frame);
+        if (bytes == null) {
+            bytes = codec.encode(frame);
+            keep(frame, bytes);
         }
-        return lastBytes;
+        return bytes;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // frames are large, and only the very same one has the same bytes for sure
+    private byte @Nullable [] find(Frame frame) {
+        for (var one : kept) {
+            if (one.frame == frame) {
+                return one.bytes;
+            }
+        }
+        return null;
     }
 
     private void keep(Frame frame, byte[] bytes) {
-        last = frame;
-        lastBytes = bytes;
+        while (kept.size() >= MAX_KEPT || keptBytes > maxBytes) {
+            keptBytes -= kept.removeLast().bytes.length;
+        }
+        kept.addFirst(new Encoded(frame, bytes));
+        keptBytes += bytes.length;
     }
 
     /** The frame that was encoded, or {@link Frame.Unreadable}: what is refused here, a link asks for again, for ever. */
@@ -56,9 +80,8 @@ final class SerializedFrameSizes implements Payloads<Frame>, PayloadCodec<Frame>
 
     /** The size in bytes; of a batch that has more than the bound, one more than that. */
     @Override
-    @SuppressWarnings("ReferenceEquality") // see encode
     public int sizeBytes(Frame frame) {
-        if (last != frame && canSplit(frame)) {
+        if (canSplit(frame) && find(frame) == null) {
             try {
                 keep(frame, codec.encode(frame, maxBytes));
             } catch (CodecException tooLarge) { // or unfit: then one of its parts is too
