@@ -152,8 +152,8 @@ public final class DirectorySnapshots implements AutoCloseable {
      */
     public static SnapshotStores shared(Path shared, String job) {
         return home -> home.node()
-                .<SharedFolder.Nothing, Runnable, SharedFolder>embed(
-                        SharedFolder.Nothing.class, node -> new SharedFolder(node, shared, job));
+                .<SharedFolder.NoFolderMessage, Runnable, SharedFolder>embed(
+                        SharedFolder.NoFolderMessage.class, node -> new SharedFolder(node, shared, job));
     }
 
     /**

@@ -119,20 +119,22 @@ public final class ReplicatedSnapshots implements SnapshotStore {
 
     /** The stores of a job's nodes: the same settings at each, but for a while when they are changed. */
     public static SnapshotStores stores(Settings settings) {
-        return home ->
-                home.node().<Nothing, Runnable, Part>embed(Nothing.class, node -> new Part(node, home, settings)).store;
+        return home -> home.node()
+                .<NoSnapshotMessage, Runnable, Part>embed(
+                        NoSnapshotMessage.class, node -> new Part(node, home, settings))
+                .store;
     }
 
     /** What nodes say to each other about snapshots beside Raft. */
-    private record Nothing() {}
+    private record NoSnapshotMessage() {}
 
     /** The part of the node that is told what the group decides. */
-    private static final class Part implements Service<Nothing, Runnable> {
-        private final NodeContext<Nothing, Runnable> node;
+    private static final class Part implements Service<NoSnapshotMessage, Runnable> {
+        private final NodeContext<NoSnapshotMessage, Runnable> node;
         private final RaftService<StoreEntry> raft;
         private final ReplicatedSnapshots store;
 
-        Part(NodeContext<Nothing, Runnable> node, SnapshotStores.Home home, Settings settings) {
+        Part(NodeContext<NoSnapshotMessage, Runnable> node, SnapshotStores.Home home, Settings settings) {
             this.node = node;
             this.store = new ReplicatedSnapshots(settings, this);
             this.raft = home.groups().in(node).add(options(home, settings), event -> () -> store.follow(event));
@@ -141,11 +143,11 @@ public final class ReplicatedSnapshots implements SnapshotStore {
         }
 
         @Override
-        public void step(Event<Nothing, Runnable> event, Network<Nothing> network) {
+        public void step(Event<NoSnapshotMessage, Runnable> event, Network<NoSnapshotMessage> network) {
             switch (event) {
-                case Event.Signal<Nothing, Runnable>(var action) -> action.run();
-                case Event.EndOfInput<Nothing, Runnable> end -> {}
-                case Event.Received<Nothing, Runnable> message -> {}
+                case Event.Signal<NoSnapshotMessage, Runnable>(var action) -> action.run();
+                case Event.EndOfInput<NoSnapshotMessage, Runnable> end -> {}
+                case Event.Received<NoSnapshotMessage, Runnable> message -> {}
             }
         }
     }

@@ -17,11 +17,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *
  * <p>For the node's thread.
  */
-final class SharedFolder implements Service<SharedFolder.Nothing, Runnable>, SnapshotStore {
+final class SharedFolder implements Service<SharedFolder.NoFolderMessage, Runnable>, SnapshotStore {
     /** Between two looks: little beside what a disk takes for a part, and nothing for a node. */
     private static final Duration LOOK_EVERY = Duration.ofMillis(5);
 
-    private final NodeContext<Nothing, Runnable> node;
+    private final NodeContext<NoFolderMessage, Runnable> node;
     private final DirectorySnapshots directory;
     private final SnapshotStore files;
     private final ConcurrentLinkedQueue<Runnable> done = new ConcurrentLinkedQueue<>();
@@ -29,20 +29,20 @@ final class SharedFolder implements Service<SharedFolder.Nothing, Runnable>, Sna
     private boolean isLooking;
 
     /** Nodes say nothing to each other about it. */
-    record Nothing() {}
+    record NoFolderMessage() {}
 
-    SharedFolder(NodeContext<Nothing, Runnable> node, Path shared, String job) {
+    SharedFolder(NodeContext<NoFolderMessage, Runnable> node, Path shared, String job) {
         this.node = node;
         this.directory = DirectorySnapshots.below(shared, job, node.nodeIds().indexOf(node.nodeId()));
         this.files = directory.store(done::add);
     }
 
     @Override
-    public void step(Event<Nothing, Runnable> event, Network<Nothing> network) {
+    public void step(Event<NoFolderMessage, Runnable> event, Network<NoFolderMessage> network) {
         switch (event) {
-            case Event.Signal<Nothing, Runnable>(var action) -> action.run();
-            case Event.EndOfInput<Nothing, Runnable> end -> directory.end();
-            case Event.Received<Nothing, Runnable> message -> {}
+            case Event.Signal<NoFolderMessage, Runnable>(var action) -> action.run();
+            case Event.EndOfInput<NoFolderMessage, Runnable> end -> directory.end();
+            case Event.Received<NoFolderMessage, Runnable> message -> {}
         }
     }
 
