@@ -50,7 +50,7 @@ public final class JetCore implements StreamContender {
         }
     }
 
-    private static Config config(Workload workload) {
+    static Config config(Workload workload) {
         var config = new Config();
         config.setProperty("hazelcast.logging.type", "slf4j");
         config.setProperty("hazelcast.phone.home.enabled", "false");

@@ -1,0 +1,168 @@
+package dev.gyre.bench.net;
+
+import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.raft.Placement;
+import dev.gyre.bench.stream.Feed;
+import dev.gyre.bench.stream.Reference;
+import dev.gyre.bench.stream.Result;
+import dev.gyre.bench.stream.Tally;
+import dev.gyre.bench.stream.Workload;
+import dev.gyre.bench.stream.gyre.GyreSales;
+import dev.gyre.bench.stream.jet.JetSales;
+import java.io.IOException;
+import java.io.Serializable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code bench/run stream-tcp}: what the network costs a dataflow. */
+@Command(
+        name = "bench/run stream-tcp",
+        sortOptions = false,
+        mixinStandardHelpOptions = true,
+        description =
+                "W1 with string keys and five fields: on two processes, on two threads, and on two members of Jet.")
+public final class StreamOverTcp implements Callable<Integer> {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** The processes of a contender are out of step by less than this. */
+    private static final Duration SKEW = Duration.ofSeconds(2);
+
+    enum Contender {
+        PROCESSES,
+        THREADS,
+        JET
+    }
+
+    private record Task(Contender contender, int member, List<Integer> ports, Duration warmUp, Duration window)
+            implements Serializable {}
+
+    /** What one process has read of each partition, and written. */
+    private record Share(double rate, long first, long second, long records, long checksum) implements Serializable {
+        Share plus(Share other) {
+            return new Share(
+                    rate + other.rate,
+                    first + other.first,
+                    second + other.second,
+                    records + other.records,
+                    checksum + other.checksum);
+        }
+    }
+
+    @Option(names = "--only", split = ",", description = "processes, threads, jet (default: all).")
+    private List<Contender> contenders = List.of(Contender.values());
+
+    @Option(names = "--warm-up", description = "Seconds before anything is measured (default: 25).")
+    private int warmUpSeconds = 25;
+
+    @Option(names = "--seconds", description = "Length of the measurement (default: 5).")
+    private int seconds = 5;
+
+    @Option(names = "--jvm", paramLabel = "OPTION", description = "Options of each JVM (default: ${DEFAULT-VALUE}).")
+    private List<String> options = List.of("-Xms512m", "-Xmx512m", "-XX:+UseParallelGC");
+
+    /** Runs the benchmark. */
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new StreamOverTcp())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(args));
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException, ExecutionException {
+        System.out.println(ChildJvm.machine());
+        var rates = new LinkedHashMap<String, Double>();
+        for (var contender : contenders) {
+            var name = contender.name().toLowerCase(Locale.ROOT);
+            var all = measure(contender);
+            var expected = Reference.of(Workload.SUM, new long[] {all.first, all.second});
+            if (!expected.equals(new Result(all.records, all.checksum))) {
+                System.out.println("!!! WRONG: " + name + " gives " + all + ", not " + expected);
+                return 1;
+            }
+            System.out.printf("%-10s %,14.0f records/s%n", name, all.rate);
+            rates.put(name, all.rate);
+        }
+        var ours = rates.remove("processes");
+        if (ours != null) {
+            rates.forEach((name, rate) -> System.out.printf("processes / %s = %.2f%n", name, ours / rate));
+        }
+        return 0;
+    }
+
+    private Share measure(Contender contender) throws IOException, InterruptedException, ExecutionException {
+        var ports = Placement.together().ports();
+        List<Callable<Share>> members = new ArrayList<>();
+        for (int member = 0; member < (contender == Contender.THREADS ? 1 : 2); member++) {
+            var task =
+                    new Task(contender, member, ports, Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
+            members.add(() -> run(task));
+        }
+        var all = new Share(0, 0, 0, 0, 0);
+        try (var threads = Executors.newCachedThreadPool()) {
+            for (var share : threads.invokeAll(members)) {
+                all = all.plus(share.get());
+            }
+        }
+        return all;
+    }
+
+    private Share run(Task task) throws IOException, InterruptedException {
+        var command = new ProcessBuilder(ChildJvm.command("sales", options, Member.class, task));
+        List<Object> results = new ArrayList<>();
+        ChildJvm.run(
+                command.redirectError(ProcessBuilder.Redirect.INHERIT),
+                PATIENCE.plus(task.warmUp).plus(task.window),
+                results::add);
+        if (results.size() == 1 && results.getFirst() instanceof Share share) {
+            return share;
+        }
+        throw new IOException(task + " has failed: " + results);
+    }
+
+    /** One process of a contender. */
+    public static final class Member {
+        private Member() {}
+
+        /** Measures a task. */
+        public static void main(String[] args) {
+            ChildJvm.measure(Member::measure, args);
+        }
+
+        private static void measure(Task task, Consumer<Serializable> results)
+                throws InterruptedException, ExecutionException {
+            var running = new FutureTask<>(() -> {
+                switch (task.contender) {
+                    case PROCESSES -> GyreSales.runMember(task.member, task.ports);
+                    case THREADS -> GyreSales.runOnThreads();
+                    case JET -> JetSales.runMember(task.member, task.ports);
+                }
+                return Tally.result();
+            });
+            new Thread(running, "contender").start();
+            while (Feed.emitted() == 0 && !running.isDone()) {
+                Thread.sleep(1);
+            }
+            Thread.sleep(task.warmUp);
+            long before = Feed.emitted();
+            long begin = System.nanoTime();
+            Thread.sleep(task.window);
+            double rate = (Feed.emitted() - before) * 1e9 / (System.nanoTime() - begin);
+            Thread.sleep(SKEW);
+            Feed.end();
+            var result = running.get();
+            results.accept(new Share(rate, Feed.emitted(0), Feed.emitted(1), result.records(), result.checksum()));
+            Thread.sleep(SKEW);
+        }
+    }
+}
