@@ -3,13 +3,15 @@ package dev.gyre.stream.codec;
 import static java.lang.invoke.MethodType.methodType;
 
 import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * Writes and reads all components of a record by one method handle each. The JVM compiles such a handle like a codec
@@ -25,13 +27,14 @@ final class CompiledRecord {
     private static final Map<Class<?>, String> DIRECT =
             Map.of(long.class, "Long", int.class, "Int", double.class, "Double", String.class, "Text");
 
-    private final MethodHandle writer;
-    private final MethodHandle reader;
+    private final BiConsumer<ValueWriter, Object> writer;
+    private final Function<ValueReader, Object> reader;
 
+    @SuppressWarnings("unchecked") // the handles have these types
     CompiledRecord(RegisteredRecord form, Constructor<?> constructor, Method[] accessors)
             throws ReflectiveOperationException {
-        writer = writer(accessors);
-        reader = reader(form, constructor);
+        writer = MethodHandleProxies.asInterfaceInstance(BiConsumer.class, writer(accessors));
+        reader = MethodHandleProxies.asInterfaceInstance(Function.class, reader(form, constructor));
     }
 
     private static MethodHandle writer(Method[] accessors) throws ReflectiveOperationException {
@@ -60,8 +63,7 @@ final class CompiledRecord {
         }
         // Filters run from left to right, and each gets the same reader.
         var create = MethodHandles.filterArguments(LOOKUP.unreflectConstructor(constructor), 0, reads);
-        return MethodHandles.permuteArguments(create, methodType(form.type(), ValueReader.class), new int[reads.length])
-                .asType(methodType(Object.class, ValueReader.class));
+        return MethodHandles.permuteArguments(create, methodType(form.type(), ValueReader.class), new int[reads.length]);
     }
 
     private static Class<?> passedAs(Class<?> declared) {
@@ -69,22 +71,16 @@ final class CompiledRecord {
     }
 
     void write(ValueWriter out, Object record) {
-        try {
-            writer.invokeExact(out, record);
-        } catch (RuntimeException | Error e) {
-            throw e;
-        } catch (Throwable e) {
-            throw new UndeclaredThrowableException(e);
-        }
+        writer.accept(out, record);
     }
 
     /** @throws InvocationTargetException when the record's constructor refuses the values */
     Object read(ValueReader in) throws InvocationTargetException {
         try {
-            return (Object) reader.invokeExact(in);
-        } catch (CodecException | VirtualMachineError e) {
+            return reader.apply(in);
+        } catch (CodecException e) {
             throw e;
-        } catch (Throwable e) {
+        } catch (RuntimeException | AssertionError e) {
             throw new InvocationTargetException(e);
         }
     }
