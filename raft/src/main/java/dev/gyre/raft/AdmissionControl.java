@@ -25,6 +25,7 @@ final class AdmissionControl {
     private final String group;
     private final EventDelivery<?> delivery;
     private final long waitMaxNanos;
+    private final long backlogMaxBytes;
     /** Committed by the last word of a leader. */
     private long leaderIndex;
 
@@ -38,6 +39,7 @@ final class AdmissionControl {
         this.part = part;
         this.group = options.group();
         this.delivery = delivery;
+        this.backlogMaxBytes = options.settings().compaction().snapshotAfterBytes();
         this.waitMaxNanos = options.proposals().timeout().toNanos() / WAITS_A_TIMEOUT;
     }
 
@@ -100,9 +102,23 @@ final class AdmissionControl {
 
     /** Whether a leader sends more than this node has room for until it has applied what it has. */
     boolean isTooMuch(RaftWire.RaftAppend append) {
-        return part.logMemory().isFull()
-                && delivery.unapplied() > 0
+        return delivery.unapplied() > 0
+                && (part.logMemory().isFull() || isFarBehind())
                 && !append.entries().isEmpty();
+    }
+
+    /**
+     * Returns whether more entries would only wait in memory. If the others are a majority, they go on and this node gets a
+     * snapshot later. If not, the group slows down to this node's pace.
+     */
+    private boolean isFarBehind() {
+        if (delivery.unappliedBytes() <= backlogMaxBytes) {
+            return false;
+        }
+        long expected = delivery.expectedNanos();
+        boolean isRestoring =
+                expected == Long.MAX_VALUE; // without the entries behind its snapshot, it would need another
+        return !isRestoring && expected > WAITS_A_TIMEOUT * waitMaxNanos;
     }
 
     /** Looks whether the node has applied all that there is. */

@@ -40,6 +40,7 @@ final class EventDelivery<E> {
     private long index;
     private long lastTerm;
     private long unapplied;
+    private long unappliedBytes;
 
     /** What it works in. */
     record World(GroupMultiplexer part, Counters counters, ApplyRate pace) {}
@@ -116,12 +117,19 @@ final class EventDelivery<E> {
         if (!committed.isEmpty()) {
             items.add(new Item.Entries<>(committed, part.node().nowNanos()));
             unapplied += committed.size();
+            for (var entry : committed) {
+                unappliedBytes += entry.countedBytes();
+            }
         }
     }
 
     /** Committed entries that were not handed on yet. */
     long unapplied() {
         return unapplied;
+    }
+
+    long unappliedBytes() {
+        return unappliedBytes;
     }
 
     /** How long the oldest of them has waited. */
@@ -277,6 +285,7 @@ final class EventDelivery<E> {
         while (list.next < list.entries.size() && sent < max) {
             var entry = list.entries.get(list.next++);
             unapplied--;
+            unappliedBytes -= entry.countedBytes();
             index = entry.index();
             if (entry.term() != lastTerm) {
                 lastTerm = entry.term();

@@ -34,6 +34,7 @@ class SlowStateMachineTest {
     private long now;
     private long entryNanos = MILLI / 5;
     private final Proposals<byte[]> proposals = mock();
+    private int entryBytes = 1;
     private boolean goesOn;
     private long lastIndex;
     private EventDelivery<byte[]> delivery;
@@ -62,7 +63,8 @@ class SlowStateMachineTest {
     private void commit(int count) {
         List<Entry<Proposal<byte[]>>> entries = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            entries.add(new Entry.Data<>(++lastIndex, 1, new Proposal<>("n0", lastIndex, new byte[1], new byte[1]), 1));
+            entries.add(new Entry.Data<>(
+                    ++lastIndex, 1, new Proposal<>("n0", lastIndex, new byte[1], new byte[1]), entryBytes));
         }
         delivery.entries(entries);
     }
@@ -169,5 +171,28 @@ class SlowStateMachineTest {
 
         assertThat(rate.roundMax(1)).isGreaterThan(64);
         assertThat(rate.isSlow()).isFalse();
+    }
+
+    @Test
+    void followerThatIsASnapshotIntervalBehindTakesNoEntriesUntilItHasAppliedSome() {
+        var append = new RaftWire.RaftAppend(
+                "raft",
+                1,
+                new Position(10, 1),
+                10,
+                Entries.of(List.of(new Entry.NoOp<>(11, 1)), OPTIONS.codec()),
+                null);
+        entryNanos = 100 * MILLI;
+        entryBytes = 1 << 20;
+        commit(150);
+        assertThat(admission.isTooMuch(append)).as("it may be fast").isFalse();
+        while (delivery.unapplied() > 70) {
+            turn();
+        }
+        assertThat(admission.isTooMuch(append)).isTrue();
+        while (delivery.unapplied() > 60) {
+            turn();
+        }
+        assertThat(admission.isTooMuch(append)).isFalse();
     }
 }

@@ -35,12 +35,17 @@ final class SlowNode implements Service<SlowNode.Call, RaftEvent<SlowNode.Entry>
     private final RaftService<Entry> raft;
     private final long entryNanos;
     private final AtomicInteger leaders;
+
+    /** The slow replica is a follower. A slow leader has nobody to send it a snapshot, so its backlog grows up to the bound of the logs. */
+    private final boolean mustFollow;
+
     private long overslept;
 
     SlowNode(NodeContext<Call, RaftEvent<Entry>> node, Duration entryTime, AtomicInteger leaders) {
         this.raft = RaftService.embed(node, options(), event -> event);
         this.entryNanos = entryTime.toNanos();
         this.leaders = leaders;
+        this.mustFollow = node.nodeId().equals("n2");
     }
 
     /** With the default, a log grows for half a minute between snapshots, which would hide a leak. */
@@ -81,6 +86,9 @@ final class SlowNode implements Service<SlowNode.Call, RaftEvent<SlowNode.Entry>
             case RaftEvent.LeaderChanged<Entry>(var role, var term, var leader) -> {
                 if (role == RoleName.LEADER) {
                     leaders.incrementAndGet();
+                }
+                if (role == RoleName.LEADER && mustFollow) {
+                    raft.transferLeadership("n0");
                 }
             }
             default -> {}
