@@ -98,8 +98,8 @@ final class StreamMutants {
             new Mutant(
                     "a group that is frozen changes all the same",
                     "operator/GroupTable",
-                    "copy.values = values.clone();",
-                    "copy.values = values;"),
+                    "values = values.clone();",
+                    ""),
             new Mutant(
                     "a group that was frozen is taken for unchanged",
                     "operator/KeyedStateOperator",

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads one component of a record, and checks its type. {@link CompiledRecord} finds these methods by their names. */
 record ComponentReader(RegisteredRecord form, int index) {
     @Nullable Object read(ValueReader values) {
-        int from = values.bytes().offset();
+        int from = values.offset();
         var value = values.read();
         if (!form.fits(index, value)) {
             throw values.bytes()

@@ -88,6 +88,11 @@ public final class ValueReader {
         };
     }
 
+    /** Returns how many bytes have been read. */
+    public int offset() {
+        return in.offset();
+    }
+
     BytesIn bytes() {
         return in;
     }

@@ -59,6 +59,11 @@ public final class GroupStates {
      * @throws RuntimeException of any kind when it is none: it may come from anywhere
      */
     public static <G> Object read(KeyedStateOperator<G> operator, ValueReader in) {
-        return Objects.requireNonNull(operator.read(in));
+        int from = in.offset();
+        var state = Objects.requireNonNull(operator.read(in));
+        if (state instanceof IncrementalState incremental) {
+            incremental.measured(in.offset() - from);
+        }
+        return state;
     }
 }

@@ -4,10 +4,10 @@ import dev.gyre.stream.codec.Unchanging;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
-import java.util.BitSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +52,11 @@ final class GroupTable implements StateTable, IncrementalState {
     private boolean mayChange;
     /** Whether keys and values are so large that it pays to follow changes. */
     private boolean hasLargeEntries;
-    /** A bit for each place that has changed since the table was written last; null when that is not known. */
-    private long @Nullable [] changed;
+    /** Since the table was written last; null when that is not known. */
+    private @Nullable ChangedPlaces changed;
+
+    /** Of a frozen copy that shares its arrays with the live table: what that one has changed since. */
+    private @Nullable ChangedPlaces undoLog;
 
     @Override
     public int size() {
@@ -127,13 +130,13 @@ final class GroupTable implements StateTable, IncrementalState {
     /** Replaces the value at a place where {@link #find} has found a key. */
     void set(int place, Object value) {
         look(value);
-        values[place] = value;
         markChanged(place);
+        values[place] = value;
     }
 
     private void markChanged(int place) {
         if (changed != null) {
-            changed[place >>> 6] |= 1L << place;
+            changed.add(place, values[place]);
         }
     }
 
@@ -177,8 +180,8 @@ final class GroupTable implements StateTable, IncrementalState {
             resize(isFull ? Math.max(FIRST_CAPACITY, values.length * 2) : values.length, hasObjects || isOther);
             place = free(key, hash);
         }
-        put(place, key, hash, value);
         markChanged(place);
+        put(place, key, hash, value);
         size++;
         int steps = (place - KeyHash.inGroup(key, hash)) & (values.length - 1);
         if (steps >= tellAt) {
@@ -230,6 +233,8 @@ final class GroupTable implements StateTable, IncrementalState {
     /** Removes the key at a place; others move up, so that no search ends too early. */
     @SuppressWarnings("NullAway") // a free place is null
     void remove(int place) {
+        forgetChanges(); // a removed key cannot be written as a change
+
         int mask = values.length - 1;
         int free = place;
         int at = place;
@@ -251,7 +256,6 @@ final class GroupTable implements StateTable, IncrementalState {
         }
         values[free] = null;
         size--;
-        changed = null; // a removed key cannot be written as a change
     }
 
     /** Shows all keys and values, in an order that depends on their history alone. */
@@ -268,20 +272,21 @@ final class GroupTable implements StateTable, IncrementalState {
     /** Shows all keys with their hashes and values, in an order that depends on their history alone. */
     void forEachHashed(Hashed action) {
         for (int i = 0; i < values.length; i++) {
-            if (values[i] != null) {
-                action.accept(keyAt(i), hashAt(i), values[i]);
+            var value = valueOrNull(i);
+            if (value != null) {
+                action.accept(keyAt(i), hashAt(i), value);
             }
         }
+    }
+
+    private @Nullable Object valueOrNull(int place) {
+        return undoLog == null ? values[place] : undoLog.oldValue(place, values[place]);
     }
 
     @Override
     public void show(ClassSamples ofKeys, ClassSamples ofStates) {
         showKeys(ofKeys);
-        for (var value : values) {
-            if (value != null) {
-                ofStates.see(value);
-            }
-        }
+        forEach((key, value) -> ofStates.see(value));
     }
 
     /** Shows all keys, or one where all are numbers. */
@@ -302,35 +307,39 @@ final class GroupTable implements StateTable, IncrementalState {
             return Optional.empty();
         }
         var copy = new GroupTable();
-        copy.take(this);
-        copy.numbers = numbers.clone();
-        copy.keys = keys.clone();
-        copy.values = values.clone();
         copy.changed = changed;
         restartChanges();
+        copy.take(this);
+        copy.undoLog = changed;
+        if (changed == null) {
+            copy.cloneArrays();
+        } else {
+            changed.keepOldValues();
+        }
         return Optional.of(copy);
+    }
+
+    private void cloneArrays() {
+        numbers = numbers.clone();
+        keys = keys.clone();
+        values = values.clone();
+    }
+
+    private void forgetChanges() {
+        if (changed != null && changed.keepsOldValues()) {
+            cloneArrays(); // a frozen copy keeps the old ones
+        }
+        changed = null;
     }
 
     @Override
     public boolean hasFewChanges() {
-        return changed != null && !mayChange && changes() <= size / FEW;
-    }
-
-    private int changes() {
-        int count = 0;
-        for (long bits : Objects.requireNonNull(changed)) {
-            count += Long.bitCount(bits);
-        }
-        return count;
+        return changed != null && !mayChange && changed.count() <= size / FEW;
     }
 
     @Override
     public void writeChanges(ValueWriter out) {
-        out.write((long) changes());
-        forEachChange((key, value) -> {
-            out.write(key);
-            out.write(value);
-        });
+        write(out, Objects.requireNonNull(changed).count(), this::forEachChange, UnaryOperator.identity());
     }
 
     @Override
@@ -342,10 +351,8 @@ final class GroupTable implements StateTable, IncrementalState {
     }
 
     private void forEachChange(BiConsumer<Object, Object> action) {
-        var bits = BitSet.valueOf(Objects.requireNonNull(changed));
-        for (int place = bits.nextSetBit(0); place >= 0; place = bits.nextSetBit(place + 1)) {
-            action.accept(keyAt(place), values[place]);
-        }
+        Objects.requireNonNull(changed).stream()
+                .forEach(place -> action.accept(keyAt(place), Objects.requireNonNull(valueOrNull(place))));
     }
 
     @Override
@@ -355,7 +362,8 @@ final class GroupTable implements StateTable, IncrementalState {
 
     @Override
     public void restartChanges() {
-        changed = hasLargeEntries ? new long[(values.length + Long.SIZE - 1) / Long.SIZE] : null;
+        forgetChanges();
+        changed = hasLargeEntries ? new ChangedPlaces() : null;
     }
 
     @Override
@@ -365,11 +373,19 @@ final class GroupTable implements StateTable, IncrementalState {
 
     /** Writes all keys, and of each value what is made of it. */
     void write(ValueWriter out, UnaryOperator<Object> shown) {
-        out.write((long) size);
-        forEach((key, value) -> {
+        write(out, size, this::forEach, shown);
+    }
+
+    private void write(
+            ValueWriter out, long count, Consumer<BiConsumer<Object, Object>> entries, UnaryOperator<Object> shown) {
+        out.write(count);
+        entries.accept((key, value) -> {
             out.write(key);
             out.write(shown.apply(value));
         });
+        if (undoLog != null) {
+            undoLog.dropOldValues();
+        }
     }
 
     /** Reads what was written. */
@@ -379,13 +395,6 @@ final class GroupTable implements StateTable, IncrementalState {
 
     /** Reads what was written, and makes the values of that. */
     static GroupTable read(ValueReader in, UnaryOperator<Object> made) {
-        var table = new GroupTable();
-        long count = (Long) Objects.requireNonNull(in.read());
-        for (long i = 0; i < count; i++) {
-            var key = Objects.requireNonNull(in.read());
-            int hash = KeyHash.of(key);
-            table.add(table.find(key, hash), key, hash, made.apply(Objects.requireNonNull(in.read())));
-        }
-        return table;
+        return (GroupTable) StateTable.read(new GroupTable(), in, made);
     }
 }

@@ -5,6 +5,7 @@ import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The values of one key group's keys, kept in the way that suits them. However they are kept, they are written alike. */
@@ -28,7 +29,7 @@ sealed interface StateTable permits GroupTable, NumberTable {
     /** Writes how many keys there are, and each with its value. */
     void write(ValueWriter out);
 
-    /** A copy to be written, and for nothing else; absent where that cannot be had for much less than writing it. */
+    /** A copy to be written once, and for nothing else; absent where that cannot be had for much less than writing it. */
     Optional<? extends StateTable> freeze();
 
     /**
@@ -37,11 +38,16 @@ sealed interface StateTable permits GroupTable, NumberTable {
      * @return the table that has it, as of {@link #put}
      */
     static StateTable read(StateTable into, ValueReader in) {
+        return read(into, in, UnaryOperator.identity());
+    }
+
+    /** The same, where a value is made of each one that is read. */
+    static StateTable read(StateTable into, ValueReader in, UnaryOperator<Object> made) {
         var table = into;
         long count = (Long) Objects.requireNonNull(in.read());
         for (long i = 0; i < count; i++) {
             var key = Objects.requireNonNull(in.read());
-            table = table.put(key, KeyHash.of(key), Objects.requireNonNull(in.read()));
+            table = table.put(key, KeyHash.of(key), made.apply(Objects.requireNonNull(in.read())));
         }
         return table;
     }

@@ -16,7 +16,7 @@ final class MigrationPace {
     private static final long MUCH_NANOS = 8_000_000;
 
     /** No rescale has many more portions than this: each costs a round trip. */
-    private static final int MAX_PORTIONS = 128;
+    private static final int MAX_PORTIONS = 512;
 
     private final TreeSet<Integer> awaited = new TreeSet<>();
     private final int least;

@@ -123,7 +123,7 @@ final class OngoingSnapshot implements GroupStateWriter {
     @Override
     public Optional<ValueWriter> beginChanges(String operator, int group) {
         var older = references.find(operator, group, usable);
-        if (!ReusableSections.isExtensible(older)) {
+        if (!ReusableSections.isExtensible(older, snapshot)) {
             return Optional.empty();
         }
         writer.refer(older);

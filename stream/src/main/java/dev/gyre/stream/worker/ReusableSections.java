@@ -28,8 +28,8 @@ final class ReusableSections {
     /** Sections of a group: more would take longer to restore, and need more objects. */
     private static final int CHAIN_MAX = 6;
 
-    /** Changes are at most one byte in so many of the group, and half as many for others: so that not all groups are written whole at the same time. */
-    private static final int GROUP_A_CHANGE = 8;
+    /** A chain grows until its changes are one byte in so many of the group. */
+    private static final int GROUP_A_CHANGE = 2;
 
     /** By operator and group, where it was written last; whether it has changed since, its operator knows. */
     private final Map<String, Map<Integer, List<SectionRef>>> latest = new LinkedHashMap<>();
@@ -84,14 +84,17 @@ final class ReusableSections {
         return chain.stream().allMatch(ref -> objects.contains(ref.object())) ? List.copyOf(chain) : List.of();
     }
 
-    /** Whether changes may be added to a chain. */
-    static boolean isExtensible(List<SectionRef> chain) {
+    /**
+     * Returns whether a snapshot may add changes to a chain. Groups take turns at being written whole: chains that began
+     * together would also end together, and that snapshot would write the whole state.
+     */
+    static boolean isExtensible(List<SectionRef> chain, long snapshot) {
         if (chain.isEmpty() || chain.size() >= CHAIN_MAX) {
             return false;
         }
         long changes = chain.stream().skip(1).mapToLong(SectionRef::length).sum();
-        int share = GROUP_A_CHANGE / (1 + (chain.getFirst().section().group() & 1));
-        return changes * share <= chain.getFirst().length();
+        boolean isItsTurn = (snapshot + chain.getFirst().section().group()) % CHAIN_MAX == 0;
+        return !isItsTurn && changes * GROUP_A_CHANGE <= chain.getFirst().length();
     }
 
     /**
@@ -182,8 +185,8 @@ final class ReusableSections {
         return sizes.getOrDefault(object, 0L);
     }
 
-    /** The share of an object that is kept in vain: 0 to 1. */
+    /** Returns the bytes that an object keeps in vain, for each byte that would be written again without it. */
     private double waste(String object) {
-        return 1 - (double) inUse(object) / Math.max(1, size(object));
+        return (double) (size(object) - inUse(object)) / Math.max(1, spares(object));
     }
 }

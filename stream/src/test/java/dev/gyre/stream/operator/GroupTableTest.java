@@ -10,6 +10,7 @@ import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -90,5 +91,35 @@ class GroupTableTest {
             }
             assertThat(shown(writtenAndRead(frozen))).as("seed %d", seed).isEqualTo(before);
         }
+    }
+
+    @Test
+    void frozenCopyOfLargeEntriesOutlastsChangesRemovalsAndGrowth() {
+        for (int seed = 0; seed < 500; seed++) {
+            var random = new Random(seed);
+            var table = new GroupTable();
+            table.measured(Integer.MAX_VALUE);
+            var copies = new LinkedHashMap<GroupTable, Map<Object, Object>>();
+            for (int step = 0; step < 100; step++) {
+                Object key = seed % 2 == 0 || step < 50 ? (Object) random.nextLong(30) : "k" + random.nextInt(30);
+                int place = table.find(key, KeyHash.of(key));
+                if (random.nextInt(15) == 0) {
+                    copies.put(table.freeze().orElseThrow(), entriesOf(table));
+                } else if (place >= 0 && random.nextInt(8) == 0) {
+                    table.remove(place);
+                } else {
+                    table.put(key, KeyHash.of(key), "v" + step);
+                }
+            }
+            for (var copy : copies.entrySet()) {
+                assertThat(entriesOf(copy.getKey())).as("seed %d", seed).isEqualTo(copy.getValue());
+            }
+        }
+    }
+
+    private static Map<Object, Object> entriesOf(GroupTable table) {
+        var entries = new HashMap<Object, Object>();
+        table.forEach(entries::put);
+        return entries;
     }
 }

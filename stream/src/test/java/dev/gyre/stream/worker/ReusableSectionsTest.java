@@ -86,4 +86,29 @@ class ReusableSectionsTest {
                         .mapToObj(snapshot -> "s" + snapshot)
                         .toList());
     }
+
+    @Test
+    void whenAllGroupsChangeALittleNoSnapshotWritesMostOfThemWhole() {
+        for (long snapshot = 1; snapshot <= 30; snapshot++) {
+            var sections = new ArrayList<SectionRef>();
+            int whole = 0;
+            for (int group = 0; group < 60; group++) {
+                var chain = references.find("count", group, references.usable());
+                if (ReusableSections.isExtensible(chain, snapshot)) {
+                    sections.addAll(chain);
+                    sections.add(ref(group, "s" + snapshot, 20));
+                    references.changed(sections.getLast());
+                } else {
+                    sections.add(ref(group, "s" + snapshot, 1000));
+                    references.written(sections.getLast());
+                    whole++;
+                }
+            }
+            references.taken(snapshot, "s" + snapshot, sections);
+            references.committed(snapshot);
+            assertThat(whole)
+                    .as("snapshot %d", snapshot)
+                    .isLessThanOrEqualTo(snapshot == 1 ? 60 : snapshot < 10 ? 30 : 10);
+        }
+    }
 }
