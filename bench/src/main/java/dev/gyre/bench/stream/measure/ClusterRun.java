@@ -10,6 +10,7 @@ import dev.gyre.core.host.Syncs;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.worker.JobControl;
@@ -37,7 +38,7 @@ final class ClusterRun {
     private static final long LOOK_MILLIS = 20;
     private static final long INTERVAL_NANOS =
             ClusterJob.Settings.workers(1).snapshotInterval().toNanos();
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Updates updates;
     private final AtomicLongArray shown;
@@ -125,8 +126,10 @@ final class ClusterRun {
 
     private void run(int minutes) throws InterruptedException {
         host.onFailure(failure -> problems.add("a node ended: " + failure));
+        LocalJob.rehearse();
         host.startAll(Nothing.class, node());
         System.out.printf("%,d keys, %,d MB of state%n", shown.length(), ((long) shown.length() * STATE_BYTES) >> 20);
+        fill();
         for (int minute = 0; minute < minutes; minute++) {
             watch(Duration.ofSeconds(20));
             rescale(3);
@@ -148,6 +151,23 @@ final class ClusterRun {
             problems.add("the leader changed " + leaders + " times without a kill");
         }
         end();
+    }
+
+    /** The minutes begin when a snapshot holds the whole state. */
+    private void fill() throws InterruptedException {
+        long begin = System.nanoTime();
+        while (!updates.hasFilled()) {
+            watch(Duration.ofMillis(100));
+        }
+        for (snapshots = 0; snapshots < 2; ) {
+            watch(Duration.ofMillis(100));
+        }
+        System.out.printf(
+                "filled in %.0f s: the slowest snapshot took %.2f s, the leader changed %d times, a record waited for %.0f ms%n",
+                (System.nanoTime() - begin) / 1e9, longestSnapshotNanos / 1e9, leaders, waits.takeLongest() / 1e6);
+        snapshots = 0;
+        longestSnapshotNanos = 0;
+        leaders = 0;
     }
 
     private void tell(int minute, int leadersAfterKill) {

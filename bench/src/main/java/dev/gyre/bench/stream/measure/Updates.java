@@ -28,6 +28,12 @@ final class Updates implements Source<Long> {
         this.batchNanos = Duration.ofSeconds(1).toNanos() * BATCH * Feed.PARTITIONS / recordsASecond;
     }
 
+    /** Returns whether each key has been given. */
+    boolean hasFilled() {
+        return IntStream.range(0, Feed.PARTITIONS)
+                .allMatch(index -> Feed.sequence(index, positions.get(index)) >= keys);
+    }
+
     /** Nothing more comes. */
     void end() {
         ends = true;
@@ -74,6 +80,9 @@ final class Updates implements Source<Long> {
                     out.emit((long) key);
                 }
                 positions.set(index, position);
+                if (Feed.sequence(index, position) < keys) {
+                    return Polled.MORE; // the state is filled at full speed
+                }
                 dueNanos = Math.max(dueNanos + batchNanos, System.nanoTime() - 10 * batchNanos);
                 long wait = dueNanos - System.nanoTime();
                 return wait > 0 ? Polled.later(Duration.ofNanos(wait)) : Polled.MORE;
