@@ -14,9 +14,13 @@ public final class SourceOutput implements Output<Object> {
         this.head = head;
     }
 
+    /**
+     * Does not call the other {@code emit}. In a JVM that is busy compiling, a method that only delegates is often
+     * optimised before its callee has a profile, and the chain is then never inlined into the source's loop.
+     */
     @Override
     public void emit(Object value) {
-        emit(value, Operator.NO_TIME);
+        head.record(Operator.NO_KEY, 0, value, Operator.NO_TIME);
     }
 
     @Override
