@@ -1,9 +1,11 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.StorageException;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -36,12 +38,12 @@ final class Folder {
 
     /** The names of all files that are {@linkplain #isRead read}. */
     List<String> names() {
-        return List.copyOf(files().keySet());
+        return List.copyOf(files(true).keySet());
     }
 
     /** As {@link #names}, for who asks again and again: without those that had another name when it was asked last, at first. */
     synchronized List<String> newNames() {
-        var now = files();
+        var now = files(true);
         last.forEach((name, before) -> {
             var here = now.get(name);
             if (before.id() != 0 && (here == null || here.id() != before.id())) {
@@ -65,7 +67,8 @@ final class Folder {
         return names;
     }
 
-    private SortedMap<String, FileStat> files() {
+    /** @param areAllRead whether each file is input, so that none may be left out */
+    private SortedMap<String, FileStat> files(boolean areAllRead) {
         return SinkDisk.<SortedMap<String, FileStat>>on(path, "read", () -> {
             if (!Files.isDirectory(path)) {
                 throw Files.exists(path)
@@ -77,8 +80,11 @@ final class Folder {
                 @Override
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
                     var name = TextFiles.name(file);
-                    if (attributes.isRegularFile() && isRead(name)) {
+                    boolean isInput = attributes.isRegularFile() && isRead(name);
+                    if (isInput && isFoundBy(name, file)) {
                         files.put(name, FileStat.of(attributes));
+                    } else if (isInput && areAllRead) {
+                        throw unreadableName(file);
                     }
                     return FileVisitResult.CONTINUE;
                 }
@@ -95,6 +101,23 @@ final class Folder {
         });
     }
 
+    /** Returns false if the bytes of a file's name are not text in the JVM's locale, so that the name leads nowhere. */
+    private static boolean isFoundBy(String name, Path file) {
+        try {
+            return file.resolveSibling(name).equals(file);
+        } catch (InvalidPathException e) {
+            return false;
+        }
+    }
+
+    private static StorageException unreadableName(Path file) {
+        return new StorageException(
+                StorageException.Kind.CORRUPT,
+                file.toUri().getRawPath() + " has a name that is not valid in the charset of the locale, "
+                        + System.getProperty("native.encoding")
+                        + ": rename the file, or start Java in a locale that fits, such as LC_ALL=C.UTF-8");
+    }
+
     /** Hidden files are not, nor are the copies that editors leave beside a file: its lines would count twice. */
     private static boolean isRead(String name) {
         boolean isCopy = name.endsWith("~") || name.startsWith("~$") || (name.startsWith("#") && name.endsWith("#"));
@@ -109,7 +132,7 @@ final class Folder {
         long modified = FileStat.at(path).map(FileStat::modified).orElse(Long.MIN_VALUE);
         if (modified != indexed) {
             byId = new TreeMap<>();
-            files().forEach((name, look) -> byId.put(look.id(), path.resolve(name)));
+            files(false).forEach((name, look) -> byId.put(look.id(), path.resolve(name)));
             indexed = modified;
         }
         return Optional.ofNullable(byId.get(id));
@@ -117,7 +140,7 @@ final class Folder {
 
     /** Another file whose name begins as that of a file that is rotated, and that was written later than one that was rotated: nobody has read it. */
     Optional<Path> laterThan(Path rotated, Path name) {
-        var files = files();
+        var files = files(false);
         var look = files.get(TextFiles.name(rotated));
         return files.entrySet().stream()
                 .filter(file -> file.getKey().startsWith(TextFiles.name(name)))

@@ -42,6 +42,9 @@ class SinkDisk {
                 missing.push(there);
                 there = there.getParent();
             }
+            if (there != null && !Files.isDirectory(there)) {
+                throw new NotDirectoryException(there.toString());
+            }
             Files.createDirectories(folder);
             for (var made : missing) {
                 try (var parent = FileChannel.open(made.getParent(), StandardOpenOption.READ)) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.testing.SourceKit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,6 +21,8 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -147,6 +150,16 @@ class TextFormsTest {
                         () -> read(latin, HexFormat.of().parseHex(begin)))
                 .hasMessageContaining("is packed with " + packer + ", and no text"));
         assertThat(read(latin, "BZh\n".getBytes(StandardCharsets.UTF_8))).containsExactly("BZh");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX) // where a name is any bytes
+    void fileWhoseNameIsInAnotherCharsetIsRefusedAndNotPassedOver() throws IOException {
+        Files.writeString(Path.of(URI.create(folder.toUri() + "k%E4se.txt")), TEXT);
+        assertThatThrownBy(() -> SourceKit.of(TextFiles.in(folder)).run())
+                .hasMessageContainingAll("k%E4se.txt", "rename");
+        assertThat(read(TextFiles.file(file), TEXT.getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(LINES);
     }
 
     @Test
