@@ -206,9 +206,7 @@ public final class NetNode<M, S> implements AutoCloseable {
         @Nullable Throwable cause = null;
         try {
             live();
-        } catch (InterruptedException e) {
-            cause = e;
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             cause = e;
         }
         door.close();

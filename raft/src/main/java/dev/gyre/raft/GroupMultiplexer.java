@@ -192,7 +192,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             } else {
                 groups.values().forEach(group -> group.departure.handOver());
             }
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw fatalIfUnforeseen(e);
         }
     }
@@ -201,14 +201,16 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     void vital(Runnable action) {
         try {
             action.run();
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw fatalIfUnforeseen(e);
         }
     }
 
-    private RuntimeException fatalIfUnforeseen(RuntimeException e) {
+    private RuntimeException fatalIfUnforeseen(Exception e) {
         boolean isForeseen = e instanceof RpcError || e instanceof StorageException || e instanceof InvariantViolation;
-        return isForeseen ? e : new InvariantViolation("Raft at " + node.nodeId() + " failed: " + e, e);
+        return isForeseen
+                ? (RuntimeException) e
+                : new InvariantViolation("Raft at " + node.nodeId() + " failed: " + e, e);
     }
 
     /** What was sent, if it can be read; nothing has changed if it cannot. */

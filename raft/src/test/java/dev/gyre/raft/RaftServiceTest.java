@@ -24,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Services with groups in them, each test one plan of faults. */
 class RaftServiceTest {
@@ -106,14 +108,22 @@ class RaftServiceTest {
 
     // ---- the host
 
-    @Test
-    void hostThatThrowsOnAnEntryStopsAndTheEntryIsNamed() {
+    /** Throws also a checked exception without declaring it, as Kotlin, Scala and Lombok do. */
+    @SuppressWarnings("unchecked")
+    private static <X extends Exception> void throwUndeclared(Exception e) throws X {
+        throw (X) e;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void hostThatThrowsOnAnEntryStopsAndTheEntryIsNamed(boolean isChecked) {
         var probes = new Probe.All(List.of(OPTIONS));
         probes.onEvent = (probe, event) -> {
             if (probe.node.equals("n2")
                     && event instanceof RaftEvent.Committed<HostPut> entry
                     && entry.entry().id() == 2) {
-                throw new IllegalStateException("cannot apply " + entry);
+                var text = "cannot apply " + entry;
+                throwUndeclared(isChecked ? new Exception(text) : new IllegalStateException(text));
             }
         };
         assertThatThrownBy(() -> run(probes, run -> proposeAt(run, seconds(1), "n0", "raft", 3)))

@@ -54,7 +54,7 @@ final class JobMonitor {
             if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
                 try {
                     Objects.requireNonNull(source.partitions(), "partitions() gives null, and no list");
-                } catch (RuntimeException e) {
+                } catch (Exception e) {
                     var name = stage.root().name();
                     throw new JobException(
                             job.name(), new PermanentFailure(name, "cannot be read: " + e.getMessage(), e));

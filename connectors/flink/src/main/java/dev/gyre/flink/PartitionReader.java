@@ -72,7 +72,7 @@ final class PartitionReader implements SourceReader<Cargo, PartitionSplit> {
             return call.get();
         } catch (OperatorFailure e) {
             throw e;
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw new OperatorFailure(name, Optional.empty(), e);
         }
     }

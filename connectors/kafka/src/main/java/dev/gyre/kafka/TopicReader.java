@@ -74,7 +74,7 @@ final class TopicReader<T> implements Source.Partition<T> {
         @Nullable T value;
         try {
             value = decoder.decode(record);
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw new IllegalArgumentException(
                     "offset " + record.offset() + " of " + feed.partition() + " cannot be read: " + e
                             + ". To let such records go, take bytes from the source, and read them in map(…) behind onError(…)",

@@ -127,7 +127,7 @@ final class StdioNode<M, S> {
         try {
             node.start(types, factory);
             return true;
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             boolean isDisk = e instanceof StorageException;
             var text = "the service could not be made: " + (isDisk ? e.getMessage() : e);
             port.sendFirst(() -> port.refuse(init, ErrorCode.CRASH, text));

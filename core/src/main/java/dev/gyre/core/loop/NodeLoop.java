@@ -247,7 +247,7 @@ public final class NodeLoop {
             } else {
                 answer(request.request(), e);
             }
-        } catch (RuntimeException | StackOverflowError e) {
+        } catch (Exception | StackOverflowError e) { // Kotlin, Scala and Lombok throw checked ones, too
             defects.log(request, e);
             port.failed(e);
             if (request != null) {

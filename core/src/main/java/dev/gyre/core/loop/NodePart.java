@@ -142,7 +142,7 @@ final class NodePart<M, S> implements NodeContext<M, S>, Timers<S>, EventSender<
             step(new Event.Signal<>(signal));
         } catch (InvariantViolation | StorageException e) {
             throw e;
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw new InvariantViolation(
                     node.nodeId + " failed on what it may not skip, " + ServiceErrorLog.nameOf(signal) + ": "
                             + ServiceErrorLog.text(e),

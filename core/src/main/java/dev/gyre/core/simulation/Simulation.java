@@ -261,7 +261,7 @@ public final class Simulation<M, S> {
         try {
             play(scenario, timeline, run, struck);
             return new Attempt(struck, run.actions(), Optional.empty());
-        } catch (RuntimeException | AssertionError e) {
+        } catch (Exception | AssertionError e) {
             return new Attempt(struck, run.actions(), Optional.of(e));
         }
     }
@@ -323,7 +323,7 @@ public final class Simulation<M, S> {
         var struck = struck(streams);
         try {
             play(scenario, timeline, new SimulationRun<>(this, streams, timeline, trace), struck);
-        } catch (RuntimeException | AssertionError e) {
+        } catch (Exception | AssertionError e) {
             throw new SimulationFailure(seed, failed(seed, timeline, trace, struck, e), e);
         }
         return new Report(seed, trace.hash(), trace.events(), Duration.ofNanos(timeline.nowNanos()), struck);

@@ -142,6 +142,20 @@ class NodeLoopTest {
                         new Sent("c1", OptionalLong.empty(), OptionalLong.of(8), new Msg.Answer(2)));
     }
 
+    /** Throws a checked exception that it does not declare, as Kotlin, Scala and Lombok do. */
+    @SuppressWarnings("unchecked")
+    private static <X extends Exception> void throwUndeclared() throws X {
+        throw (X) new Exception("checked");
+    }
+
+    @Test
+    void checkedExceptionIsAnsweredLikeAnyOther() throws MalformedLine {
+        var node = node(context -> (event, network) -> throwUndeclared());
+        receive(node, "{'src':'c1','dest':'n1','body':{'type':'ask','msg_id':7,'n':0}}");
+        assertThat(port.take())
+                .containsExactly(error("c1", 7, ErrorCode.CRASH, "n1 failed: java.lang.Exception: checked"));
+    }
+
     @Test
     void brokenInvariantIsNotSwallowed() {
         var node = node(context -> (event, network) -> {

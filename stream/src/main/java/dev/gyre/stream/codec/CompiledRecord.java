@@ -63,7 +63,8 @@ final class CompiledRecord {
         }
         // Filters run from left to right, and each gets the same reader.
         var create = MethodHandles.filterArguments(LOOKUP.unreflectConstructor(constructor), 0, reads);
-        return MethodHandles.permuteArguments(create, methodType(form.type(), ValueReader.class), new int[reads.length]);
+        return MethodHandles.permuteArguments(
+                create, methodType(form.type(), ValueReader.class), new int[reads.length]);
     }
 
     private static Class<?> passedAs(Class<?> declared) {
@@ -80,7 +81,7 @@ final class CompiledRecord {
             return reader.apply(in);
         } catch (CodecException e) {
             throw e;
-        } catch (RuntimeException | AssertionError e) {
+        } catch (Exception | AssertionError e) {
             throw new InvocationTargetException(e);
         }
     }

@@ -328,7 +328,7 @@ public final class ValueReader {
             value = form.codec().read(in);
         } catch (CodecException e) {
             throw e;
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             throw new CodecException(
                     in.what(), from, "the codec of " + form.type().getName() + " refuses what was written: " + e, e);
         }

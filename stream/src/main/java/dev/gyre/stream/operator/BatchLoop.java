@@ -37,7 +37,7 @@ public interface BatchLoop {
                 for (; i < to; i++) {
                     head.record(batch.keys[i], batch.hashes[i], batch.values[i], batch.times[i]);
                 }
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.behind(batch.values[i], e);
             }
         }

@@ -103,7 +103,7 @@ public final class Combiner extends PreExchangeBuffer {
     private long numberOf(Object value, Aggregates.InNumbers<Object> numbers) {
         try {
             return numbers.number(value);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw RecordFailure.of(this, value, e);
         }
     }
@@ -185,7 +185,7 @@ public final class Combiner extends PreExchangeBuffer {
         Object after;
         try {
             after = aggregate.add(before, value);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw RecordFailure.of(this, value, e);
         }
         if (after != before) {

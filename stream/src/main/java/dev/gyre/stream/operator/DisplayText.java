@@ -17,7 +17,7 @@ public final class DisplayText {
         String text;
         try {
             text = String.valueOf(value);
-        } catch (RuntimeException | StackOverflowError e) {
+        } catch (Exception | StackOverflowError e) {
             return "a " + value.getClass().getSimpleName() + " whose toString() throws "
                     + e.getClass().getName();
         }

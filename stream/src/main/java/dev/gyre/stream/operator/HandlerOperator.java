@@ -25,7 +25,7 @@ public final class HandlerOperator extends Operator implements Output<Object> {
         time = recordTime;
         try {
             handler.record(value, recordTime, this);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw RecordFailure.of(this, value, e);
         }
     }

@@ -53,7 +53,7 @@ public final class RollbackFunctions {
         public Object apply(Object state, Object value) {
             try {
                 return Objects.requireNonNull(function.apply(Copies.orSame(state), value), "gives null, and no state");
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.ofFunction(value, e);
             }
         }
@@ -66,7 +66,7 @@ public final class RollbackFunctions {
             var attempt = new TentativeResult(state);
             try {
                 function.apply(key, value, attempt, attempt);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.ofFunction(value, e);
             }
             attempt.succeed(out);
@@ -80,7 +80,7 @@ public final class RollbackFunctions {
             var attempt = new TentativeResult.Timed(state);
             try {
                 function.apply(key, value, attempt, attempt);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.ofFunction(value, e);
             }
             attempt.succeed(out);
@@ -108,7 +108,7 @@ public final class RollbackFunctions {
             try {
                 return Objects.requireNonNull(
                         aggregate.add(Copies.orSame(accumulator), value), "gives null, and no accumulator");
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.ofFunction(value, e);
             }
         }
@@ -129,7 +129,7 @@ public final class RollbackFunctions {
         public Object apply(Object left, Object right) {
             try {
                 return function.apply(left, right);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 if (FailedRecordSkipper.isNoMatterOfRecords(e)) {
                     throw e;
                 }

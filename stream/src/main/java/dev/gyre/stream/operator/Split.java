@@ -29,7 +29,7 @@ public final class Split extends Operator implements IntConsumer {
         isMine = false;
         try {
             router.accept(value, this);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw RecordFailure.of(this, value, e);
         }
         if (isMine) {

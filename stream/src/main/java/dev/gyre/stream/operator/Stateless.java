@@ -33,7 +33,7 @@ public final class Stateless {
             Object made;
             try {
                 made = function.apply(value);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.of(this, value, e);
             }
             next.record(key, hash, made, time);
@@ -55,7 +55,7 @@ public final class Stateless {
             boolean passes;
             try {
                 passes = predicate.test(value);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.of(this, value, e);
             }
             if (passes) {
@@ -79,7 +79,7 @@ public final class Stateless {
             Optional<Object> made;
             try {
                 made = Objects.requireNonNull(function.apply(value), "gives null, and not an Optional");
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.of(this, value, e);
             }
             if (made.isPresent()) {
@@ -108,7 +108,7 @@ public final class Stateless {
             time = recordTime;
             try {
                 function.accept(value, this);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.of(this, value, e);
             }
         }
@@ -138,7 +138,7 @@ public final class Stateless {
         public void record(Object key, int hash, Object value, long time) {
             try {
                 observer.accept(value);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.of(this, value, e);
             }
             next.record(key, hash, value, time);
@@ -188,7 +188,7 @@ public final class Stateless {
             try {
                 key = Objects.requireNonNull(function.apply(value), "gives null, which is no key");
                 hash = KeyHash.of(key);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.of(this, value, e);
             }
             next.record(key, hash, value, time);
@@ -212,7 +212,7 @@ public final class Stateless {
             try {
                 key = new SubKey<>(outer, Objects.requireNonNull(function.apply(value), "gives null, which is no key"));
                 hash = KeyHash.of(key);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.of(this, value, e);
             }
             next.record(key, hash, value, time);
@@ -242,7 +242,7 @@ public final class Stateless {
             try {
                 recordKey = key.applyAsLong(value);
                 recordNumber = number.applyAsLong(value);
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw RecordFailure.of(this, value, e);
             }
             if (gathered.add(recordKey, recordNumber, time)) {

@@ -66,7 +66,7 @@ public final class WatermarkGenerator extends WatermarkOperator implements Notic
         long time;
         try {
             time = function.applyAsLong(value);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw RecordFailure.of(this, value, e);
         }
         isAny = true;

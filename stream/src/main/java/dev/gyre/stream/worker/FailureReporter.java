@@ -76,6 +76,7 @@ final class FailureReporter {
                 return Optional.of(
                         new PermanentFailure(failure.operator(), "has failed" + at + ": " + reason(failure), thrown));
             }
+            var advice = at.isEmpty() ? "" : "; correct what is wrong, or let such records go with onError(…)";
             long tries = settings.restarts() * (isOfOthers(failure) ? (long) PATIENCE : 1);
             return fruitless <= tries
                     ? Optional.empty()
@@ -87,7 +88,7 @@ final class FailureReporter {
                                             : fruitless + " times without a snapshot between, the last time")
                                     + at + ": "
                                     + reason(failure)
-                                    + "; correct what is wrong, or let such records go with onError(…)",
+                                    + advice,
                             thrown));
         });
     }

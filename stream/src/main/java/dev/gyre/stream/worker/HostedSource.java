@@ -56,7 +56,7 @@ public final class HostedSource extends HostedStage {
                 head.news(new PartitionEvent.Resumes(clock.getAsLong()));
             }
             return polled;
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw chain().sourceFailure(plan().root().name(), e);
         }
     }

@@ -14,7 +14,7 @@ record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.
     private <T> T named(Supplier<T> call) {
         try {
             return call.get();
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw new OperatorFailure(sink, Optional.empty(), e);
         }
     }
@@ -71,7 +71,7 @@ record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.
     public void close() {
         try {
             writer.close();
-        } catch (RuntimeException e) {
+        } catch (Exception e) {
             log.warn("\"{}\" could not be closed", sink, e);
         }
     }

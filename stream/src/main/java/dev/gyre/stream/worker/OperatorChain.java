@@ -252,7 +252,7 @@ record OperatorChain(
                 return making.get();
             } catch (InvariantViolation | PermanentFailure e) {
                 throw e;
-            } catch (RuntimeException | Error e) {
+            } catch (Exception | Error e) {
                 throw new OperatorFailure(vertex.name(), Optional.empty(), e);
             }
         }

@@ -85,11 +85,12 @@ final class PartitionDiscovery {
     }
 
     private List<String> names(String name, Source<?> source) {
+        var listed = Partitions.named(name, () -> List.copyOf(source.partitions()));
         if (!source.remembersPartitions()) {
-            return source.partitions();
+            return listed;
         }
         var all = new TreeSet<>(state.knownPartitions(name));
-        all.addAll(source.partitions());
+        all.addAll(listed);
         return List.copyOf(all);
     }
 

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -161,14 +162,28 @@ final class Partitions {
     }
 
     private Object position(Open one) {
+        return named(
+                name,
+                () -> Objects.requireNonNull(
+                        one.partition.position(),
+                        () -> "partition \"" + one.name + "\" gives null, which is no position: it would be read from"
+                                + " its beginning again"));
+    }
+
+    /** Calls a source outside of its stage's step. A failure without the source's name would be retried for ever. */
+    static <T> T named(String source, Supplier<T> call) {
         try {
-            return Objects.requireNonNull(
-                    one.partition.position(),
-                    () -> "partition \"" + one.name + "\" gives null, which is no position: it would be read from its"
-                            + " beginning again");
-        } catch (RuntimeException e) {
-            throw new OperatorFailure(name, Optional.empty(), e);
+            return call.get();
+        } catch (Exception | Error e) {
+            throw new OperatorFailure(source, Optional.empty(), e);
         }
+    }
+
+    private void run(Runnable call) {
+        named(name, () -> {
+            call.run();
+            return name;
+        });
     }
 
     /** A snapshot with these positions is committed. */
@@ -176,7 +191,7 @@ final class Partitions {
         for (var one : open) {
             var position = positions.get(one.name);
             if (position != null) {
-                one.partition.committed(position);
+                run(() -> one.partition.committed(position));
             }
         }
     }
@@ -192,7 +207,7 @@ final class Partitions {
             if (one.name.equals(name)) {
                 open.remove(one);
                 var position = position(one);
-                one.partition.close();
+                run(one.partition::close);
                 news.accept(new PartitionEvent.Goes(name));
                 return Optional.of(position);
             }
@@ -200,8 +215,15 @@ final class Partitions {
         return Optional.ofNullable(finished.remove(name));
     }
 
+    /** The worker ends: a partition that fails to close must not keep the others open. */
     void close() {
-        open.forEach(one -> one.partition.close());
+        for (var one : open) {
+            try {
+                one.partition.close();
+            } catch (Exception e) {
+                log.warn("partition \"{}\" of \"{}\" could not be closed", one.name, name, e);
+            }
+        }
         open.clear();
     }
 }

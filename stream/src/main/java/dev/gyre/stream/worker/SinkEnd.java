@@ -39,7 +39,7 @@ final class SinkEnd extends Terminal {
     public void record(Object key, int hash, Object value, long time) {
         try {
             writer.write(value, time);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw failed(value, e);
         }
     }

@@ -82,7 +82,7 @@ final class SourceStage {
         toldNone = false;
         try {
             partitions.open(name, position);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw chain.sourceFailure(plan.root().name(), e);
         }
     }
@@ -91,7 +91,7 @@ final class SourceStage {
     boolean step(long nowNanos, LongSupplier clock) {
         try {
             return read(nowNanos, clock);
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw chain.sourceFailure(plan.root().name(), e);
         }
     }

@@ -147,7 +147,7 @@ final class Stage {
             }
         } catch (InvariantViolation e) {
             throw e;
-        } catch (RuntimeException | Error e) {
+        } catch (Exception | Error e) {
             throw chain.failure(plan.root().name(), e);
         }
         hasGathered = true;

@@ -121,7 +121,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             action.run();
         } catch (RuntimeException failure) {
             failed(generation, failure);
-        } catch (Error failure) { // an assertion, too little memory: as bad for this generation, and for no more
+        } catch (Exception | Error failure) {
+            // An assertion, too little memory, a checked exception out of Kotlin: these end the generation alone, too.
             failed(generation, new IllegalStateException(failure));
         } finally {
             depth--;

@@ -1,0 +1,135 @@
+package dev.gyre.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.Source;
+import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.io.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.assertj.core.api.AbstractThrowableAssert;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whatever a user's code throws, and from whichever method, the job ends and names the operator. */
+class FailingUserCodeTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    /** Throws a checked exception that it does not declare, as Kotlin, Scala and Lombok do. */
+    @SuppressWarnings("unchecked")
+    private static <X extends Exception> long undeclared(long record) throws X {
+        if (record == 2) {
+            throw (X) new IOException("checked");
+        }
+        return record;
+    }
+
+    /** A source without records, of which one method throws. */
+    private record Broken(String method, AtomicInteger listings) implements Source<Long>, Source.Partition<Long> {
+        private void called(String name) {
+            if (method.equals(name)) {
+                undeclared(2);
+            }
+        }
+
+        @Override
+        public List<String> partitions() {
+            called(listings.getAndIncrement() == 0 ? "first listing" : "later listing");
+            return List.of("only");
+        }
+
+        @Override
+        public Partition<Long> open(String name, Optional<Object> position) {
+            called("open");
+            return this;
+        }
+
+        @Override
+        public Polled poll(Output<Long> out, int max) {
+            called("poll");
+            return method.equals("close") ? Polled.FINISHED : Polled.later(Duration.ofMillis(10));
+        }
+
+        @Override
+        public Object position() {
+            called("position");
+            return 0L;
+        }
+
+        @Override
+        public void committed(Object position) {
+            called("committed");
+        }
+
+        @Override
+        public void close() {
+            undeclared(2); // must not hide the first failure
+        }
+    }
+
+    private static boolean run(Consumer<Job.Flow> flow) throws InterruptedException {
+        var settings = LocalJob.Settings.workers(2).restarts(0).snapshotEvery(Duration.ofMillis(50));
+        try (var running = LocalJob.start(Job.named("j", flow), settings)) {
+            return running.await(PATIENCE);
+        }
+    }
+
+    private static AbstractThrowableAssert<?, ?> assertFails(Consumer<Job.Flow> flow) {
+        return assertThatThrownBy(() -> run(flow)).isInstanceOf(JobException.class);
+    }
+
+    private static Stream<Long> numbers(Job.Flow flow) {
+        return flow.source("in", Sources.of(1L, 2L, 3L));
+    }
+
+    @Test
+    void checkedExceptionOfAFunctionNamesOperatorAndRecord() {
+        assertFails(flow -> numbers(flow).map(number -> undeclared(number)).discard())
+                .hasMessageContainingAll("\"map\"", "at record \"2\"", "onError")
+                .hasRootCauseInstanceOf(IOException.class);
+        assertFails(flow -> numbers(flow)
+                        .keyBy("key", number -> number)
+                        .fold("sum", 0L, (sum, number) -> sum + undeclared(number))
+                        .values()
+                        .discard())
+                .hasMessageContainingAll("\"sum\"", "at record \"2\"");
+        assertFails(flow -> numbers(flow).sink("out", Sinks.<Long>forEach(number -> undeclared(number))))
+                .hasMessageContainingAll("\"out\"", "at record \"2\"");
+    }
+
+    @Test
+    void onErrorSkipsRecordsWithCheckedExceptions() throws InterruptedException {
+        var passed = new CopyOnWriteArrayList<Long>();
+        run(flow -> numbers(flow).onError().map(number -> undeclared(number)).sink("out", Sinks.forEach(passed::add)));
+        assertThat(passed).containsExactlyInAnyOrder(1L, 3L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"first listing", "later listing", "open", "poll", "position", "committed", "close"})
+    void eachMethodOfASourceThatThrowsNamesTheSource(String method) {
+        assertFails(flow -> flow.source("in", new Broken(method, new AtomicInteger()))
+                        .discard())
+                .hasMessageContainingAll("\"in\"", "checked")
+                .hasMessageNotContaining("onError");
+    }
+
+    @Test
+    void fileInPlaceOfAnOutputFolderIsNamed(@TempDir Path folder) throws IOException {
+        var file = Files.createFile(folder.resolve("out"));
+        assertFails(flow -> numbers(flow).sink("out", TextFiles.transactional(file)))
+                .hasMessageContainingAll(file.toString(), "it is no folder");
+    }
+}
