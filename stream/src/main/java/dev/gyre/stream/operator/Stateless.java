@@ -222,7 +222,7 @@ public final class Stateless {
     /** Takes a key and a value from each record, both numbers. */
     public static final class Numeric extends Operator {
         /** Few enough to stay in the processor's nearest cache while the next operator goes through them. */
-        private static final int GATHERED = 128;
+        private static final int GATHERED = 256;
 
         private final ToLongFunction<Object> key;
         private final ToLongFunction<Object> number;

@@ -26,8 +26,8 @@ import java.util.function.LongSupplier;
  * all that the workers agree on.
  */
 public final class Worker {
-    /** Rounds of a turn, a batch of each stage or source in each: some tenths of a millisecond. What else the node has to do waits for no more. */
-    private static final int ROUNDS_A_TURN = 4;
+    /** Rounds of a turn, a batch of each stage or source in each: about a millisecond. What else the node has to do waits for no more. */
+    private static final int ROUNDS_A_TURN = 16;
 
     /** No other round begins then: a round of slow functions takes as long as all of a usual turn does many times. */
     private static final long TURN_NANOS = 10_000_000;
@@ -35,7 +35,7 @@ public final class Worker {
     /** In one of so many rounds sources read though there is something to take. */
     private static final int ROUNDS_A_READ = 4;
 
-    /** Turns between which what was gathered waits to become full batches, while there is more to do: a millisecond. */
+    /** Turns between which what was gathered waits to become full batches, while there is more to do: a few milliseconds. */
     private static final int TURNS_A_FLUSH = 4;
 
     private final int me;
@@ -197,12 +197,12 @@ public final class Worker {
         boolean reads = turns % ROUNDS_A_READ == 0;
         for (int round = 1; goesOn && !isLate && round <= ROUNDS_A_TURN && !snapshots.isFresh(); round++) {
             goesOn = NotInlined.get(() -> stages.take(clock));
-            isLate = clock.getAsLong() - nowNanos > TURN_NANOS;
+            isLate = goesOn && clock.getAsLong() - nowNanos > TURN_NANOS;
             if (!goesOn || round % ROUNDS_A_READ == 0 || (isLate && reads)) {
                 goesOn |= NotInlined.get(() -> stages.read(nowNanos, clock));
+                isLate = clock.getAsLong() - nowNanos > TURN_NANOS;
             }
             any |= goesOn;
-            isLate |= clock.getAsLong() - nowNanos > TURN_NANOS;
         }
         turns++;
         boolean flushes = !goesOn || isLate || turns % TURNS_A_FLUSH == 0;
