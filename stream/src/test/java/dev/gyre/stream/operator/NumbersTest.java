@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Operators that take numbers. */
 class NumbersTest {
     private static final int GROUPS = 16;
-    private static final int GATHERED = 128;
+    private static final int GATHERED = 256;
 
     private final Recorder recorder = new Recorder();
 

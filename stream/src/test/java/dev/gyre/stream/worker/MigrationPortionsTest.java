@@ -74,11 +74,11 @@ class MigrationPortionsTest {
     @Test
     void portionsGrowWhileTheyAreLittleWork() {
         var pace = new MigrationPace(1000);
-        assertThat(portion(pace, 100_000)).isEqualTo(8); // a thousand groups in 128 portions are eight each
-        assertThat(portion(pace, 200_000)).isEqualTo(16);
-        assertThat(portion(pace, 5_000_000)).isEqualTo(16);
-        assertThat(portion(pace, 20_000_000)).isEqualTo(8);
-        assertThat(portion(pace, 20_000_000)).isEqualTo(8);
+        assertThat(portion(pace, 100_000)).isEqualTo(2);
+        assertThat(portion(pace, 200_000)).isEqualTo(4);
+        assertThat(portion(pace, 5_000_000)).isEqualTo(4);
+        assertThat(portion(pace, 20_000_000)).isEqualTo(2);
+        assertThat(portion(pace, 20_000_000)).isEqualTo(2); // a thousand groups in 512 portions are two each
     }
 
     private static int portion(MigrationPace pace, long workNanos) {

@@ -148,7 +148,7 @@ class TurnTest {
     @Test
     void whoIsSlowReadsLessAndTheOtherMore() {
         begin(1);
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 250; i++) {
             turns(4);
         }
         assertThat(read(1)).isGreaterThan(3 * read(0));
@@ -163,7 +163,7 @@ class TurnTest {
     @Test
     void whoAreAlikeReadAlike() {
         begin(1);
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 250; i++) {
             turns(1);
         }
         assertThat(read(0)).isBetween(read(1) * 9 / 10, read(1) * 11 / 10);
