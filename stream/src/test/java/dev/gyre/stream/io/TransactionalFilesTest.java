@@ -173,7 +173,7 @@ class TransactionalFilesTest {
         }
         Files.writeString(folder.resolve("file"), "");
         assertThatThrownBy(() -> SinkKit.of(TextFiles.transactional(folder.resolve("file"))))
-                .hasMessageContaining("it is there already");
+                .hasMessageContaining("it is no folder");
     }
 
     @Test
