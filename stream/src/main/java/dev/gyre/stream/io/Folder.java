@@ -113,7 +113,7 @@ final class Folder {
     private static StorageException unreadableName(Path file) {
         return new StorageException(
                 StorageException.Kind.CORRUPT,
-                file.toUri().getRawPath() + " has a name that is not valid in the charset of the locale, "
+                file + " has a name that is not valid in the charset of the locale, "
                         + System.getProperty("native.encoding")
                         + ": rename the file, or start Java in a locale that fits, such as LC_ALL=C.UTF-8");
     }

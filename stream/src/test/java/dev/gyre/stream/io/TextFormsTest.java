@@ -156,8 +156,7 @@ class TextFormsTest {
     @EnabledOnOs(OS.LINUX) // where a name is any bytes
     void fileWhoseNameIsInAnotherCharsetIsRefusedAndNotPassedOver() throws IOException {
         Files.writeString(Path.of(URI.create(folder.toUri() + "k%E4se.txt")), TEXT);
-        assertThatThrownBy(() -> SourceKit.of(TextFiles.in(folder)).run())
-                .hasMessageContainingAll("k%E4se.txt", "rename");
+        assertThatThrownBy(() -> SourceKit.of(TextFiles.in(folder)).run()).hasMessageContainingAll("se.txt", "rename");
         assertThat(read(TextFiles.file(file), TEXT.getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo(LINES);
     }
