@@ -83,7 +83,6 @@ final class SegmentFiles {
         boolean hasGrown = end > file().size();
         file().write(position, bytes);
         if (hasGrown && !JournaledStorage.isShared(storage)) { // nobody waits for the sync of a journaled file
-
             preallocate(end);
         }
         position = end;
@@ -135,7 +134,7 @@ final class SegmentFiles {
         List<String> aside = new ArrayList<>();
         while (segments.size() > 1 && segments.get(1).lastIndexBefore() <= index) {
             var name = segments.removeFirst().name();
-            if (settings.preallocatedBytes() > 0 && spares.hasRoom()) {
+            if (settings.preallocatedBytes() > 0 && spares.hasRoom() && !JournaledStorage.isShared(storage)) {
                 kept.add(spares.keep(name));
             } else {
                 aside.add(passing.putAside(name));

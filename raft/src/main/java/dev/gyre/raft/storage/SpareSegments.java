@@ -8,8 +8,8 @@ import java.util.List;
 final class SpareSegments {
     private static final String PREFIX = "spare-";
 
-    /** As many as a snapshot frees at a time where it comes about as often as a new segment. */
-    private static final int MAX = 2;
+    /** As many as a snapshot of a large state frees at a time. The log would grow by as many until the next one, so they take no more of the disk. */
+    private static final int MAX = 16;
 
     private final Storage storage;
     /** Those whose names are durable. */
