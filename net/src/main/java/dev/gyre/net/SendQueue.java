@@ -23,6 +23,8 @@ abstract class SendQueue {
     private final AtomicLong dropped = new AtomicLong();
     private @Nullable ByteBuf batch;
     private int messages;
+    /** The next batch is likely to be as large, and a buffer grows by copies. */
+    private long lastBytes;
 
     /** @param maxWaitingBytes so much may wait for the socket */
     SendQueue(long maxWaitingBytes) {
@@ -33,7 +35,7 @@ abstract class SendQueue {
     final ByteBuf batch() {
         var open = batch;
         if (open == null) {
-            open = ByteBufAllocator.DEFAULT.ioBuffer(FIRST_BYTES);
+            open = ByteBufAllocator.DEFAULT.ioBuffer(Math.clamp(lastBytes, FIRST_BYTES, 2 * BATCH_BYTES));
             batch = open;
         }
         return open;
@@ -60,6 +62,7 @@ abstract class SendQueue {
             return;
         }
         long size = full.readableBytes();
+        lastBytes = size;
         if (size == 0 || waitingBytes.get() + size > maxWaitingBytes) {
             full.release();
             dropped.addAndGet(count);
