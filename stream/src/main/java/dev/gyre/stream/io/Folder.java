@@ -18,13 +18,20 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A folder with text files: lists them, and finds one that has got another name. For any thread. */
 final class Folder {
     /** How often a file that was only renamed is left out of the list: so whoever reads it under its old name looks for it first, and tells. */
     private static final int ROUNDS_TO_NOTICE = 2;
 
+    private static final int MAX_WARNINGS = 20;
+
+    private static final Logger log = LoggerFactory.getLogger(Folder.class);
+
     private final Path path;
+    private final TreeSet<Path> passedOver = new TreeSet<>();
     private SortedMap<String, FileStat> last = new TreeMap<>();
     /** Files that have got another name, and how often they are still left out. */
     private final TreeMap<Long, Integer> renamed = new TreeMap<>();
@@ -85,6 +92,8 @@ final class Folder {
                         files.put(name, FileStat.of(attributes));
                     } else if (isInput && areAllRead) {
                         throw unreadableName(file);
+                    } else if (areAllRead && isRead(name)) {
+                        warnOf(file, attributes);
                     }
                     return FileVisitResult.CONTINUE;
                 }
@@ -99,6 +108,16 @@ final class Folder {
             });
             return files;
         });
+    }
+
+    /** What is passed over may be input that the user counts on. */
+    private synchronized void warnOf(Path entry, BasicFileAttributes attributes) {
+        if (passedOver.size() < MAX_WARNINGS && passedOver.add(entry)) {
+            var why = attributes.isDirectory()
+                    ? "it is a folder; give it a source of its own if it has input"
+                    : attributes.isSymbolicLink() ? "it is a link that leads nowhere" : "it is a pipe or a device";
+            log.warn("{} is not read: {}", entry, why);
+        }
     }
 
     /** Returns false if the bytes of a file's name are not text in the JVM's locale, so that the name leads nowhere. */

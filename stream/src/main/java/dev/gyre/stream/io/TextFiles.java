@@ -18,7 +18,7 @@ import java.util.Optional;
  * <p><b>Text.</b> UTF-8, UTF-16 or UTF-32, as the mark at the beginning of a file tells; without one UTF-8, or {@linkplain #charset what is named}. What cannot be read so is an error that names the file and the
  * offset. What gzip has packed is unpacked, whatever the file's name. Lines end with "\n" or "\r\n"; with "\r" alone in files whose first line ends so.
  *
- * <p><b>Files.</b> A partition is a file. In a folder, names that begin with a dot are passed over, and so are folders, pipes, and copies that editors leave ("a.txt~", "#a.txt#"). Files may grow at their ends. What was read of a file is known by its text, so one that was cut,
+ * <p><b>Files.</b> A partition is a file. In a folder, names that begin with a dot are passed over, and so are copies that editors leave ("a.txt~", "#a.txt#"); folders, pipes and links that lead nowhere too, with a warning. Files may grow at their ends. What was read of a file is known by its text, so one that was cut,
  * edited, replaced or renamed in its folder is not read on but refused; one that is away for a while is read on when it is back. A job remembers all files that it has read. A {@linkplain #file single file} may
  * be rotated, by renaming it in its folder: the rest of it is read first, and then the new one. Whoever copies and cuts a file instead ("copytruncate") loses lines.
  *

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.testing.SourceKit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -159,6 +162,29 @@ class TextFormsTest {
         assertThatThrownBy(() -> SourceKit.of(TextFiles.in(folder)).run()).hasMessageContainingAll("se.txt", "rename");
         assertThat(read(TextFiles.file(file), TEXT.getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo(LINES);
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    @ResourceLock(Resources.SYSTEM_ERR)
+    void brokenLinksAndFoldersArePassedOverWithOneWarningEach() throws IOException {
+        Files.writeString(file, TEXT);
+        Files.createSymbolicLink(folder.resolve("b.txt"), folder.resolve("unmounted"));
+        Files.createDirectory(folder.resolve("2026"));
+        Files.createDirectory(folder.resolve(".git"));
+        var files = TextFiles.in(folder);
+        var logged = new ByteArrayOutputStream();
+        var before = System.err;
+        System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
+        try {
+            assertThat(files.partitions()).containsExactly("a.txt").isEqualTo(files.partitions());
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(logged.toString(StandardCharsets.UTF_8))
+                .containsOnlyOnce("b.txt is not read: it is a link that leads nowhere")
+                .containsOnlyOnce("2026 is not read: it is a folder")
+                .doesNotContain(".git");
     }
 
     @Test
