@@ -1,30 +1,13 @@
 package dev.gyre.stream.worker;
 
-import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.Sink;
 import java.util.Optional;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A sink's writer whose failures bear the sink's name: they end the job as those of functions do, and are not tried again for ever. */
 record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.Writer<Object> {
     private static final Logger log = LoggerFactory.getLogger(NamedSinkWriter.class);
-
-    private <T> T named(Supplier<T> call) {
-        try {
-            return call.get();
-        } catch (Exception | Error e) {
-            throw new OperatorFailure(sink, Optional.empty(), e);
-        }
-    }
-
-    private void run(Runnable call) {
-        named(() -> {
-            call.run();
-            return sink;
-        });
-    }
 
     @Override
     public void write(Object value, long time) {
@@ -33,37 +16,37 @@ record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.
 
     @Override
     public boolean isReady() {
-        return named(writer::isReady);
+        return UserCalls.get(sink, writer::isReady);
     }
 
     @Override
     public boolean hasArrived() {
-        return named(writer::hasArrived);
+        return UserCalls.get(sink, writer::hasArrived);
     }
 
     @Override
     public void flush() {
-        run(writer::flush);
+        UserCalls.run(sink, writer::flush);
     }
 
     @Override
     public Optional<Object> prepare(long snapshot) {
-        return named(() -> writer.prepare(snapshot));
+        return UserCalls.get(sink, () -> writer.prepare(snapshot));
     }
 
     @Override
     public void committed(long snapshot) {
-        run(() -> writer.committed(snapshot));
+        UserCalls.run(sink, () -> writer.committed(snapshot));
     }
 
     @Override
     public void commit(Object prepared) {
-        run(() -> writer.commit(prepared));
+        UserCalls.run(sink, () -> writer.commit(prepared));
     }
 
     @Override
     public boolean hasShown() {
-        return named(writer::hasShown);
+        return UserCalls.get(sink, writer::hasShown);
     }
 
     /** The worker ends, and lets go of all others, too. */

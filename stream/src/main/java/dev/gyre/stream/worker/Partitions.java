@@ -1,6 +1,5 @@
 package dev.gyre.stream.worker;
 
-import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
@@ -13,7 +12,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -162,7 +160,7 @@ final class Partitions {
     }
 
     private Object position(Open one) {
-        return named(
+        return UserCalls.get(
                 name,
                 () -> Objects.requireNonNull(
                         one.partition.position(),
@@ -170,28 +168,12 @@ final class Partitions {
                                 + " its beginning again"));
     }
 
-    /** Calls a source outside of its stage's step. A failure without the source's name would be retried for ever. */
-    static <T> T named(String source, Supplier<T> call) {
-        try {
-            return call.get();
-        } catch (Exception | Error e) {
-            throw new OperatorFailure(source, Optional.empty(), e);
-        }
-    }
-
-    private void run(Runnable call) {
-        named(name, () -> {
-            call.run();
-            return name;
-        });
-    }
-
     /** A snapshot with these positions is committed. */
     void committed(Map<String, Object> positions) {
         for (var one : open) {
             var position = positions.get(one.name);
             if (position != null) {
-                run(() -> one.partition.committed(position));
+                UserCalls.run(name, () -> one.partition.committed(position));
             }
         }
     }
@@ -207,7 +189,7 @@ final class Partitions {
             if (one.name.equals(name)) {
                 open.remove(one);
                 var position = position(one);
-                run(one.partition::close);
+                UserCalls.run(name, one.partition::close);
                 news.accept(new PartitionEvent.Goes(name));
                 return Optional.of(position);
             }
