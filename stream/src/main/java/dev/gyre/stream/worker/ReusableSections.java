@@ -19,17 +19,17 @@ import java.util.TreeSet;
  *
  * <p>A part refers to objects that the last committed snapshot needs, and to no others: so they are all kept when it is committed. At most
  * {@value SnapshotPart#OLDER_MAX} are referred to, those without which most would have to be written again. What they hold in vain (groups that were written again since, and
- * changes) is at most half of the state: so a snapshot and the next one beside it take about twice the state.
+ * changes) is at most three quarters of the state: so a snapshot and the next one beside it take about twice the state.
  */
 final class ReusableSections {
-    /** What is kept in vain is at most one byte in so many of the state. */
-    private static final int STATE_A_WASTE = 2;
+    /**
+     * What is kept in vain is at most this part of the state. A tighter bound saves no room: an object that is let go early has its groups written out of turn, they are in vain again when their turn comes,
+     * and so snapshots stay large.
+     */
+    private static final double WASTE_MAX = 0.75;
 
     /** Sections of a group: more would take longer to restore, and need more objects. */
     private static final int CHAIN_MAX = 6;
-
-    /** A chain grows until its changes are one byte in so many of the group. */
-    private static final int GROUP_A_CHANGE = 2;
 
     /** By operator and group, where it was written last; whether it has changed since, its operator knows. */
     private final Map<String, Map<Integer, List<SectionRef>>> latest = new LinkedHashMap<>();
@@ -94,7 +94,7 @@ final class ReusableSections {
         }
         long changes = chain.stream().skip(1).mapToLong(SectionRef::length).sum();
         boolean isItsTurn = (snapshot + chain.getFirst().section().group()) % CHAIN_MAX == 0;
-        return !isItsTurn && changes * GROUP_A_CHANGE <= chain.getFirst().length();
+        return !isItsTurn && changes <= WASTE_MAX * chain.getFirst().length();
     }
 
     /**
@@ -162,7 +162,8 @@ final class ReusableSections {
                 .limit(SnapshotPart.OLDER_MAX)
                 .sorted(Comparator.comparingDouble(this::waste))
                 .toList();
-        long most = used.values().stream().mapToLong(Long::longValue).sum() / STATE_A_WASTE;
+        double most =
+                WASTE_MAX * used.values().stream().mapToLong(Long::longValue).sum();
         long wasted = 0;
         usable = new TreeSet<>();
         for (var object : worth) {

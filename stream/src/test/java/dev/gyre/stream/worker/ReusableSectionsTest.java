@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which objects a part may refer to. */
 class ReusableSectionsTest {
@@ -48,13 +50,13 @@ class ReusableSectionsTest {
     }
 
     @Test
-    void whatIsNotInUseIsHalfOfTheStateAtMost() {
+    void whatIsNotInUseIsThreeQuartersOfTheStateAtMost() {
         taken(1, ref(1, "s1", 50), ref(2, "s1", 50));
         references.committed(1);
         assertThat(taken(2, ref(1, "s1", 50), ref(2, "s2", 50))).containsExactly("s1");
         references.committed(2);
         assertThat(references.usable()).containsExactly("s1", "s2");
-        taken(3, ref(1, "s1", 49), ref(2, "s3", 51));
+        taken(3, ref(1, "s1", 24), ref(2, "s3", 76));
         references.committed(3);
         assertThat(references.usable()).containsExactly("s3");
     }
@@ -87,8 +89,9 @@ class ReusableSectionsTest {
                         .toList());
     }
 
-    @Test
-    void whenAllGroupsChangeALittleNoSnapshotWritesMostOfThemWhole() {
+    @ParameterizedTest
+    @ValueSource(ints = {20, 80})
+    void whenAllGroupsChangeALittleNoSnapshotWritesMostOfThemWhole(int changedBytes) {
         for (long snapshot = 1; snapshot <= 30; snapshot++) {
             var sections = new ArrayList<SectionRef>();
             int whole = 0;
@@ -96,7 +99,7 @@ class ReusableSectionsTest {
                 var chain = references.find("count", group, references.usable());
                 if (ReusableSections.isExtensible(chain, snapshot)) {
                     sections.addAll(chain);
-                    sections.add(ref(group, "s" + snapshot, 20));
+                    sections.add(ref(group, "s" + snapshot, changedBytes));
                     references.changed(sections.getLast());
                 } else {
                     sections.add(ref(group, "s" + snapshot, 1000));
