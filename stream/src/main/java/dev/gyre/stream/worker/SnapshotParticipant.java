@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ final class SnapshotParticipant {
     private @Nullable OngoingSnapshot taking;
     /** The last committed snapshot, as long as sinks have yet to show what they had prepared for it; 0 when they do. */
     private long unshown;
+
+    private long yieldsUntilNanos = Long.MIN_VALUE;
 
     SnapshotParticipant(
             long generation,
@@ -96,18 +99,35 @@ final class SnapshotParticipant {
     }
 
     /**
-     * Goes on to take down. Whether there was something to do.
+     * Goes on to take down. While records wait, they get as much time as the snapshot: one large key group can take many times as long to write as a turn of records.
      *
+     * @param leastNanos for how long to go on at least: where functions are slow there are few turns, and one portion in each would be too little
+     * @return whether there is something to do
      * @throws PermanentFailure when something cannot be written: nor could it be the next time
      */
-    boolean advance() {
+    boolean advance(boolean areRecordsWaiting, long leastNanos, LongSupplier clock) {
         tellShown();
         if (taking == null) {
             firstStates.turned();
             return false;
         }
+        long begin = clock.getAsLong();
+        if (areRecordsWaiting && begin < yieldsUntilNanos && !taking.isFresh()) {
+            return true;
+        }
+        boolean any = advance(taking);
+        for (boolean goesOn = any; goesOn && clock.getAsLong() - begin < leastNanos; ) {
+            goesOn = advance(taking);
+        }
+        if (any) {
+            yieldsUntilNanos = 2 * clock.getAsLong() - begin;
+        }
+        return any;
+    }
+
+    private boolean advance(OngoingSnapshot ongoing) {
         try {
-            return taking.advance(this::haveShown);
+            return ongoing.advance(this::haveShown);
         } catch (IllegalArgumentException e) {
             throw new PermanentFailure(
                     whose(String.valueOf(e.getMessage())), "has what no snapshot can keep: " + e.getMessage(), e);

@@ -207,22 +207,12 @@ public final class Worker {
         turns++;
         boolean flushes = !goesOn || isLate || turns % TURNS_A_FLUSH == 0;
         NotInlined.run(() -> stages.endTurn(flushes));
-        any |= takeDown(isLate, clock);
+        any |= snapshots.advance(goesOn, isLate ? TURN_NANOS : 0, clock);
         rescaling.advance();
         hasArrived = stages.haveArrived();
         isSinkFull |= !hasArrived; // both are asked again soon
         report();
         return any || edges.hasOwn();
-    }
-
-    /** Goes on with a snapshot. Where functions are slow there are few turns: it is given as much time in one of them as other turns have in all, and not that of a portion. */
-    private boolean takeDown(boolean isLate, LongSupplier clock) {
-        boolean any = snapshots.advance();
-        long until = isLate ? clock.getAsLong() + TURN_NANOS : Long.MIN_VALUE;
-        for (boolean goesOn = any && isLate; goesOn && clock.getAsLong() < until; ) {
-            goesOn = snapshots.advance();
-        }
-        return any;
     }
 
     /**

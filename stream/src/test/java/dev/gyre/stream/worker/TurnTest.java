@@ -7,6 +7,9 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.codec.BytesIn;
+import dev.gyre.stream.codec.BytesOut;
+import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Batch;
@@ -36,6 +39,7 @@ class TurnTest {
     private long nowNanos;
 
     private long nanosARecord;
+    private long statesWritten;
 
     /** Numbers without end, unless there are none for now. */
     private final class Endless implements Source<Long> {
@@ -122,9 +126,13 @@ class TurnTest {
                         .keyBy("key", number -> number % keys)
                         .fold("sum", 0L, (sum, number) -> sum + number)
                         .sink("out", new Counting()));
+        begin(job);
+    }
+
+    private void begin(Job job) {
         var assignment = Assignment.of(1, GROUPS, List.of(0, 1));
-        var how = new Worker.Snapshots(
-                Types.builtIn(), snapshot -> "snapshot-" + snapshot, JobSettings.PORTION_BYTES, true);
+        var how =
+                new Worker.Snapshots(job.types(), snapshot -> "snapshot-" + snapshot, JobSettings.PORTION_BYTES, true);
         for (int id : assignment.workers()) {
             var restored = new RestoredState(Types.builtIn());
             var setup = new Worker.Setup(id, 1, assignment, Optional.empty(), restored, how);
@@ -223,6 +231,51 @@ class TurnTest {
         assertThat(written).isEqualTo(atBarrier.get(0));
         turns(1);
         assertThat(written).as("records go on").isGreaterThan(atBarrier.get(0));
+    }
+
+    /** A state that fills a portion of a snapshot, and takes long to write. */
+    private record Large(long sum) {}
+
+    private final class SlowCodec implements Codec<Large> {
+        @Override
+        public void write(Large value, BytesOut out) {
+            nowNanos += 100_000_000;
+            statesWritten++;
+            out.writeLong(value.sum);
+            out.writeBytes(new byte[JobSettings.PORTION_BYTES]);
+        }
+
+        @Override
+        public Large read(BytesIn in) {
+            throw new AssertionError("nothing is restored");
+        }
+    }
+
+    @Test
+    void recordsGetAsMuchTimeAsASnapshotOfLargeGroups() {
+        begin(Job.named(
+                "turns",
+                GROUPS,
+                flow -> flow.types(Large.class, new SlowCodec())
+                        .source("in", new Endless())
+                        .keyBy("key", number -> number % GROUPS)
+                        .fold("sum", new Large(0), (large, number) -> new Large(large.sum + number))
+                        .map(Large::sum)
+                        .sink("out", new Counting())));
+        nanosARecord = 100;
+        Runnable turn = () -> workers.values().forEach(worker -> worker.step(nowNanos, () -> nowNanos));
+        while (written < 100_000) {
+            turn.run();
+        }
+        workers.values().forEach(worker -> worker.snapshot(1, false));
+        long statesBefore = statesWritten;
+        long writtenBefore = written;
+        long begin = nowNanos;
+        while (statesWritten < statesBefore + GROUPS / 2) {
+            turn.run();
+        }
+        // Both workers have one clock, so each waits while the other writes, too.
+        assertThat((written - writtenBefore) * nanosARecord).isGreaterThan((nowNanos - begin) / 10);
     }
 
     /** @param keys one: all that both read goes to one of them */
