@@ -1,7 +1,6 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.stream.codec.Unchanging;
-import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
 import java.util.Objects;
@@ -26,8 +25,11 @@ final class GroupTable implements StateTable, IncrementalState {
     /** Bytes of a key and its value from which on changes are followed: below that, a group is written whole in little more time. */
     private static final int LARGE_ENTRY = 64;
 
+    /** Keys from which on changes are followed whatever their size: records would wait too long for copies of such tables. */
+    private static final int LARGE_TABLE = 2048;
+
     /** Changes are few when they are at most one key in so many. */
-    private static final int FEW = 4;
+    private static final int FEW = 2;
 
     private static final Object[] NOTHING = new Object[1];
     private static final int[] NO_HASH = new int[1];
@@ -209,6 +211,13 @@ final class GroupTable implements StateTable, IncrementalState {
         values[place] = value;
     }
 
+    @Override
+    public void reserve(int count) {
+        if (size == 0 && count > FIRST_CAPACITY) {
+            resize(Integer.highestOneBit(count - 1) * 4, hasObjects);
+        }
+    }
+
     private void resize(int capacity, boolean toObjects) {
         var old = new GroupTable();
         old.take(this);
@@ -234,7 +243,6 @@ final class GroupTable implements StateTable, IncrementalState {
     @SuppressWarnings("NullAway") // a free place is null
     void remove(int place) {
         forgetChanges(); // a removed key cannot be written as a change
-
         int mask = values.length - 1;
         int free = place;
         int at = place;
@@ -363,7 +371,7 @@ final class GroupTable implements StateTable, IncrementalState {
     @Override
     public void restartChanges() {
         forgetChanges();
-        changed = hasLargeEntries ? new ChangedPlaces() : null;
+        changed = hasLargeEntries || size >= LARGE_TABLE ? new ChangedPlaces() : null;
     }
 
     @Override
@@ -386,15 +394,5 @@ final class GroupTable implements StateTable, IncrementalState {
         if (undoLog != null) {
             undoLog.dropOldValues();
         }
-    }
-
-    /** Reads what was written. */
-    static GroupTable read(ValueReader in) {
-        return read(in, UnaryOperator.identity());
-    }
-
-    /** Reads what was written, and makes the values of that. */
-    static GroupTable read(ValueReader in, UnaryOperator<Object> made) {
-        return (GroupTable) StateTable.read(new GroupTable(), in, made);
     }
 }

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The values of one key group's keys, kept in the way that suits them. However they are kept, they are written alike. */
 sealed interface StateTable permits GroupTable, NumberTable {
+    /** Room is made for no more keys before they are read: a count may be damaged. */
+    int MAX_RESERVED = 1 << 16;
+
     /** How many keys there are. */
     int size();
 
@@ -22,6 +25,9 @@ sealed interface StateTable permits GroupTable, NumberTable {
      * @return the table that has it: this one, or one of all that was here if this one cannot take it
      */
     StateTable put(Object key, int hash, Object value);
+
+    /** Lets an empty table make room for so many keys at once. */
+    default void reserve(int count) {}
 
     /** Shows all keys and their values, or at least one of each class. */
     void show(ClassSamples keys, ClassSamples states);
@@ -41,10 +47,15 @@ sealed interface StateTable permits GroupTable, NumberTable {
         return read(into, in, UnaryOperator.identity());
     }
 
-    /** The same, where a value is made of each one that is read. */
-    static StateTable read(StateTable into, ValueReader in, UnaryOperator<Object> made) {
+    /** Reads a table of objects, with a value made of each one that is read. */
+    static GroupTable readObjects(ValueReader in, UnaryOperator<Object> made) {
+        return (GroupTable) read(new GroupTable(), in, made);
+    }
+
+    private static StateTable read(StateTable into, ValueReader in, UnaryOperator<Object> made) {
         var table = into;
         long count = (Long) Objects.requireNonNull(in.read());
+        table.reserve(Math.clamp(count, 0, MAX_RESERVED));
         for (long i = 0; i < count; i++) {
             var key = Objects.requireNonNull(in.read());
             table = table.put(key, KeyHash.of(key), made.apply(Objects.requireNonNull(in.read())));

@@ -99,7 +99,7 @@ public final class Stateful extends KeyedStateOperator<GroupTable> implements St
 
     @Override
     protected GroupTable read(ValueReader in) {
-        return GroupTable.read(in);
+        return StateTable.readObjects(in, state -> state);
     }
 
     @Override

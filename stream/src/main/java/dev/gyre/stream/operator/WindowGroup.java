@@ -169,7 +169,7 @@ final class WindowGroup extends WindowOperator.Timed {
         for (long i = 0; i < count; i++) {
             var pane = new Pane(number(in), number(in));
             pane.isFired = (Boolean) Objects.requireNonNull(in.read());
-            pane.table = GroupTable.read(in, made);
+            pane.table = StateTable.readObjects(in, made);
             group.panes.add(pane);
         }
         return group;

@@ -166,7 +166,8 @@ class CollisionWarningTest {
     private static void readAgain(GroupTable table) {
         var bytes = new BytesOut();
         table.write(new ValueWriter(Types.builtIn(), bytes, "table"));
-        var read = GroupTable.read(new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "table")));
+        var read = StateTable.readObjects(
+                new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "table")), state -> state);
         assertThat(read.size()).isEqualTo(table.size());
     }
 }

@@ -117,7 +117,8 @@ class FoldTest {
         fold.takeSome(GROUPS + 1);
         var all = new HashMap<Object, Object>();
         for (var bytes : taken.groups.values()) {
-            GroupTable.read(new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "group")))
+            StateTable.readObjects(
+                            new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "group")), state -> state)
                     .forEach(all::put);
         }
         return all;

@@ -39,7 +39,7 @@ class GroupTableTest {
     private static GroupTable writtenAndRead(GroupTable table) {
         var bytes = new BytesOut();
         table.write(new ValueWriter(TYPES, bytes, "table"));
-        return GroupTable.read(new ValueReader(TYPES, new BytesIn(bytes.toBytes(), "table")));
+        return StateTable.readObjects(new ValueReader(TYPES, new BytesIn(bytes.toBytes(), "table")), state -> state);
     }
 
     private static GroupTable change(GroupTable table, Map<Object, Object> map, Object key, Random random) {
@@ -72,6 +72,21 @@ class GroupTableTest {
             assertThat(table.size()).as("seed %d", seed).isEqualTo(map.size());
             assertThat(shown(table)).as("seed %d", seed).isEqualTo(map);
         }
+    }
+
+    @Test
+    void largeTableFollowsItsChangesThoughItsEntriesAreSmall() {
+        var table = new GroupTable();
+        for (long key = 0; key < 5_000; key++) {
+            table.put(key, KeyHash.of(key), key);
+        }
+        var before = shown(table);
+        var frozen = table.freeze().orElseThrow();
+        table.put(7L, KeyHash.of(7L), -1L);
+        assertThat(table.hasFewChanges()).isTrue();
+        var read = writtenAndRead(frozen);
+        assertThat(shown(read)).isEqualTo(before);
+        assertThat(read.capacity()).isEqualTo(table.capacity());
     }
 
     @Test

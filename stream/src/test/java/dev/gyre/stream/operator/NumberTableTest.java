@@ -60,7 +60,8 @@ class NumberTableTest {
         }
         var bytes = new BytesOut();
         table.write(new ValueWriter(Types.builtIn(), bytes, "numbers"));
-        var read = GroupTable.read(new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "objects")));
+        var read = StateTable.readObjects(
+                new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "objects")), state -> state);
         assertThat(read.size()).isEqualTo(50);
         assertThat(read.value(read.find(7L, KeyHash.of(7L)))).isEqualTo(49L);
     }
