@@ -10,10 +10,10 @@ import java.util.TreeSet;
  */
 final class MigrationPace {
     /** A portion that takes no more work than this may be doubled: its groups have no output for a small multiple of it. */
-    private static final long LITTLE_NANOS = 3_000_000;
+    private static final long LITTLE_NANOS = 1_500_000;
 
     /** One that takes more was too large. */
-    private static final long MUCH_NANOS = 8_000_000;
+    private static final long MUCH_NANOS = 4_000_000;
 
     /** No rescale has many more portions than this: each costs a round trip. */
     private static final int MAX_PORTIONS = 512;
