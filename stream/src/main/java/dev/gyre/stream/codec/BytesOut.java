@@ -142,17 +142,33 @@ public final class BytesOut {
      * Appends a length in bytes, and a text in UTF-8. Half of a surrogate pair, for which UTF-8 has no form, is written like any other
      * character, in three bytes: every string comes back as it was.
      */
-    @SuppressWarnings("deprecation") // the one way to copy the bytes of a text in ASCII without an array between
     public void writeString(String text) {
-        long length = Utf8.length(text);
+        int before = size;
+        if (!writeAscii(text)) {
+            size = before;
+            long length = Utf8.length(text);
+            writeVarint(length);
+            reserve(length);
+            Utf8.encode(text, bytes, size);
+            size += (int) length;
+        }
+    }
+
+    /** Appends a text as if it were ASCII, as most are, and returns whether it is. */
+    private boolean writeAscii(String text) {
+        int length = text.length();
         writeVarint(length);
         reserve(length);
-        if (length == text.length()) {
-            text.getBytes(0, text.length(), bytes, size);
-        } else {
-            Utf8.encode(text, bytes, size);
+        byte[] to = bytes;
+        int at = size;
+        int bits = 0;
+        for (int i = 0; i < length; i++) {
+            char c = text.charAt(i);
+            bits |= c;
+            to[at + i] = (byte) c;
         }
-        size += (int) length;
+        size = at + length;
+        return bits < 0x80;
     }
 
     private void reserve(long count) {

@@ -27,7 +27,9 @@ public final class SnapshotPartWriter {
     /** By operator, the groups of which there is a section, each one higher: there are thousands, and a hash of a name and a number costs more than a bit. */
     private final Map<String, BitSet> present = new HashMap<>();
 
+    /** Used again and again, so it has grown to its size once, and is in the processor's cache. */
     private BytesOut slice = new BytesOut(FIRST_SLICE, BytesOut.MAX_BYTES);
+
     private long ended;
     private @Nullable Section open;
     private int openAt;
@@ -105,16 +107,15 @@ public final class SnapshotPartWriter {
         sections.add(ref);
         open = null;
         if (slice.size() >= SLICE) {
-            cut(SLICE);
+            cut();
         }
         return ref;
     }
 
-    /** @param next how large the next slice is at first: memory that nobody has used yet is costly to get */
-    private void cut(int next) {
-        slices.add(slice.buffer());
+    private void cut() {
+        slices.add(ByteBuffer.wrap(slice.toBytes()).asReadOnlyBuffer());
         ended += slice.size();
-        slice = new BytesOut(next, BytesOut.MAX_BYTES);
+        slice.clear();
     }
 
     /**
@@ -174,8 +175,9 @@ public final class SnapshotPartWriter {
         }
         isFinished = true;
         if (slice.size() > 0) {
-            cut(0); // nothing follows
+            cut();
         }
+        slice = new BytesOut(0, 0); // nothing follows
         var index = new BytesOut();
         PartFormat.write(index, object, sections, ended);
         slices.add(index.buffer());

@@ -179,10 +179,10 @@ final class ItemCodec {
         int size = in.readVarint(0, Batch.CAPACITY, "the size of a batch");
         var batch = new Batch(Math.max(1, size));
         var values = new ValueReader(types, in);
-        var times = times(size, in);
-        var keys = new Object[size];
-        Arrays.fill(keys, Operator.NO_KEY);
-        var hashes = new int[size];
+        var times = readTimes(batch.times, size, in);
+        var keys = batch.keys;
+        Arrays.fill(keys, 0, size, Operator.NO_KEY);
+        var hashes = batch.hashes;
         for (int i = 0; (has & HASHES) != 0 && i < size; i++) {
             hashes[i] = in.readInt();
         }
@@ -206,7 +206,7 @@ final class ItemCodec {
 
     private static Numbers numbers(BytesIn in) {
         int size = in.readVarint(0, Batch.CAPACITY, "the size of a batch");
-        var times = times(size, in);
+        var times = readTimes(new long[size], size, in);
         var numbers = new Numbers();
         for (int i = 0; i < size; i++) {
             numbers.add(in.readZigzag(), in.readZigzag(), times[i]);
@@ -214,8 +214,7 @@ final class ItemCodec {
         return numbers;
     }
 
-    private static long[] times(int size, BytesIn in) {
-        var times = new long[size];
+    private static long[] readTimes(long[] times, int size, BytesIn in) {
         long before = 0;
         for (int i = 0; i < size; i++) {
             before += in.readZigzag();

@@ -35,6 +35,9 @@ import java.util.stream.Collectors;
 public final class JobFrameCodec implements PayloadCodec<Frame> {
     private static final int FIRST_BYTES = 256;
 
+    /** A buffer that a rare frame has made larger than this is given back. */
+    private static final int KEPT_BYTES = 4 << 20;
+
     private static final byte CHANNEL = 1;
     private static final byte CREDIT = 2;
     private static final byte HAND_OVER = 3;
@@ -51,6 +54,9 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
     private final Plan plan;
     private final Types types;
     private final ItemCodec items;
+
+    /** By their bounds, of which a link has two. A new one for each frame would grow by copies each time. */
+    private final Map<Integer, BytesOut> buffers = new TreeMap<>();
 
     /** Of each stage, the operators with state: they own no group, and only write and read. */
     private final List<List<KeyedStateOperator<?>>> operators;
@@ -97,13 +103,18 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
      * @throws CodecException when they are, before more than that are written; with what the frame is
      */
     byte[] encode(Frame frame, int maxBytes) {
-        var out = new BytesOut(Math.min(FIRST_BYTES, maxBytes), maxBytes);
+        var out = buffers.computeIfAbsent(maxBytes, bound -> new BytesOut(Math.min(FIRST_BYTES, bound), bound));
         try {
+            out.clear();
             write(frame, out);
+            return out.toBytes();
         } catch (CodecException e) {
             throw new CodecException(what(frame), out.size(), "cannot be sent: " + e.getMessage(), e);
+        } finally {
+            if (out.size() > KEPT_BYTES) {
+                buffers.remove(maxBytes);
+            }
         }
-        return out.toBytes();
     }
 
     /** Names a frame for people. */
@@ -222,7 +233,12 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
     public Frame decode(ByteBuffer bytes) {
         var copy = new byte[bytes.remaining()];
         bytes.get(copy);
-        var in = new BytesIn(copy, "a frame of a worker");
+        return decode(copy);
+    }
+
+    /** As {@link #decode(ByteBuffer)}, without a copy. */
+    Frame decode(byte[] bytes) {
+        var in = new BytesIn(bytes, "a frame of a worker");
         try {
             var frame = read(in);
             in.end();

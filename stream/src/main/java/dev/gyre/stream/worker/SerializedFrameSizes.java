@@ -70,7 +70,7 @@ final class SerializedFrameSizes implements Payloads<Frame>, PayloadCodec<Frame>
         bytes.get(copy);
         Frame frame;
         try {
-            frame = codec.decode(ByteBuffer.wrap(copy));
+            frame = codec.decode(copy);
         } catch (IllegalArgumentException unreadable) {
             frame = new Frame.Unreadable(0, String.valueOf(unreadable.getMessage()));
         }
