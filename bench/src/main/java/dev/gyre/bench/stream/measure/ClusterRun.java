@@ -15,7 +15,6 @@ import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.worker.JobControl;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,11 +32,12 @@ final class ClusterRun {
     private static final int STATE_BYTES = 130;
 
     /** Beside the text of a state are its count and what says how long it is. */
-    private static final String TEXT = "x".repeat(STATE_BYTES - 10);
+    private static final String TEXT = "x".repeat(STATE_BYTES - 11);
 
     private static final long LOOK_MILLIS = 20;
     private static final long INTERVAL_NANOS =
             ClusterJob.Settings.workers(1).snapshotInterval().toNanos();
+    private static final Duration WARM_UP = Duration.ofSeconds(25);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Updates updates;
@@ -91,9 +91,10 @@ final class ClusterRun {
         return node -> {
             var job = Job.named(
                     "large",
-                    flow -> flow.source("updates", updates)
+                    flow -> flow.types(State.class)
+                            .source("updates", updates)
                             .keyBy("key", key -> key)
-                            .fold("state", List.<Object>of(0L, ""), (state, key) -> next(state))
+                            .fold("state", new State(0, ""), (state, key) -> state.next())
                             .entries()
                             .sink("shown", shown()));
             var defaults = ClusterJob.Settings.workers(2);
@@ -112,14 +113,16 @@ final class ClusterRun {
         record None() implements Nothing {}
     }
 
-    private static List<Object> next(List<Object> state) {
-        long count = (Long) state.getFirst() + 1;
-        return List.of(count, count + TEXT.substring(Long.toString(count).length()));
+    /** What is kept of a key. Each has a text of its own. */
+    record State(long count, String text) {
+        State next() {
+            return new State(count + 1, count % 10 + TEXT);
+        }
     }
 
-    private Sink<Keyed<Long, List<Object>>> shown() {
+    private Sink<Keyed<Long, State>> shown() {
         return context -> (entry, time) -> {
-            shown.set((int) (long) entry.key(), (Long) entry.value().getFirst());
+            shown.set((int) (long) entry.key(), entry.value().count());
             waits.shown((int) (long) entry.key());
         };
     }
@@ -145,29 +148,37 @@ final class ClusterRun {
             tell(minute + 1, leaders - before);
             leaders = before;
         }
-        System.gc();
-        System.out.printf("%,d MB live a node%n", (usedBytes() >> 20) / NODES);
+        long live = Heap.reachableBytes() / NODES;
+        System.out.printf(
+                "%,d MB live a node, %.2f times the state%n", live >> 20, (double) live / shown.length() / STATE_BYTES);
         if (leaders > 0) {
             problems.add("the leader changed " + leaders + " times without a kill");
         }
         end();
     }
 
-    /** The minutes begin when a snapshot holds the whole state. */
+    /** The minutes begin when a snapshot holds the whole state, and the JVM has compiled most of what snapshots and rescales need. */
     private void fill() throws InterruptedException {
         long begin = System.nanoTime();
         while (!updates.hasFilled()) {
             watch(Duration.ofMillis(100));
         }
-        for (snapshots = 0; snapshots < 2; ) {
-            watch(Duration.ofMillis(100));
-        }
+        awaitSnapshots(2);
+        rescale(3);
+        rescale(2);
+        watch(WARM_UP);
         System.out.printf(
-                "filled in %.0f s: the slowest snapshot took %.2f s, the leader changed %d times, a record waited for %.0f ms%n",
+                "filled and warm after %.0f s: the slowest snapshot took %.2f s, the leader changed %d times, a record waited for %.0f ms%n",
                 (System.nanoTime() - begin) / 1e9, longestSnapshotNanos / 1e9, leaders, waits.takeLongest() / 1e6);
         snapshots = 0;
         longestSnapshotNanos = 0;
         leaders = 0;
+    }
+
+    private void awaitSnapshots(int count) throws InterruptedException {
+        for (int wanted = snapshots + count; snapshots < wanted; ) {
+            watch(Duration.ofMillis(LOOK_MILLIS));
+        }
     }
 
     private void tell(int minute, int leadersAfterKill) {
@@ -178,19 +189,16 @@ final class ClusterRun {
         longestSnapshotNanos = 0;
     }
 
-    private static long usedBytes() {
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
-    }
-
     private void rescale(int workers) throws InterruptedException {
+        awaitSnapshots(1); // else the rescale would first wait for the one that is under way
         long before = waits.takeLongest();
         long begin = System.nanoTime();
         var answer = call(new JobControl.Rescale(workers));
         double seconds = (System.nanoTime() - begin) / 1e9;
         dueNanos = Math.max(dueNanos, System.nanoTime());
-        watch(Duration.ofSeconds(1));
+        watch(Duration.ofMillis(2 * LOOK_MILLIS));
         System.out.printf(
-                "to %d workers: %s after %.2f s; a record waited for %.1f ms at most, and for %.1f before%n",
+                "to %d workers: %s after %.2f s; a record waited for %.1f ms at most, and for %.1f since the last rescale%n",
                 workers, answer, seconds, waits.takeLongest() / 1e6, before / 1e6);
     }
 

@@ -5,6 +5,8 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.Objects;
+import javax.management.JMException;
+import javax.management.ObjectName;
 
 /** What a JVM has in its heap when it has been collected. */
 final class Heap {
@@ -23,5 +25,21 @@ final class Heap {
                 .filter(Objects::nonNull) // of a pool that is not collected
                 .mapToLong(MemoryUsage::getUsed)
                 .sum();
+    }
+
+    /** Returns the size of all reachable objects. A concurrent collector counts more as used: all that was allocated while it ran. Stops the JVM for seconds. */
+    static long reachableBytes() {
+        try {
+            var histogram = (String) ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "gcClassHistogram",
+                            new Object[] {new String[0]},
+                            new String[] {String[].class.getName()});
+            var total = histogram.strip();
+            return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1));
+        } catch (JMException e) {
+            throw new IllegalStateException("this JVM gives no class histogram", e);
+        }
     }
 }
