@@ -13,6 +13,7 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.StateTypes;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -48,6 +49,10 @@ public final class RestoredState {
     private boolean isOfAnotherLife;
     /** Operators that have to do with what another life has left. */
     private final List<KeyedStateOperator<?>> expecting = new ArrayList<>();
+
+    private final ArrayDeque<Unopened> unopened = new ArrayDeque<>();
+
+    private record Unopened(KeyedStateOperator<?> operator, int group) {}
 
     /** Nothing: a job that begins. */
     public RestoredState(Types types) {
@@ -108,7 +113,7 @@ public final class RestoredState {
     }
 
     /**
-     * Gives operators their groups at a worker, as they were.
+     * Says which groups operators have at a worker. They get them by {@link #openSome}.
      *
      * @throws PermanentFailure when a state is of another type than the operator's
      */
@@ -119,10 +124,24 @@ public final class RestoredState {
         for (int group = 0; group < assignment.groups(); group++) {
             if (assignment.owner(group) == worker) {
                 for (var operator : operators) {
-                    open(operator, group);
+                    unopened.add(new Unopened(operator, group));
                 }
             }
         }
+    }
+
+    /**
+     * Gives operators their groups as they were, until so many bytes are read. A large state takes seconds, and a node that is silent for one is taken for dead.
+     *
+     * @return whether they have all now
+     * @throws PermanentFailure when a state cannot be read
+     */
+    boolean openSome(long maxBytes) {
+        for (long bytes = 0; bytes < maxBytes && !unopened.isEmpty(); ) {
+            var next = unopened.remove();
+            bytes += open(next.operator, next.group);
+        }
+        return unopened.isEmpty();
     }
 
     private void expect(KeyedStateOperator<?> operator) {
@@ -131,9 +150,9 @@ public final class RestoredState {
         expecting.add(operator);
     }
 
-    /** Whether it may still turn out that a state does not fit the program: an operator that goes on from another life of the job has had no record. */
+    /** Whether it may still turn out that a state does not fit the program: it is not all read, or an operator that goes on from another life of the job has had no record. */
     boolean isOnTrial() {
-        return expecting.stream().anyMatch(KeyedStateOperator::isOnTrial);
+        return !unopened.isEmpty() || expecting.stream().anyMatch(KeyedStateOperator::isOnTrial);
     }
 
     /** What was thrown, or what is behind it: a function that casts a state of another version of the program. */
@@ -154,12 +173,12 @@ public final class RestoredState {
                 : read(operator, "a key group", bytes, in -> operator.typesOf(in, types));
     }
 
-    /** Opens a group of an operator as it was. */
-    private void open(KeyedStateOperator<?> operator, int group) {
+    /** Opens a group of an operator as it was, and returns how many bytes that has read. */
+    private long open(KeyedStateOperator<?> operator, int group) {
         var sections = groups.remove(new Section(operator.name(), group));
         if (sections == null) {
             operator.open(group);
-            return;
+            return 0;
         }
         read(operator, "key group " + group, sections.getFirst(), in -> {
             operator.restore(group, in);
@@ -174,6 +193,7 @@ public final class RestoredState {
         if (!origins.take(new Section(operator.name(), group)).isEmpty()) {
             operator.isKept(group, sections.getFirst().length);
         }
+        return sections.stream().mapToLong(bytes -> bytes.length).sum();
     }
 
     /** Says where the groups of a part are, so that they need not be written again as they were. */

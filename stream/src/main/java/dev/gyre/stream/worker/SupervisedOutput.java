@@ -34,6 +34,11 @@ record SupervisedOutput(
     }
 
     @Override
+    public void ready() {
+        reports.add("ready", new Report.Ready(generation));
+    }
+
+    @Override
     public void rescaled(long version) {
         reports.add("rescaled", new Report.RescaleDone(generation, version));
     }

@@ -41,6 +41,7 @@ public final class Worker {
     private final int me;
     private final long generation;
     private final RestoredState restored;
+    private final long restoredBytesATurn;
     private final SnapshotParticipant snapshots;
     private final WorkerOutput port;
     private final Stages stages = new Stages();
@@ -49,6 +50,7 @@ public final class Worker {
     private long version;
     private final InheritedCommits legacy = new InheritedCommits();
     private final Rescaling rescaling;
+    private boolean isReady;
     private boolean leaves;
     private long endedVersion;
     private boolean isSinkFull;
@@ -116,7 +118,9 @@ public final class Worker {
             }
         }
         snapshots = new SnapshotParticipant(generation, setup.snapshots, stages.sources, stages.others, legacy, port);
-        snapshots.restored(restored.origins());
+        restoredBytesATurn = (long) ROUNDS_A_TURN * setup.snapshots.portionBytes;
+        restored.openSome(restoredBytesATurn);
+        isReady = setup.joining.isPresent();
         rescaling.joined();
     }
 
@@ -188,6 +192,9 @@ public final class Worker {
      * @param clock tells the time of now, whenever it is asked
      */
     boolean step(long nowNanos, LongSupplier clock) {
+        if (!isReady && !restoreSome()) {
+            return true;
+        }
         boolean any = false;
         boolean goesOn = true;
         boolean isLate = false;
@@ -213,6 +220,15 @@ public final class Worker {
         isSinkFull |= !hasArrived; // both are asked again soon
         report();
         return any || edges.hasOwn();
+    }
+
+    private boolean restoreSome() {
+        isReady = restored.openSome(restoredBytesATurn);
+        if (isReady) {
+            snapshots.restored(restored.origins());
+            port.ready();
+        }
+        return isReady;
     }
 
     /**

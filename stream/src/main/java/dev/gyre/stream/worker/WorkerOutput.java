@@ -12,6 +12,9 @@ public interface WorkerOutput {
     /** Records of another worker have been consumed, and need no more memory. */
     default void consumed(int edge, int sender, int records) {}
 
+    /** The worker has all of the state that its generation begins with. */
+    default void ready() {}
+
     /** Everything that a rescale means for this worker is done. */
     void rescaled(long version);
 

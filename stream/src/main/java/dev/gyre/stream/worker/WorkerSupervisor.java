@@ -339,7 +339,6 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             // Not what was decided when the generation began: restoring takes time, and more may be known by now.
             listing.begin(here, ended);
             state.finishedSources().forEach(here::sourceFinished);
-            reports.add("ready", new Report.Ready(generation));
             takeEarly();
         });
     }

@@ -101,6 +101,8 @@ class IncrementsTest {
     private final class Here implements WorkerOutput {
         final int id;
         final Worker worker;
+        int turnsUntilReady;
+        boolean isReady;
 
         Here(int id, Assignment assignment, RestoredState restored) {
             this.id = id;
@@ -114,6 +116,11 @@ class IncrementsTest {
         @Override
         public void send(int to, Frame frame) {
             Objects.requireNonNull(workers.get(to)).worker.receive(id, frame);
+        }
+
+        @Override
+        public void ready() {
+            isReady = true;
         }
 
         @Override
@@ -166,6 +173,7 @@ class IncrementsTest {
             while (any) { // a source that has nothing waits, and time stands still
                 any = false;
                 for (var here : workers.values()) {
+                    here.turnsUntilReady += here.isReady ? 0 : 1;
                     any |= here.worker.step(nowNanos);
                 }
             }
@@ -253,6 +261,26 @@ class IncrementsTest {
         }
         begin(0);
         records(all()); // compares each count
+    }
+
+    /** In one step a large state would keep its node silent until the others give it up, and the next worker likewise. */
+    @Test
+    void stateIsRestoredOverManyTurnsAndRecordsWaitForIt() {
+        begin(0);
+        records(all());
+        long full = take();
+        portionBytes = 500;
+        COMING.addAll(all());
+        begin(0, 1);
+        assertThat(workers.values())
+                .allSatisfy(here -> assertThat(here.turnsUntilReady).isGreaterThan(20))
+                .allMatch(here -> here.isReady);
+        assertThat(COUNTS)
+                .hasSize((int) KEYS)
+                .allSatisfy((key, count) -> assertThat(count).isEqualTo(2));
+        take();
+        begin(2);
+        assertThat(take()).as("of %d bytes, unchanged since", full).isLessThan(full / 5);
     }
 
     /** A key in almost each group. */
