@@ -52,6 +52,10 @@ final class ClusterRun {
     /** When the next snapshot is due: an interval after the last, and not before a rescale has ended. */
     private long dueNanos = System.nanoTime();
 
+    /** When output went on after a kill: no snapshot can begin while the state is restored. */
+    private volatile long resumedNanos = dueNanos;
+
+    private volatile long generationShown;
     private long longestSnapshotNanos;
     private int snapshots;
     private int leaders;
@@ -122,6 +126,10 @@ final class ClusterRun {
 
     private Sink<Keyed<Long, State>> shown() {
         return context -> (entry, time) -> {
+            if (context.generation() > generationShown) {
+                resumedNanos = System.nanoTime();
+                generationShown = context.generation();
+            }
             shown.set((int) (long) entry.key(), entry.value().count());
             waits.shown((int) (long) entry.key());
         };
@@ -234,7 +242,8 @@ final class ClusterRun {
         }
         if (now.snapshot() != null && !now.snapshot().equals(before.snapshot())) {
             if (now.generation() == before.generation()) {
-                longestSnapshotNanos = Math.max(longestSnapshotNanos, System.nanoTime() - dueNanos);
+                longestSnapshotNanos =
+                        Math.max(longestSnapshotNanos, System.nanoTime() - Math.max(dueNanos, resumedNanos));
             }
             snapshots++;
             dueNanos = System.nanoTime() + INTERVAL_NANOS;
