@@ -154,8 +154,9 @@ public final class ReplicatedSnapshots implements SnapshotStore {
 
     private static RaftOptions<StoreEntry> options(SnapshotStores.Home home, Settings settings) {
         var defaults = RaftSettings.defaults();
+        // The log keeps deleted objects in memory. Behind a large Raft snapshot it grows to four times this.
         var compaction = new Compaction(
-                Math.max(1, settings.maxBytes() / 4),
+                Math.max(1, settings.maxBytes() / 16),
                 settings.maxBytes() / 32,
                 defaults.compaction().chunkBytes());
         var proposing = RaftOptions.Proposing.defaults();
