@@ -183,16 +183,28 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
                     value("what sink \"" + sink + "\" has prepared", one, out);
                 });
             }
-            case Frame.Piece(var generation, boolean isData, int from, int size, var bytes) -> {
-                begin(out, PIECE, generation, isData ? 1 : 0);
-                out.writeVarint(from);
-                out.writeVarint(size);
-                var part = new byte[bytes.remaining()];
-                bytes.get(bytes.position(), part);
-                out.writeBytes(part);
+            case Frame.Piece piece -> {
+                writeHead(piece, out);
+                var part = new byte[piece.bytes().remaining()];
+                piece.bytes().get(piece.bytes().position(), part);
+                out.append(part, 0, part.length);
             }
             case Frame.Unreadable unreadable -> throw new InvariantViolation(unreadable + " is to be sent on");
         }
+    }
+
+    private static void writeHead(Frame.Piece piece, BytesOut out) {
+        begin(out, PIECE, piece.generation(), piece.isData() ? 1 : 0);
+        out.writeVarint(piece.from());
+        out.writeVarint(piece.size());
+        out.writeVarint(piece.bytes().remaining());
+    }
+
+    /** Returns how many bytes {@link #encode} gives of a piece, without a copy of its megabyte. */
+    static int sizeBytes(Frame.Piece piece) {
+        var head = new BytesOut(PIECE_BYTES, PIECE_BYTES);
+        writeHead(piece, head);
+        return head.size() + piece.bytes().remaining();
     }
 
     /** Begins a frame that concerns an edge or a stage. */

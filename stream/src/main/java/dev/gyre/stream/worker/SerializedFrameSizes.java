@@ -81,6 +81,9 @@ final class SerializedFrameSizes implements Payloads<Frame>, PayloadCodec<Frame>
     /** The size in bytes; of a batch that has more than the bound, one more than that. */
     @Override
     public int sizeBytes(Frame frame) {
+        if (frame instanceof Frame.Piece piece) {
+            return JobFrameCodec.sizeBytes(piece);
+        }
         if (canSplit(frame) && find(frame) == null) {
             try {
                 keep(frame, codec.encode(frame, maxBytes));

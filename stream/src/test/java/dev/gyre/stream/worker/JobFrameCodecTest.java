@@ -88,6 +88,9 @@ class JobFrameCodecTest {
             var frame = frame(new Random(seed), new RandomValues(seed));
             var back = any.decode(ByteBuffer.wrap(any.encode(frame)).asReadOnlyBuffer());
             assertThat(plain(back)).as("seed %d", seed).isEqualTo(plain(frame));
+            if (frame instanceof Frame.Piece piece) {
+                assertThat(any.encode(piece)).as("seed %d", seed).hasSize(JobFrameCodec.sizeBytes(piece));
+            }
         }
     }
 
