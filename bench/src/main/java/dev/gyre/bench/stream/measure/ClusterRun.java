@@ -156,6 +156,7 @@ final class ClusterRun {
             tell(minute + 1, leaders - before);
             leaders = before;
         }
+        // Nodes of one JVM share the bytes of replicated snapshots, but for those that a node has read from its disk.
         long live = Heap.reachableBytes() / NODES;
         System.out.printf(
                 "%,d MB live a node, %.2f times the state%n", live >> 20, (double) live / shown.length() / STATE_BYTES);
@@ -202,9 +203,10 @@ final class ClusterRun {
         long before = waits.takeLongest();
         long begin = System.nanoTime();
         var answer = call(new JobControl.Rescale(workers));
+        waits.cut();
         double seconds = (System.nanoTime() - begin) / 1e9;
         dueNanos = Math.max(dueNanos, System.nanoTime());
-        watch(Duration.ofMillis(2 * LOOK_MILLIS));
+        watch(Duration.ofSeconds(1));
         System.out.printf(
                 "to %d workers: %s after %.2f s; a record waited for %.1f ms at most, and for %.1f since the last rescale%n",
                 workers, answer, seconds, waits.takeLongest() / 1e6, before / 1e6);

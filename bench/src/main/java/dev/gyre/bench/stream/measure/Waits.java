@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 final class Waits {
     private final AtomicLongArray given;
     private final AtomicLong longest = new AtomicLong();
+    private final AtomicLong longestLater = new AtomicLong();
+    private volatile long cutNanos = Long.MAX_VALUE;
 
     Waits(int keys) {
         given = new AtomicLongArray(keys);
@@ -28,14 +30,23 @@ final class Waits {
         if (since != 0) {
             given.setOpaque(key, 0);
             long waited = System.nanoTime() - since;
-            if (waited > longest.getOpaque()) {
-                longest.accumulateAndGet(waited, Math::max);
+            var most = since > cutNanos ? longestLater : longest;
+            if (waited > most.getOpaque()) {
+                most.accumulateAndGet(waited, Math::max);
             }
         }
     }
 
+    /** Records that are given from now on do not count for the next {@link #takeLongest}, but for the one after. */
+    void cut() {
+        cutNanos = System.nanoTime();
+    }
+
     /** The longest wait that has ended since this was asked last, in nanoseconds. */
     long takeLongest() {
-        return longest.getAndSet(0);
+        long taken = longest.getAndSet(0);
+        cutNanos = Long.MAX_VALUE;
+        longest.accumulateAndGet(longestLater.getAndSet(0), Math::max);
+        return taken;
     }
 }
