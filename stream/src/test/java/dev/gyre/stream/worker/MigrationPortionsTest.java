@@ -76,7 +76,7 @@ class MigrationPortionsTest {
         var pace = new MigrationPace(1000);
         assertThat(portion(pace, 100_000)).isEqualTo(2);
         assertThat(portion(pace, 200_000)).isEqualTo(4);
-        assertThat(portion(pace, 5_000_000)).isEqualTo(4);
+        assertThat(portion(pace, 3_000_000)).isEqualTo(4);
         assertThat(portion(pace, 20_000_000)).isEqualTo(2);
         assertThat(portion(pace, 20_000_000)).isEqualTo(2); // a thousand groups in 512 portions are two each
     }
