@@ -7,6 +7,7 @@ import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.Operator;
@@ -113,11 +114,17 @@ public final class RestoredState {
     }
 
     /**
-     * Says which groups operators have at a worker. They get them by {@link #openSome}.
+     * Gives operators their groups at a worker, as they were.
      *
      * @throws PermanentFailure when a state is of another type than the operator's
      */
     void open(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
+        openLater(operators, assignment, worker);
+        openSome(Long.MAX_VALUE);
+    }
+
+    /** As {@link #open(List, Assignment, int)}, but operators get their groups by {@link #openSome}. */
+    void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
         if (isOfAnotherLife) {
             operators.forEach(this::expect);
         }
@@ -221,8 +228,12 @@ public final class RestoredState {
         }
     }
 
+    /**
+     * Returns how far time was at a stage. Where streams of one worker come together it begins anew, as at a source: it was that of the worker's own partitions, and another worker's may not have had a record
+     * yet.
+     */
     OptionalLong frontier(Plan.StagePlan stage) {
-        var frontier = frontiers.get(name(stage));
+        var frontier = stage.kind() == IntakeKind.LOCAL ? null : frontiers.get(name(stage));
         return frontier == null ? OptionalLong.empty() : OptionalLong.of(frontier);
     }
 

@@ -144,7 +144,7 @@ public final class Worker {
                 (edge, sender, records) -> {}); // stages tell what they have worked off, and not what they have taken
         var stage = new Stage(plan, me, intake, chain, new StageEvents());
         if (setup.joining.isEmpty()) {
-            restored.open(chain.grouped(), setup.assignment, me);
+            restored.openLater(chain.grouped(), setup.assignment, me);
         }
         restored.frontier(plan).ifPresent(intake::restore);
         stages.others.add(stage);

@@ -16,4 +16,10 @@ class JobLifeTest {
                         + " -Djoblife.seed=SEED -Djoblife.seeds=1")
                 .isEmpty();
     }
+
+    /** This seed restored one worker's time at a union of all workers. */
+    @Test
+    void partitionWithoutRecordsHoldsTimeAcrossARestart() {
+        assertThat(JobLifeRun.firstFailure(8540, 1, Ability.chosen())).isEmpty();
+    }
 }

@@ -31,8 +31,6 @@ final class Cluster {
     /** Groups are written one by one, so that they are changed before. */
     private final Worker.Snapshots snapshots;
 
-    private static final RestoredState NOTHING = new RestoredState(Types.builtIn());
-
     private final Random random;
     private final Plan plan;
     private final UnaryOperator<Frame> wire;
@@ -155,7 +153,13 @@ final class Cluster {
             } else if (begun.rescale().to().workers().contains(node.id)) {
                 node.worker = new Worker(
                         plan,
-                        new Worker.Setup(node.id, 1, begun.rescale().to(), Optional.of(begun), NOTHING, snapshots),
+                        new Worker.Setup(
+                                node.id,
+                                1,
+                                begun.rescale().to(),
+                                Optional.of(begun),
+                                new RestoredState(Types.builtIn()),
+                                snapshots),
                         node);
                 ends.forEach(node.worker::sourceFinished);
             }
@@ -191,8 +195,11 @@ final class Cluster {
         }
         workers.forEach(id -> {
             var node = nodes.get(id);
-            node.worker =
-                    new Worker(plan, new Worker.Setup(id, 1, assignment, Optional.empty(), NOTHING, snapshots), node);
+            node.worker = new Worker(
+                    plan,
+                    new Worker.Setup(
+                            id, 1, assignment, Optional.empty(), new RestoredState(Types.builtIn()), snapshots),
+                    node);
             owners.forEach((source, places) -> places.forEach((name, owner) -> {
                 if (owner.equals(id)) {
                     node.worker.openPartition(source, name);
