@@ -32,15 +32,19 @@ class KvNodeTest {
     private final List<NetNode<KvMsg, ?>> nodes = new ArrayList<>();
     private String peers = "";
 
-    private static String freePlace() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "localhost:" + socket.getLocalPort();
+    /** All three ports are held together: one that is given back may be drawn again. */
+    private static String freePeers() throws IOException {
+        try (var n0 = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var n1 = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var n2 = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "n0=localhost:%d,n1=localhost:%d,n2=localhost:%d"
+                    .formatted(n0.getLocalPort(), n1.getLocalPort(), n2.getLocalPort());
         }
     }
 
     @BeforeEach
     void start() throws IOException {
-        peers = "n0=" + freePlace() + ",n1=" + freePlace() + ",n2=" + freePlace();
+        peers = freePeers();
         for (var id : List.of("n0", "n1", "n2")) {
             var settings = NetSettings.of(id).withPeers(peers);
             start(settings.listeningAt(settings.peers().get(id).toString()));
