@@ -100,7 +100,7 @@ final class ObjectTable {
                 "replicated snapshots have " + counted + " bytes, " + countedOpen
                         + " of them in objects that are being put, and with the " + more + " of " + name
                         + " more than the bound of " + maxBytes
-                        + ": raise maxBytes of ReplicatedSnapshots.Settings, which holds two states, or keep snapshots"
+                        + ": raise maxBytes of ReplicatedSnapshots.Settings, which holds 2 to 3 states, or keep snapshots"
                         + " in a folder that all nodes reach (ClusterJob.Settings.snapshotsIn)");
     }
 

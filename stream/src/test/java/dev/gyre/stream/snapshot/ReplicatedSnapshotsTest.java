@@ -44,7 +44,7 @@ class ReplicatedSnapshotsTest {
         assertThat(error.text())
                 .isEqualTo("replicated snapshots have 306656 bytes, 0 of them in objects that are being put, and with"
                         + " the 102432 of b more than the bound of 400000: raise maxBytes of"
-                        + " ReplicatedSnapshots.Settings, which holds two states, or keep snapshots in a folder"
+                        + " ReplicatedSnapshots.Settings, which holds 2 to 3 states, or keep snapshots in a folder"
                         + " that all nodes reach (ClusterJob.Settings.snapshotsIn)");
         loop.await(store.delete("a")).orThrow();
         put("b", 100_000);
