@@ -2,16 +2,11 @@ package dev.gyre.stream.worker;
 
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.api.OperatorFailure;
-import dev.gyre.stream.api.Output;
-import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
-import dev.gyre.stream.exchange.Intake;
-import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.graph.Vertex;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -103,61 +98,12 @@ public final class Worker {
         this.edges = new EdgeRouter(me, generation, port);
         this.rescaling = new Rescaling(me, generation, plan, stages, port);
         var assignment = setup.joining.map(rescaling::join).orElse(setup.assignment);
-        var maker =
-                new OperatorChain.Maker(plan, new Vertex.Site(me, plan.groups()), assignment, edges, this::openSink);
-        for (var stage : plan.stages()) {
-            var chain = maker.make(stage.root());
-            chain.outlets().forEach(edges::add);
-            if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
-                var name = stage.root().name();
-                var partitions = new Partitions(
-                        name, source, output(stage, chain), finished -> port.partitionFinished(name, finished), chain);
-                stages.sources.add(new SourceStage(stage, me, chain, partitions));
-            } else {
-                add(stage, chain, setup);
-            }
-        }
+        new StageBuilder(setup, edges, port, new StageEvents()).build(plan, assignment, stages);
         snapshots = new SnapshotParticipant(generation, setup.snapshots, stages.sources, stages.others, legacy, port);
         restoredBytesATurn = (long) ROUNDS_A_TURN * setup.snapshots.portionBytes;
         restored.openSome(restoredBytesATurn);
         isReady = setup.joining.isPresent();
         rescaling.joined();
-    }
-
-    @SuppressWarnings("unchecked") // it is made to take anything
-    private static Output<Object> output(Plan.StagePlan stage, OperatorChain chain) {
-        return (Output<Object>) stage.loops().getFirst().create(chain.heads().getFirst());
-    }
-
-    private void add(Plan.StagePlan plan, OperatorChain chain, Setup setup) {
-        var senders = plan.kind() == IntakeKind.LOCAL
-                ? List.of(me)
-                : setup.joining
-                        .map(joining -> joining.rescale().from())
-                        .orElse(setup.assignment)
-                        .workers();
-        var intake = new Intake(
-                me,
-                plan.root().inputs().size(),
-                senders,
-                plan.kind(),
-                (edge, sender, records) -> {}); // stages tell what they have worked off, and not what they have taken
-        var stage = new Stage(plan, me, intake, chain, new StageEvents());
-        if (setup.joining.isEmpty()) {
-            restored.openLater(chain.grouped(), setup.assignment, me);
-        }
-        restored.frontier(plan).ifPresent(intake::restore);
-        stages.others.add(stage);
-        for (int i = 0; i < plan.root().inputs().size(); i++) {
-            if (Plan.isBehindExchanges(plan.root().inputs().get(i))) {
-                intake.goTogether(i);
-            }
-            edges.add(plan.firstEdge() + i, stage);
-        }
-    }
-
-    private Sink.Writer<Object> openSink(String name, Sink<?> sink) {
-        return SinkEnd.open(sink, new Sink.Context(me, generation, restored.prepared(name)));
     }
 
     /** Takes a frame of another worker, of this generation. */
