@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,9 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
 
     /** Fewer groups are quicker with logs of their own: each batch is written once. */
     private static final int JOURNALED_FROM = 8;
+
+    /** The journal keeps a MiB for each group, up to this many: a start reads all of it. */
+    private static final int RETAINED_MIB_MAX = 1 << 10;
 
     private final NodeContext<RaftWire, Runnable> node;
     private final Timer turnEnd;
@@ -84,7 +88,11 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         liveness = new PeerLiveness(this);
         files = new SharedFolderSync(node::storage, this::isShared, this::startTurn);
         turnEnd = stoppedTimer(this::endTurn);
-        node.beforeEnd(isHearing -> GracefulLeave.of(this, groups.values(), isHearing));
+        node.beforeEnd(isHearing -> {
+            var left = GracefulLeave.of(this, groups.values(), isHearing);
+            left.whenDone(done -> Optional.ofNullable(journal).ifPresent(Journal::writeThrough));
+            return left;
+        });
     }
 
     NodeContext<RaftWire, Runnable> node() {
@@ -132,6 +140,9 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         }
         byName.put(group.name(), group);
         balance.added();
+        if (journal != null) {
+            journal.retain(Math.min(logMemory.turnoverBytes(), Math.min(groups.size(), RETAINED_MIB_MAX) * (1L << 20)));
+        }
         inspections.add(group, inspectedBytesPerSecond);
     }
 

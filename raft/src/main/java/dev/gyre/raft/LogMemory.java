@@ -66,6 +66,13 @@ final class LogMemory {
         return maxBytes;
     }
 
+    /**
+     * While so much is appended, each of many equally busy groups takes three snapshots: it is asked when it holds twice the average. Two of them make a segment useless.
+     */
+    long turnoverBytes() {
+        return 3 * 2 * askedBytes;
+    }
+
     boolean isFull() {
         return bytes >= maxBytes;
     }

@@ -10,12 +10,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The files of a node's groups, whose names are all in one folder: it is listed once, and one sync of it a turn serves all groups that want one, as all do when they start together. */
+/** The files of a node's groups, whose names are all in one folder: it is listed once, and one sync of it a turn serves all groups that want one, as all do when they start together. While no name changes, none is needed. */
 final class SharedFolderSync implements Storage {
     private final Supplier<Storage> files;
     private final BooleanSupplier isShared;
     private final Runnable startTurn;
     private @Nullable Promise<Synced> waiting;
+    /** The sync that covers the names as they are now, if one has begun. */
+    private @Nullable Promise<Synced> latest;
     /** In order. The groups alone change their files, and a folder of thousands takes long to list. */
     private @Nullable List<String> names;
 
@@ -35,7 +37,7 @@ final class SharedFolderSync implements Storage {
         if (!isShared.getAsBoolean()) {
             return files.get().sync();
         }
-        var together = waiting;
+        var together = latest == null ? waiting : latest;
         if (together == null) {
             together = new Promise<>();
             waiting = together;
@@ -48,6 +50,7 @@ final class SharedFolderSync implements Storage {
         var together = waiting;
         if (together != null) {
             waiting = null;
+            latest = together;
             files.get().sync().whenDone(together::complete);
         }
     }
@@ -69,6 +72,7 @@ final class SharedFolderSync implements Storage {
 
     @Override
     public StorageFile open(String name) {
+        names(); // as they were before, to tell whether this one is new
         var file = files.get().open(name);
         add(name);
         return file;
@@ -79,12 +83,14 @@ final class SharedFolderSync implements Storage {
         if (at >= 0) {
             names().remove(at);
         }
+        latest = null;
     }
 
     private void add(String name) {
         int at = Collections.binarySearch(names(), name);
         if (at < 0) {
             names().add(-at - 1, name);
+            latest = null;
         }
     }
 

@@ -76,7 +76,7 @@ final class ServiceMutants {
             new Mutant("all lives are one", "Proposals", "node.random().nextLong(1L << 53)", "1"),
             new Mutant(
                     "forwarded each turn", "Proposals", "        queue.clear();\n        counters", "        counters"),
-            new Mutant("the journal is not put back", "storage/JournalRecovery", "volumes.forEach(this::read);", ""),
+            new Mutant("the journal is not put back", "storage/JournalRecovery", "index.putBack(name, file);", ""),
             new Mutant("groups share files", "storage/Journal", "group + \".\"", "\"raft.\""),
             new Mutant(
                     "groups share heartbeats",

@@ -3,13 +3,11 @@ package dev.gyre.raft.storage;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** One file of the journal, named after its first frame. */
-final class JournalFile {
+final class JournalFile implements PendingWrites.Source {
     private static final String PREFIX = "raft-journal-";
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{19}");
 
@@ -23,10 +21,8 @@ final class JournalFile {
 
     private final String name;
     private final StorageFile file;
-    /** The files that it has something for. */
-    private final Set<String> names = new LinkedHashSet<>();
-
     private long position;
+    private long lastSequence;
 
     /** Begins one. */
     JournalFile(Storage files, long firstSequence) {
@@ -54,15 +50,22 @@ final class JournalFile {
         return file;
     }
 
-    Set<String> names() {
-        return names;
+    /** The number of its last frame. */
+    long lastSequence() {
+        return lastSequence;
     }
 
     long sizeBytes() {
         return position;
     }
 
-    void append(ByteBuffer frame) {
+    @Override
+    public void read(long offset, ByteBuffer into) {
+        file.read(offset, into);
+    }
+
+    void append(ByteBuffer frame, long sequence) {
+        lastSequence = sequence;
         int length = frame.remaining();
         file.write(position, frame);
         position += length;

@@ -4,11 +4,17 @@ import dev.gyre.core.StorageException;
 import java.nio.ByteBuffer;
 
 /**
- * What the journal writes at a time, as the payload of a {@link Frame}: the version of the format, the number of the last frame that was synced by then, and writes to files, each with the name, the position, and the bytes. Small
+ * What the journal writes at a time, as the payload of a {@link Frame}: the version of the format, the number of the last frame that was synced by then, and changes of files. A write has the name, the position, and the bytes. Small
  * enough that a changed bit can be put right.
  */
 final class JournalFrame {
-    private static final int VERSION = 1;
+    /** Version 1 has writes only. */
+    private static final int VERSION = 2;
+
+    /** In place of the position of a write, which has no bytes then. */
+    private static final long CREATED = -1;
+
+    private static final long DELETED = -2;
 
     /** Tells it from the batches of logs, which are frames too, and stand in its payload. With the version in the last byte. */
     private static final int MAGIC = 0x47794A00;
@@ -18,12 +24,20 @@ final class JournalFrame {
 
     private static final int FRAME_BYTES = 768 << 10;
 
+    private static final int EMPTY_BYTES = Frame.HEADER_BYTES + Integer.BYTES + Long.BYTES;
+
     private final ByteSink bytes = new ByteSink();
 
     /** Is told what a frame has. */
     interface Visitor {
-        /** Bytes that were written to a file. */
-        void write(String name, long position, ByteBuffer bytes);
+        /** A file was made, in the journal alone. */
+        void created(String name);
+
+        /** Bytes were written to a file; they stand at an offset of the payload. */
+        void written(String name, long position, int offset, int length);
+
+        /** A file was deleted that never was on the disk. */
+        void deleted(String name);
     }
 
     JournalFrame() {
@@ -33,7 +47,7 @@ final class JournalFrame {
     /** Makes it an empty one, which keeps the memory. */
     void clear() {
         bytes.clear();
-        bytes.next(Frame.HEADER_BYTES + Integer.BYTES + Long.BYTES);
+        bytes.next(EMPTY_BYTES);
     }
 
     /** Whether so many bytes may be added. */
@@ -41,14 +55,30 @@ final class JournalFrame {
         return bytes.size() + length <= FRAME_BYTES;
     }
 
-    /** Adds a write; returns the copy of the bytes that is valid until this is cleared. */
-    ByteBuffer add(String name, long position, ByteBuffer written) {
+    boolean isEmpty() {
+        return bytes.size() == EMPTY_BYTES;
+    }
+
+    /** Adds a write; returns the offset of its bytes in the whole frame. */
+    int addWrite(String name, long position, ByteBuffer written) {
+        add(name, position, written.remaining());
+        int offset = bytes.size();
+        bytes.putAll(written);
+        return offset;
+    }
+
+    void addCreation(String name) {
+        add(name, CREATED, 0);
+    }
+
+    void addDeletion(String name) {
+        add(name, DELETED, 0);
+    }
+
+    private void add(String name, long position, int length) {
         bytes.putText(name);
         bytes.putLong(position);
-        bytes.putInt(written.remaining());
-        var copy = bytes.next(written.remaining());
-        copy.put(written).flip();
-        return copy;
+        bytes.putInt(length);
     }
 
     /** The whole frame. */
@@ -72,20 +102,26 @@ final class JournalFrame {
      * @throws StorageException when a newer program has written it
      */
     static long read(Frame frame, String volume, Visitor visitor) {
-        var from = frame.payload();
+        var from = frame.payload().duplicate();
         int version = from.getInt() & ~MAGIC;
-        if (version != VERSION) {
+        if (version < 1 || version > VERSION) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    "file " + volume + " has version " + version + ", and this program knows version " + VERSION
-                            + " alone: use the program that wrote it. Nothing was changed");
+                    "file " + volume + " has version " + version + ", and this program knows those up to "
+                            + VERSION + ": use the program that wrote it. Nothing was changed");
         }
         long synced = from.getLong();
         while (from.hasRemaining()) {
             var name = Records.text(from);
             long position = from.getLong();
             int length = from.getInt();
-            visitor.write(name, position, from.slice(from.position(), length));
+            if (position == CREATED) {
+                visitor.created(name);
+            } else if (position == DELETED) {
+                visitor.deleted(name);
+            } else {
+                visitor.written(name, position, from.position(), length);
+            }
             from.position(from.position() + length);
         }
         return synced;

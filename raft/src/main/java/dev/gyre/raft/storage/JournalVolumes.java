@@ -5,18 +5,12 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The files of the journal. The last is written on; those before it are let go together, when each file that they name was synced once: one a turn, so that no more than one such sync is before those that a group
- * waits for. If that takes long the next ones are let go together too. So the journal has about as much as is written while each file of a node is synced.
- */
+/** The files of the journal. The last is written on; those before it wait for the {@link Checkpointer}. */
 final class JournalVolumes {
     private final Storage files;
-    private final Runnable startTurn;
     private final int volumeBytes;
     private @Nullable JournalFile current;
     /** Those with frames that no sync has begun for. */
@@ -26,15 +20,10 @@ final class JournalVolumes {
     /** Those that are full and synced. */
     private final ArrayDeque<JournalFile> full = new ArrayDeque<>();
 
-    /** Those of them that are let go, and the files to be synced before. */
-    private final List<JournalFile> leaving = new ArrayList<>();
+    private long fullBytes;
 
-    private final TreeSet<String> unsettled = new TreeSet<>();
-    private boolean isSettling;
-
-    JournalVolumes(Storage files, Runnable startTurn, int volumeBytes) {
+    JournalVolumes(Storage files, int volumeBytes) {
         this.files = files;
-        this.startTurn = startTurn;
         this.volumeBytes = volumeBytes;
     }
 
@@ -69,6 +58,7 @@ final class JournalVolumes {
             for (var volume : written) {
                 if (volume != current && !unsynced.contains(volume)) {
                     full.add(volume);
+                    fullBytes += volume.sizeBytes();
                 }
             }
             return synced;
@@ -86,40 +76,23 @@ final class JournalVolumes {
         });
     }
 
-    /** Takes the next step to let go of those that are full. */
-    void letGo() {
-        if (isSettling) {
-            return;
+    /** Hands over the oldest of those that are full and synced, so that the others have no more than so many bytes. */
+    List<JournalFile> takeBeyond(long retainedBytes) {
+        if (fullBytes <= retainedBytes) {
+            return List.of();
         }
-        if (leaving.isEmpty() && !full.isEmpty()) {
-            leaving.addAll(full);
-            full.clear();
-            leaving.forEach(volume -> unsettled.addAll(volume.names()));
+        List<JournalFile> oldest = new ArrayList<>();
+        while (fullBytes > retainedBytes) {
+            oldest.add(full.removeFirst());
+            fullBytes -= oldest.getLast().sizeBytes();
         }
-        var name = unsettled.pollFirst();
-        while (name != null && Collections.binarySearch(files.list(), name) < 0) {
-            name = unsettled.pollFirst(); // it was given up
-        }
-        if (name != null) {
-            settle(name);
-        } else if (!leaving.isEmpty()) {
-            for (var volume : leaving) {
-                volume.file().close();
-                files.delete(volume.name());
-            }
-            leaving.clear();
-        }
+        return oldest;
     }
 
-    private void settle(String name) {
-        isSettling = true;
-        var file = files.open(name);
-        file.sync().whenDone(outcome -> {
-            file.close();
-            if (outcome instanceof Outcome.Ok) { // else the journal stays: a start puts back what it has
-                isSettling = false;
-                startTurn.run();
-            }
-        });
+    void delete(List<JournalFile> taken) {
+        for (var volume : taken) {
+            volume.file().close();
+            files.delete(volume.name());
+        }
     }
 }

@@ -6,26 +6,42 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
-/** A file of a log that is, or will be, the {@link Journal}'s. */
+/** An open file of a log that is, or will be, the {@link Journal}'s. */
 final class JournaledFile implements StorageFile {
     private final Journal journal;
-    private final StorageFile file;
     private final String name;
-    /** All that it has is durable or in the journal, and what it gets goes there first. */
+
+    /** The file on the disk, open as long as it lacks nothing. */
+    private @Nullable StorageFile direct;
+
+    private @Nullable DeferredFile deferred;
+
+    /** All that it has is durable or in the journal, and what it gets goes there. */
     private boolean isJournaled;
-    /** With what it has yet to get from the journal. */
+
+    /** With what only the journal has. */
     private long size;
 
     /** How often it was written to before it was the journal's. */
     private long writes;
 
-    JournaledFile(Journal journal, StorageFile file, boolean isJournaled) {
+    /** A file that is on the disk. */
+    JournaledFile(Journal journal, String name, StorageFile file, boolean isJournaled) {
         this.journal = journal;
-        this.file = file;
-        this.name = file.name();
+        this.name = name;
+        this.direct = file;
         this.size = file.size();
         this.isJournaled = isJournaled;
+    }
+
+    /** A new file, which only the journal has. */
+    JournaledFile(Journal journal, DeferredFile created) {
+        this.journal = journal;
+        this.name = created.name();
+        this.deferred = created;
+        this.isJournaled = true;
     }
 
     @Override
@@ -43,12 +59,12 @@ final class JournaledFile implements StorageFile {
         long end = position + bytes.remaining();
         if (!isJournaled) {
             writes++;
-            file.write(position, bytes);
-        } else if (position == size && isZero(bytes)) {
-            journal.put();
-            file.write(position, bytes); // only makes it longer: if it is lost, nothing is missing
+            direct().write(position, bytes);
+        } else if (position == size && name.endsWith(PledgeFile.NAME) && isZero(bytes)) {
+            direct().write(position, bytes); // only makes room: if it is lost, nothing is missing
         } else {
-            journal.write(this, position, bytes);
+            close();
+            journal.write(deferred(), position, bytes);
         }
         size = Math.max(size, end);
     }
@@ -62,24 +78,33 @@ final class JournaledFile implements StorageFile {
         return true;
     }
 
-    /** Gets what the journal has for it. */
-    void put(long position, ByteBuffer bytes) {
-        file.write(position, bytes);
+    private DeferredFile deferred() {
+        if (deferred == null) {
+            deferred = journal.defer(name);
+        }
+        return deferred;
+    }
+
+    private StorageFile direct() {
+        if (direct == null) {
+            direct = journal.openOnDisk(name);
+        }
+        return direct;
     }
 
     @Override
     public int read(long position, ByteBuffer into) {
-        journal.put();
-        return file.read(position, into);
+        return direct().read(position, into);
     }
 
     /** A log cuts its last segment before the first sync, and others when it is done with them: then it does no harm if zeros come back. */
     @Override
     public void truncate(long newSize) {
-        journal.put();
-        writes++;
-        file.truncate(newSize);
-        size = newSize;
+        if (newSize != size) {
+            writes++;
+            direct().truncate(newSize);
+            size = newSize;
+        }
     }
 
     @Override
@@ -88,7 +113,7 @@ final class JournaledFile implements StorageFile {
             return journal.sync();
         }
         if (!journal.isOn() && journal.begun().isDone()) {
-            return file.sync();
+            return direct().sync();
         }
         return journal.begun().then(begun -> begun instanceof Outcome.Ok ? settle() : Promise.of(begun));
     }
@@ -96,7 +121,7 @@ final class JournaledFile implements StorageFile {
     /** Its last own sync, if there is a journal and nothing is written meanwhile. */
     private Promise<Storage.Synced> settle() {
         long before = writes;
-        return file.sync().map(synced -> {
+        return direct().sync().map(synced -> {
             isJournaled = journal.isOn() && writes == before;
             return synced;
         });
@@ -105,13 +130,14 @@ final class JournaledFile implements StorageFile {
     /** For what only reads, and is not written any more. */
     @Override
     public <T> Promise<T> background(FileWork<T> work) {
-        journal.put();
-        return file.background(work);
+        return direct().background(work);
     }
 
     @Override
     public void close() {
-        journal.put();
-        file.close();
+        if (direct != null) {
+            direct.close();
+            direct = null;
+        }
     }
 }

@@ -325,7 +325,7 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void writeAndForce(Batch sending, Runnable done) {
         hasEnded = true;
-        var synced = segments.write(sending.bytes, sending.before);
+        var synced = segments.write(sending.bytes, sending.before, !sending.arrived.isEmpty());
         hasEnded = false;
         whenSynced(synced, () -> {
             spare = sending.bytes;

@@ -54,7 +54,7 @@ public final class RaftLogReader {
     /** The groups of which there are logs, in order; an empty name is that of files without a group. */
     public static List<String> groups(Storage storage) {
         var groups = new TreeSet<String>();
-        for (var name : storage.list()) {
+        for (var name : JournalView.of(storage).list()) {
             var file = FILE.matcher(name);
             if (file.matches() && file.group(2).equals("log")) {
                 var group = file.group(1);

@@ -68,10 +68,11 @@ final class SegmentFiles {
      * Writes a batch behind the last one.
      *
      * @param before where the log stands before it
+     * @param hasSnapshot whether it names a new snapshot. Behind a journal it begins a segment then: the next snapshot covers the last one, mostly before it was ever written
      * @return the syncs that make it durable
      */
-    List<Promise<Storage.Synced>> write(BatchBytes batch, LogPosition before) {
-        if (position >= settings.segmentBytes() || (isReused && JournaledStorage.isShared(storage))) {
+    List<Promise<Storage.Synced>> write(BatchBytes batch, LogPosition before, boolean hasSnapshot) {
+        if (position >= settings.segmentBytes() || ((isReused || hasSnapshot) && JournaledStorage.isShared(storage))) {
             file().truncate(position);
             file().close();
             begin(before.lastIndex());
@@ -134,7 +135,9 @@ final class SegmentFiles {
         List<String> aside = new ArrayList<>();
         while (segments.size() > 1 && segments.get(1).lastIndexBefore() <= index) {
             var name = segments.removeFirst().name();
-            if (settings.preallocatedBytes() > 0 && spares.hasRoom() && !JournaledStorage.isShared(storage)) {
+            if (JournaledStorage.isInJournalOnly(storage, name)) {
+                storage.delete(name);
+            } else if (settings.preallocatedBytes() > 0 && spares.hasRoom() && !JournaledStorage.isShared(storage)) {
                 kept.add(spares.keep(name));
             } else {
                 aside.add(passing.putAside(name));

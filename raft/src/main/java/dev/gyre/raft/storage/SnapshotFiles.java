@@ -23,13 +23,16 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotFiles {
     private static final String PREFIX = "snapshot-";
 
+    /** A snapshot up to this size costs less in a journal than the syncs of a file of its own do. */
+    private static final int JOURNALED_BYTES = 64 << 10;
+
     private final Storage storage;
     private final TemporaryFiles passing;
     private final IncomingSnapshot incoming;
     private @Nullable StorageFile open;
     private String openName = "";
 
-    /** A file that is whole, and has yet to get its right name. */
+    /** A file that is whole, and may have yet to get its right name. */
     record Arrived(TemporaryFiles.Passing part, Snapshot snapshot) {}
 
     SnapshotFiles(Storage storage) {
@@ -42,6 +45,10 @@ final class SnapshotFiles {
         return PREFIX
                 + "%d-%d-%08x"
                         .formatted(snapshot.last().index(), snapshot.last().term(), snapshot.crc32c());
+    }
+
+    static boolean isSnapshot(String name) {
+        return name.startsWith(PREFIX);
     }
 
     /** What comes from a leader. */
@@ -59,6 +66,10 @@ final class SnapshotFiles {
      * @param described all but its content
      */
     Promise<Arrived> write(Snapshot described, SnapshotWriter writer) {
+        if (writer instanceof SnapshotBytes(var content) && isJournaled(content)) {
+            var snapshot = described.withContent(content.length, Frame.crc(ByteBuffer.wrap(content)));
+            return Promise.of(new Outcome.Ok<>(keep(snapshot, content)));
+        }
         var part = passing.begin();
         return SnapshotContentWorker.on(part.file(), "writing the snapshot " + described.last(), file -> {
                     var out = new SnapshotOutput(file);
@@ -70,13 +81,20 @@ final class SnapshotFiles {
 
     /** Keeps a snapshot that this node has made, here and now. */
     Arrived keep(Snapshot snapshot, byte[] content) {
-        var part = passing.begin();
-        var out = new SnapshotOutput(part.file());
-        out.write(content, 0, content.length);
-        if (!isContent(out.finish(), snapshot)) {
+        if (!isContent(new Content(content.length, Frame.crc(ByteBuffer.wrap(content))), snapshot)) {
             throw new IllegalArgumentException("the bytes given are not the content of " + snapshot);
         }
+        var name = nameOf(snapshot);
+        // The journal has a file whole before any record names it, so it needs no other name first.
+        var part = isJournaled(content) && !storage.list().contains(name)
+                ? new TemporaryFiles.Passing(storage.open(name), name)
+                : passing.begin();
+        part.file().write(0, ByteBuffer.wrap(content));
         return new Arrived(part, snapshot);
+    }
+
+    private boolean isJournaled(byte[] content) {
+        return content.length > 0 && content.length <= JOURNALED_BYTES && JournaledStorage.isShared(storage);
     }
 
     /** Makes snapshots durable: contents, then names. */
@@ -94,7 +112,9 @@ final class SnapshotFiles {
             }
             for (var one : arrived) {
                 one.part.file().close();
-                storage.rename(one.part.name(), nameOf(one.snapshot));
+                if (!isSnapshot(one.part.name())) {
+                    storage.rename(one.part.name(), nameOf(one.snapshot));
+                }
             }
             return storage.sync();
         });
@@ -179,7 +199,7 @@ final class SnapshotFiles {
         List<String> names = new ArrayList<>();
         kept.forEach(snapshot -> names.add(nameOf(snapshot)));
         for (var name : storage.list()) {
-            if (name.startsWith(PREFIX) && !names.contains(name)) {
+            if (isSnapshot(name) && !names.contains(name)) {
                 delete(name);
             }
         }
@@ -189,6 +209,10 @@ final class SnapshotFiles {
         if (name.equals(openName)) {
             close();
         }
-        passing.delete(passing.putAside(name));
+        if (JournaledStorage.isInJournalOnly(storage, name)) {
+            storage.delete(name);
+        } else {
+            passing.delete(passing.putAside(name));
+        }
     }
 }

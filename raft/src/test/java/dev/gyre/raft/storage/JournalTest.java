@@ -10,8 +10,11 @@ import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Position;
+import dev.gyre.raft.core.Snapshot;
+import dev.gyre.raft.core.SnapshotChunk;
 import dev.gyre.raft.core.Write;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +23,9 @@ import org.junit.jupiter.api.Test;
 /** What the journal costs, and what it finds. */
 class JournalTest {
     private static final int LOGS = 50;
+
+    /** Zeros are content like any other. */
+    private static final byte[] STATE = new byte[10];
 
     private final MemoryStorage disk = new MemoryStorage();
     private final List<String> syncs = new ArrayList<>();
@@ -165,6 +171,7 @@ class JournalTest {
             append(logs, index);
             journal.endTurn();
         }
+        journal.writeThrough();
         var volume = disk.open(JournalFile.list(disk).getFirst());
         var bytes = ByteBuffer.allocate((int) volume.size());
         volume.read(0, bytes);
@@ -190,5 +197,107 @@ class JournalTest {
 
         assertThat(JournalFile.list(disk)).hasSize(1);
         assertThat(open(journal())).allMatch(log -> stateOf(log).entries().size() == 20);
+    }
+
+    private static void turns(Journal journal, int count) {
+        for (int turn = 0; turn < count; turn++) {
+            journal.endTurn();
+        }
+    }
+
+    private static Snapshot snapshotAt(long index) {
+        return new Snapshot(new Position(index, 1), LogModel.MEMBERS, STATE.length, SnapshotChunk.checksum(STATE));
+    }
+
+    /** Appends entries up to an index, and takes a snapshot of all but the last after each. */
+    private static void appendAndCompact(Journal journal, int last) {
+        var logs = open(journal);
+        append(logs, 1);
+        for (int index = 2; index <= last; index++) {
+            turns(journal, 4);
+            for (var log : logs) {
+                log.keep(snapshotAt(index - 1), SnapshotWriter.of(STATE));
+            }
+            append(logs, index);
+            turns(journal, 4);
+            logs.forEach(log -> log.deleteSnapshotsBut(List.of()));
+        }
+        journal.endTurn();
+    }
+
+    private void assertCompactedUpTo(int last) {
+        var logs = open(journal());
+        assertThat(logs).allSatisfy(log -> {
+            assertThat(stateOf(log).snapshot()).isEqualTo(snapshotAt(last - 1));
+            assertThat(stateOf(log).entries()).extracting(Entry::index).containsExactly((long) last);
+            assertThat(log.damages()).isEmpty();
+        });
+    }
+
+    @Test
+    void segmentsAndSmallSnapshotsAreWrittenToTheJournalAlone() {
+        appendAndCompact(journal(), 20);
+
+        assertThat(disk.list()).allMatch(name -> name.startsWith("raft-journal-") || name.endsWith(".pledge"));
+        assertThat(syncs).allMatch(name -> name.startsWith("raft-journal-"));
+        assertThat(RaftLogReader.groups(disk)).hasSize(LOGS);
+        assertThat(new RaftLogReader(disk, "g7").last()).isEqualTo(new Position(20, 1));
+        assertCompactedUpTo(20);
+    }
+
+    @Test
+    void startPutsBackNoFileThatWasDeleted() {
+        appendAndCompact(journal(), 20);
+
+        assertThat(journal().of("g7").list()).hasSize(3).contains("pledge", SnapshotFiles.nameOf(snapshotAt(19)));
+    }
+
+    @Test
+    void logsAreWholeWithoutTheJournalOnceItWritesThrough() {
+        var journal = journal();
+        appendAndCompact(journal, 5);
+        journal.writeThrough();
+        JournalFile.list(disk).forEach(disk::delete);
+
+        assertCompactedUpTo(5);
+    }
+
+    @Test
+    void journalStaysWithinWhatItIsToRetain() {
+        var journal = new Journal(disk, () -> true, () -> {}, 1 << 10);
+        journal.retain(100 << 10);
+        appendAndCompact(journal, 40);
+        turns(journal, 20 * LOGS);
+
+        long bytes = JournalFile.list(disk).stream()
+                .mapToLong(name -> disk.open(name).size())
+                .sum();
+        assertThat(bytes).as("with the zeros that are written ahead").isBetween(50L << 10, 300L << 10);
+        assertCompactedUpTo(40);
+    }
+
+    @Test
+    void fileOutlivesTheVolumeThatMadeItAndHasNoneOfItsBytes() {
+        var journal = new Journal(disk, () -> true, () -> {}, 1);
+        var file = journal.of("g").open(SegmentWalk.nameOf(2));
+        file.sync();
+        journal.endTurn();
+        file.append(ByteBuffer.wrap(STATE));
+        file.sync();
+        turns(journal, 10);
+
+        assertThat(journal().of("g").open(SegmentWalk.nameOf(2)).size()).isEqualTo(STATE.length);
+    }
+
+    @Test
+    void changedBitInTheJournalIsPutRight() {
+        appendAndCompact(journal(), 5);
+        var volume = disk.open(JournalFile.list(disk).getFirst());
+        var bytes = ByteBuffer.allocate((int) volume.size());
+        volume.read(0, bytes);
+        int value = new String(bytes.array(), StandardCharsets.ISO_8859_1).lastIndexOf("value 5");
+        volume.write(value, ByteBuffer.wrap(new byte[] {'v' ^ 1}));
+
+        assertCompactedUpTo(5);
     }
 }

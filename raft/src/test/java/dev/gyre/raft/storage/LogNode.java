@@ -42,6 +42,9 @@ final class LogNode {
         }
         log.recovered().whenDone(state -> {
             model.found(state.orThrow());
+            if (!log.damages().isEmpty()) {
+                throw new AssertionError("a crash is taken for damage: " + log.damages());
+            }
             LogModel.checkContent(log, model.current().snapshot());
             isReady = true;
         });

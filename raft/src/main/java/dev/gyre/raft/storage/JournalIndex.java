@@ -1,0 +1,137 @@
+package dev.gyre.raft.storage;
+
+import dev.gyre.core.Storage;
+import dev.gyre.core.StorageFile;
+import dev.gyre.raft.storage.PendingWrites.Extent;
+import dev.gyre.raft.storage.PendingWrites.Source;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** What the journal of an earlier life has for each file. Reading it changes nothing. */
+final class JournalIndex {
+    private final Storage files;
+    private final TreeMap<String, PendingWrites> writes = new TreeMap<>();
+    private final Set<String> created = new HashSet<>();
+    private final List<String> damages = new ArrayList<>();
+    /** The first frame and the volume of each gap that no later frame has shown to be damage yet. */
+    private final TreeMap<Long, String> gaps = new TreeMap<>();
+
+    /** The last frame that was read, or is missing. */
+    private long sequence;
+
+    /**
+     * Reads all volumes.
+     *
+     * @param sources reads from a volume later, by its name
+     */
+    JournalIndex(Storage files, Function<String, Source> sources) {
+        this.files = files;
+        JournalFile.list(files).forEach(volume -> read(volume, sources.apply(volume)));
+        var present = files.list();
+        // Any other was deleted since, or its name was never synced, and then nobody was told of what it held.
+        writes.keySet().removeIf(name -> !created.contains(name) && Collections.binarySearch(present, name) < 0);
+    }
+
+    long sequence() {
+        return sequence;
+    }
+
+    List<String> damages() {
+        return damages;
+    }
+
+    /** The files that it has something for, in order. Some may not be on the disk. */
+    Set<String> names() {
+        return writes.keySet();
+    }
+
+    /** Gives a file what the journal has for it; once. */
+    void putBack(String name, StorageFile file) {
+        var pending = writes.getOrDefault(name, new PendingWrites());
+        if (name.endsWith(PledgeFile.NAME)) {
+            pending.removeIf(pledge -> !isLater(pledge, file));
+        }
+        pending.moveTo(file);
+    }
+
+    /** Pledges take each other's place: one that is there already may come from a later part of the journal, which is gone. */
+    private static boolean isLater(Extent write, StorageFile file) {
+        var pledge = ByteBuffer.allocate(write.length());
+        write.readInto(pledge);
+        var slot = ByteBuffer.allocate(PledgeFile.SLOT_BYTES);
+        file.read(write.position(), slot);
+        return PledgeFile.read(pledge.flip()).number()
+                > PledgeFile.read(slot.flip()).number();
+    }
+
+    private void read(String volume, Source source) {
+        sequence = Math.max(sequence, JournalFile.firstOf(volume) - 1);
+        var bytes = content(volume);
+        int at = 0;
+        while (at < bytes.limit()) {
+            int here = at;
+            var sound = Frame.at(bytes, here);
+            var frame =
+                    sound.or(() -> Frame.corrected(bytes, here, sequence + 1)).filter(JournalFrame::isOne);
+            if (frame.isPresent()) {
+                int payloadOffset = here + Frame.HEADER_BYTES;
+                add(frame.get(), volume, sound.isPresent() ? source : inMemory(frame.get(), payloadOffset));
+                at = frame.get().end();
+            } else {
+                at = Frame.nextBehind(bytes, at, sequence + 1).orElse(bytes.limit());
+            }
+        }
+    }
+
+    /** For a frame that was put right: the volume still has the wrong bit. */
+    private static Source inMemory(Frame frame, int payloadOffset) {
+        return (offset, into) -> into.put(frame.payload().slice((int) offset - payloadOffset, into.remaining()));
+    }
+
+    private ByteBuffer content(String volume) {
+        try (var file = files.open(volume)) {
+            var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
+            file.read(0, bytes);
+            return bytes.flip();
+        }
+    }
+
+    private void add(Frame frame, String volume, Source source) {
+        long missing = sequence + 1;
+        int payloadOffset = frame.end() - frame.payload().limit();
+        long synced = JournalFrame.read(frame, volume, new JournalFrame.Visitor() {
+            @Override
+            public void created(String name) {
+                writes.remove(name);
+                created.add(name);
+            }
+
+            @Override
+            public void written(String name, long position, int offset, int length) {
+                writes.computeIfAbsent(name, absent -> new PendingWrites())
+                        .add(new Extent(position, length, frame.sequence(), source, (long) payloadOffset + offset));
+            }
+
+            @Override
+            public void deleted(String name) {
+                writes.remove(name);
+                created.remove(name);
+            }
+        });
+        if (frame.sequence() > missing) {
+            gaps.put(missing, volume);
+        }
+        // Of frames that one sync was to cover any may be missing.
+        var vouched = gaps.headMap(synced, true);
+        vouched.forEach((lost, where) -> damages.add("file " + files.describe(where) + ": frame " + lost
+                + " of the journal is damaged or gone. Logs that lack what it had say so"));
+        vouched.clear();
+        sequence = frame.sequence();
+    }
+}
