@@ -1,7 +1,9 @@
 package dev.gyre.stream;
 
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 
 /** Tries seeds on all processors. A run has a thread to itself, so what belongs to it may be kept in a {@link ThreadLocal}. */
 public final class SeedSweep {
@@ -9,12 +11,22 @@ public final class SeedSweep {
 
     /** The first of some seeds that fails, and why; empty when none does. */
     public static String firstFailure(long first, int seeds, LongConsumer run) {
-        return LongStream.range(first, first + seeds)
-                .parallel()
-                .mapToObj(seed -> failure(seed, run))
-                .filter(failure -> !failure.isEmpty())
-                .findFirst()
-                .orElse("");
+        // Seeds are handed out one by one and in order, so none far behind a failure is tried.
+        var next = new AtomicLong(first);
+        var failures = new ConcurrentSkipListMap<Long, String>();
+        IntStream.range(0, Runtime.getRuntime().availableProcessors()).parallel().forEach(processor -> {
+            while (failures.isEmpty()) {
+                long seed = next.getAndIncrement();
+                if (seed >= first + seeds) {
+                    return;
+                }
+                var failure = failure(seed, run);
+                if (!failure.isEmpty()) {
+                    failures.put(seed, failure);
+                }
+            }
+        });
+        return failures.isEmpty() ? "" : failures.firstEntry().getValue();
     }
 
     private static String failure(long seed, LongConsumer run) {
