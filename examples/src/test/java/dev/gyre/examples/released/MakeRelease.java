@@ -4,6 +4,7 @@ import com.example.v1.Ledger;
 import com.example.v1.Orders;
 import com.example.v1.Sales;
 import com.example.v2.Cards;
+import com.example.v2.Shards;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.host.LocalClient;
 import dev.gyre.core.host.LocalHost;
@@ -40,6 +41,9 @@ final class MakeRelease {
     /** A savepoint, and the output up to it. From format 5 on. */
     static final String SAVEPOINT = "savepoint.zip";
 
+    /** A node with a journal, which was killed. From format 5 on. */
+    static final String MANY_GROUPS = "many-groups.zip";
+
     static final String STREAM_COUNT = "stream-count.zip";
 
     /** Beside the folders of a job: its lines when nothing interrupts it. */
@@ -53,6 +57,7 @@ final class MakeRelease {
 
     static final int BOOKINGS = 400;
     static final int KEYS = 20;
+    static final int INCREMENTS = 27;
 
     /** How often something was added to each key; the last time behind the snapshot. */
     static final int ADDS = 11;
@@ -65,6 +70,7 @@ final class MakeRelease {
     public static void main(String[] arguments) throws Exception {
         var release = Files.createDirectories(Path.of(arguments[0]));
         store(release.resolve(RAFT_LOG), MakeRelease::raftLog);
+        store(release.resolve(MANY_GROUPS), MakeRelease::manyGroups);
         store(release.resolve(KILLED_JOB), folder -> killedJob(Sales::job, folder, 60, 90, 110));
         store(release.resolve(CHANGED_JOB), folder -> killedJob(Cards::job, folder, 100, 110, 115));
         store(release.resolve(COMPLETE_JOB), MakeRelease::completeJob);
@@ -135,6 +141,31 @@ final class MakeRelease {
     private static void raftLog(Path folder) {
         try (var host = ledger(folder)) {
             book(host.client(Ledger.Msg.class), 0, BOOKINGS);
+        }
+    }
+
+    static LocalHost shards(Path folder) {
+        var host = LocalHost.of(1, LocalSettings.defaults().dataIn(folder));
+        host.startAll(Shards.Msg.class, Shards::new);
+        return host;
+    }
+
+    /** Counts each shard up from one count to another. */
+    static void increment(LocalClient<Shards.Msg> client, int from, int to) {
+        for (int count = from + 1; count <= to; count++) {
+            var counted = new Shards.Msg.Counted(count);
+            for (int shard = 0; shard < Shards.COUNT; shard++) {
+                var get = new Shards.Msg.Get(shard);
+                change(client, "n0", new Shards.Msg.Increment(shard), () -> ask(client, "n0", get)
+                        .equals(counted));
+            }
+        }
+    }
+
+    private static void manyGroups(Path folder) {
+        try (var host = shards(folder)) {
+            increment(host.client(Shards.Msg.class), 0, INCREMENTS);
+            host.kill("n0");
         }
     }
 

@@ -7,6 +7,7 @@ import com.example.v1.Ledger;
 import com.example.v1.Orders;
 import com.example.v1.Sales;
 import com.example.v2.Cards;
+import com.example.v2.Shards;
 import dev.gyre.core.host.LocalClient;
 import dev.gyre.examples.streamcount.StreamCountNode;
 import dev.gyre.stream.io.TextFiles;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,6 +63,42 @@ class StoredTest {
                 assertBalances(client, booked + 50);
                 assertThat(host.failures()).isEmpty();
             }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(RELEASES)
+    void groupsThatShareAJournalHaveAllTheirEntries(Path release) throws Exception {
+        assumeThat(release.resolve(MakeRelease.MANY_GROUPS))
+                .as("what this format does not have")
+                .exists();
+        Archive.unpack(release.resolve(MakeRelease.MANY_GROUPS), folder);
+        for (int count = MakeRelease.INCREMENTS; count < MakeRelease.INCREMENTS + 30; count += 10) {
+            try (var host = MakeRelease.shards(folder)) {
+                var client = host.client(Shards.Msg.class);
+                for (int shard = 0; shard < Shards.COUNT; shard++) {
+                    assertThat(MakeRelease.ask(client, "n0", new Shards.Msg.Get(shard)))
+                            .isEqualTo(new Shards.Msg.Counted(count));
+                }
+                MakeRelease.increment(client, count, count + 10);
+                assertThat(host.failures()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void nodeThatEndsInGoodOrderLeavesLogsThatAreWholeWithoutItsJournal() throws Exception {
+        try (var host = MakeRelease.shards(folder)) {
+            MakeRelease.increment(host.client(Shards.Msg.class), 0, MakeRelease.INCREMENTS);
+        }
+        try (var journals = Files.newDirectoryStream(folder.resolve("n0"), "raft-journal-*")) {
+            for (var journal : journals) {
+                Files.delete(journal);
+            }
+        }
+        try (var host = MakeRelease.shards(folder)) {
+            assertThat(MakeRelease.ask(host.client(Shards.Msg.class), "n0", new Shards.Msg.Get(Shards.COUNT - 1)))
+                    .isEqualTo(new Shards.Msg.Counted(MakeRelease.INCREMENTS));
         }
     }
 
