@@ -14,18 +14,20 @@ public final class SeedSweep {
         // Seeds are handed out one by one and in order, so none far behind a failure is tried.
         var next = new AtomicLong(first);
         var failures = new ConcurrentSkipListMap<Long, String>();
-        IntStream.range(0, Runtime.getRuntime().availableProcessors()).parallel().forEach(processor -> {
-            while (failures.isEmpty()) {
-                long seed = next.getAndIncrement();
-                if (seed >= first + seeds) {
-                    return;
-                }
-                var failure = failure(seed, run);
-                if (!failure.isEmpty()) {
-                    failures.put(seed, failure);
-                }
-            }
-        });
+        IntStream.range(0, Runtime.getRuntime().availableProcessors())
+                .parallel()
+                .forEach(processor -> {
+                    while (failures.isEmpty()) {
+                        long seed = next.getAndIncrement();
+                        if (seed >= first + seeds) {
+                            return;
+                        }
+                        var failure = failure(seed, run);
+                        if (!failure.isEmpty()) {
+                            failures.put(seed, failure);
+                        }
+                    }
+                });
         return failures.isEmpty() ? "" : failures.firstEntry().getValue();
     }
 

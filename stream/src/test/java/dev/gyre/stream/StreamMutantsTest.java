@@ -87,13 +87,13 @@ class StreamMutantsTest {
         }
     }
 
-    /** Else any failure of the harness would pass for a mistake that was found. */
+    /** Else any failure of the harness would pass for a mistake that was found. That later seeds pass is shown by the sweeps themselves. */
     @Test
     void nothingIsFoundWhereThereIsNoMistake() throws Exception {
         var none = new Mutant(
                 "none", "exchange/Intake", "public final class Intake", "public /* as it is */ final class Intake");
         var hunt = new MutantHunt(folder);
-        assertThat(hunt.hunt(none, RESCALES, IS_FULL ? 20_000 : 200)).isEmpty();
+        assertThat(hunt.hunt(none, RESCALES, IS_FULL ? 20_000 : 20)).isEmpty();
         assertThat(hunt.hunt(none, INTAKES, 2000)).isEmpty();
         assertThat(hunt.hunt(none, OUTLETS, 2000)).isEmpty();
         assertThat(hunt.hunt(none, CRASHES, IS_FULL ? 100 : 5)).isEmpty();

@@ -156,8 +156,11 @@ final class MakeRelease {
             var counted = new Shards.Msg.Counted(count);
             for (int shard = 0; shard < Shards.COUNT; shard++) {
                 var get = new Shards.Msg.Get(shard);
-                change(client, "n0", new Shards.Msg.Increment(shard), () -> ask(client, "n0", get)
-                        .equals(counted));
+                change(
+                        client,
+                        "n0",
+                        new Shards.Msg.Increment(shard),
+                        () -> ask(client, "n0", get).equals(counted));
             }
         }
     }

@@ -107,8 +107,8 @@ final class JournalFrame {
         if (version < 1 || version > VERSION) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    "file " + volume + " has version " + version + ", and this program knows those up to "
-                            + VERSION + ": use the program that wrote it. Nothing was changed");
+                    "file " + volume + " has version " + version + ", and this program knows those up to " + VERSION
+                            + ": use the program that wrote it. Nothing was changed");
         }
         long synced = from.getLong();
         while (from.hasRemaining()) {

@@ -41,7 +41,8 @@ record JournaledStorage(Journal journal, Storage all, String prefix) implements 
         boolean isPledge = name.equals(PledgeFile.NAME); // nobody relies on what it has not told yet
         boolean isSegment = SegmentWalk.isSegment(name);
         boolean isNew = journal.isOn() && !list().contains(name);
-        // A log that was deleted begins anew under the name of its first segment: that one must not find what is left of the old one.
+        // A log that was deleted begins anew under the name of its first segment: that one must not find what is left
+        // of the old one.
         if (isNew && (SnapshotFiles.isSnapshot(name) || (isSegment && !name.equals(FIRST_SEGMENT)))) {
             return new JournaledFile(journal, journal.create(prefix + name));
         }

@@ -30,8 +30,11 @@ class JournalTest {
     private final MemoryStorage disk = new MemoryStorage();
     private final List<String> syncs = new ArrayList<>();
 
+    /** Syncs of the folder, and deletions. */
+    private final List<String> names = new ArrayList<>();
+
     /** Notes what is synced. */
-    private record Counted(Storage files, List<String> syncs) implements Storage {
+    private record Counted(Storage files, List<String> syncs, List<String> names) implements Storage {
         @Override
         public List<String> list() {
             return files.list();
@@ -49,11 +52,13 @@ class JournalTest {
 
         @Override
         public void delete(String name) {
+            names.add("deleted");
             files.delete(name);
         }
 
         @Override
         public Promise<Synced> sync() {
+            names.add("synced");
             return files.sync();
         }
     }
@@ -97,7 +102,7 @@ class JournalTest {
     }
 
     private Journal journal() {
-        return new Journal(new Counted(disk, syncs), () -> true, () -> {});
+        return new Journal(new Counted(disk, syncs, names), () -> true, () -> {});
     }
 
     private static List<RaftLog<String>> open(Journal journal) {
@@ -287,6 +292,34 @@ class JournalTest {
         turns(journal, 10);
 
         assertThat(journal().of("g").open(SegmentWalk.nameOf(2)).size()).isEqualTo(STATE.length);
+    }
+
+    @Test
+    void fileThatWasReadIsSyncedWithItsNameBeforeItsVolumeIsDeleted() {
+        var journal = new Journal(new Counted(disk, syncs, names), () -> true, () -> {}, 1);
+        journal.retain(Long.MAX_VALUE);
+        for (int first = 1; first <= 2; first++) {
+            var file = journal.of("g").open(SegmentWalk.nameOf(first));
+            file.append(ByteBuffer.wrap(STATE));
+            file.sync();
+            journal.endTurn();
+        }
+        assertThat(journal.of("g").open(SegmentWalk.nameOf(1)).size()).isEqualTo(STATE.length);
+        names.clear();
+        journal.retain(0);
+        turns(journal, 10);
+
+        assertThat(syncs).contains("g." + SegmentWalk.nameOf(1));
+        assertThat(names).containsExactly("synced", "deleted");
+    }
+
+    @Test
+    void startSyncsTheNamesOfWhatItPutsBackBeforeItDeletesTheJournal() {
+        appendAndCompact(journal(), 3);
+        names.clear();
+        journal();
+
+        assertThat(names).containsExactly("synced", "deleted", "synced");
     }
 
     @Test
