@@ -117,7 +117,9 @@ final class InLink<P> {
         if (!isCurrent(item, now)) {
             return;
         }
-        var wrong = whatIsWrong(item);
+        // A copy of what was taken is not looked into: passed by reference, its payload may be in use for other records
+        // by now.
+        var wrong = item.sequence() < next ? Optional.<String>empty() : whatIsWrong(item);
         if (wrong.isPresent()) {
             refuse(item.connection(), wrong.get());
             return;

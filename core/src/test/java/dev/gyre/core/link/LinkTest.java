@@ -50,6 +50,21 @@ class LinkTest {
     }
 
     @Test
+    void repeatedItemWhosePayloadWasUsedAgainDoesNotEndTheConnection() {
+        deliver(one, "2", "op", 10);
+        var first = (LinkFrame.Item<Load>) net.frames.stream()
+                .filter(frame -> frame instanceof LinkFrame.Item)
+                .findFirst()
+                .orElseThrow();
+        var refilled = new LinkFrame.Body.Data<>(Load.of(20, 5));
+        var again = new LinkFrame.Item<>(
+                first.connection(), first.sequence(), "op", STAMP, first.bytes(), first.schema(), refilled);
+
+        assertThat(net.give("2", "1", again)).noneMatch(answer -> answer.frame() instanceof LinkFrame.Refused);
+        assertThat(net.drain("2", "op")).containsExactly(10L);
+    }
+
+    @Test
     void c2FourMessagesKeepTheirOrderOnOneConnection() {
         deliver(one, "2", "op", 10, 20);
         deliver(one, "2", "op", 30, 40);
