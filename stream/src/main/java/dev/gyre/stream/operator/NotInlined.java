@@ -1,4 +1,4 @@
-package dev.gyre.stream.worker;
+package dev.gyre.stream.operator;
 
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -8,14 +8,16 @@ import java.util.function.Supplier;
  *
  * <p>A volatile read hides the class of the lambda, and the profile does not tell it either: each call site here sees several, each about once a batch.
  */
-final class NotInlined {
+public final class NotInlined {
     private NotInlined() {}
 
-    static <T> T get(Supplier<T> call) {
+    /** Returns what a call gives. */
+    public static <T> T get(Supplier<T> call) {
         return new AtomicReference<>(call).get().get();
     }
 
-    static void run(Runnable call) {
+    /** Makes a call that gives nothing. */
+    public static void run(Runnable call) {
         new AtomicReference<>(call).get().run();
     }
 }
