@@ -146,6 +146,14 @@ public final class ChildJvm {
     public record Run(ProcessBuilder command, Consumer<Object> results) {}
 
     /**
+     * As {@link #inTurn(List, Duration)}, in reverse order in every other round. The first command is stopped for the whole warm-up of the others; its time-outs fire then, which undoes compiled code.
+     */
+    public static List<Integer> inTurn(List<Run> runs, int round, Duration patience)
+            throws IOException, InterruptedException {
+        return round % 2 == 0 ? inTurn(runs.reversed(), patience).reversed() : inTurn(runs, patience);
+    }
+
+    /**
      * Runs commands by turns, one {@link Window} of each at a time, while the others are stopped by a signal. So all meet the same machine, whose speed changes from minute to minute.
      *
      * @param patience for each of them

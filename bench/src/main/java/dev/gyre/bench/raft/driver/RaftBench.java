@@ -184,7 +184,7 @@ public final class RaftBench implements Callable<Integer> {
                         .toList();
                 var found = transport == Transport.TCP
                         ? List.of(launcher().runApart(jobs.getFirst()))
-                        : launcher().runInTurn(jobs);
+                        : launcher().runInTurn(jobs, runs - last);
                 for (int i = 0; i < twins.size(); i++) {
                     var outcome = outcomes.computeIfAbsent(twins.get(i), absent -> new RaftOutcome());
                     outcome.add(found.get(i));
@@ -225,7 +225,7 @@ public final class RaftBench implements Callable<Integer> {
     }
 
     private RaftOutcome run(RaftJob job) throws IOException, InterruptedException {
-        return launcher().runInTurn(List.of(job)).getFirst();
+        return launcher().runInTurn(List.of(job), 1).getFirst();
     }
 
     private RaftLauncher launcher() {

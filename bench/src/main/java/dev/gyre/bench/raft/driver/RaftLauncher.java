@@ -22,13 +22,13 @@ import java.util.stream.Collectors;
  */
 record RaftLauncher(List<String> options, boolean countsForces, Path log) {
     /** Runs each job in one JVM; they take turns. */
-    List<RaftOutcome> runInTurn(List<RaftJob> jobs) throws IOException, InterruptedException {
+    List<RaftOutcome> runInTurn(List<RaftJob> jobs, int round) throws IOException, InterruptedException {
         var outcomes = jobs.stream().map(job -> new RaftOutcome()).toList();
         List<ChildJvm.Run> runs = new ArrayList<>();
         for (int i = 0; i < jobs.size(); i++) {
             runs.add(new ChildJvm.Run(command(jobs.get(i), Placement.together()), outcomes.get(i)::add));
         }
-        var codes = ChildJvm.inTurn(runs, jobs.getFirst().patience());
+        var codes = ChildJvm.inTurn(runs, round, jobs.getFirst().patience());
         for (int i = 0; i < jobs.size(); i++) {
             end(jobs.get(i), outcomes.get(i), codes.get(i));
         }

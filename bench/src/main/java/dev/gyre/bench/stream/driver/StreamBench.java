@@ -112,7 +112,7 @@ public final class StreamBench implements Callable<Integer> {
                 }
                 boolean isOurs = StreamContenders.engine(contender.name()).equals(StreamContenders.OURS);
                 var twins = isOurs ? Baseline.withTwin(contender.name()) : List.of(contender.name());
-                var outcomes = run(twins, workload).iterator();
+                var outcomes = run(twins, workload, round).iterator();
                 for (var name : twins) {
                     var those = runs.computeIfAbsent(name, absent -> new ArrayList<>());
                     those.add(outcomes.next());
@@ -127,7 +127,8 @@ public final class StreamBench implements Callable<Integer> {
         return isSound;
     }
 
-    private List<StreamOutcome> run(List<String> twins, Workload workload) throws IOException, InterruptedException {
+    private List<StreamOutcome> run(List<String> twins, Workload workload, int round)
+            throws IOException, InterruptedException {
         var warmUp = warmUpSeconds.map(Duration::ofSeconds).orElse(workload.warmUp());
         var window = seconds.map(Window::length).orElse(workload.window());
         var job = new StreamJob(twins.getFirst(), workload, warmUp, window, windows);
@@ -141,7 +142,7 @@ public final class StreamBench implements Callable<Integer> {
                     .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
             runs.add(new ChildJvm.Run(command, outcomes.get(i)::add));
         }
-        var codes = ChildJvm.inTurn(runs, job.length().plus(GRACE));
+        var codes = ChildJvm.inTurn(runs, round, job.length().plus(GRACE));
         for (int i = 0; i < twins.size(); i++) {
             if (codes.get(i) != 0) {
                 outcomes.get(i).fail("FAILED: ended with status " + codes.get(i) + "; see --log");
