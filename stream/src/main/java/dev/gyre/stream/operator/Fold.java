@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * <p>Where keys and values are of {@link Long}, a group has a {@link NumberTable}: the last value as an object would have to be fetched from where it was made, which takes longer
  * than all else that is done for a record. What is none of these has its group kept as objects from then on.
  */
-public final class Fold extends KeyedStateOperator<StateTable> implements RareRecords {
+public final class Fold extends KeyedStateOperator<StateTable> {
     private final Supplier<?> initial;
     /** What a key begins with, for its class alone: it is no key's own. */
     private final Object sample;
@@ -35,8 +35,7 @@ public final class Fold extends KeyedStateOperator<StateTable> implements RareRe
 
     @Override
     public void record(Object key, int hash, Object value, long time) {
-        var table = awake(hash);
-        if (table instanceof NumberTable numbers && key instanceof Long number) {
+        if (awake(hash) instanceof NumberTable numbers && key instanceof Long number) {
             int cell = numbers.find(number, hash);
             if (cell != NumberTable.NONE) {
                 var folded = function.apply(numbers.get(cell), value);
@@ -50,26 +49,23 @@ public final class Fold extends KeyedStateOperator<StateTable> implements RareRe
                 next.record(key, hash, folded, time);
                 return;
             }
-        } else if (table instanceof GroupTable objects) {
+        }
+        next.record(key, hash, fold(own(key, hash), key, hash, value), time);
+    }
+
+    private Object fold(StateTable table, Object key, int hash, Object value) {
+        if (table instanceof GroupTable objects) {
             int place = objects.find(key, hash);
             if (place >= 0) {
                 var folded = function.apply(objects.value(place), value);
                 objects.set(place, folded);
-                next.record(key, hash, folded, time);
-                return;
+                return folded;
             }
         }
-        RareRecords.give(this, key, hash, value, time);
-    }
-
-    /** The first record of a key, or of a group since a snapshot. */
-    @Override
-    public void takeRare(Object key, int hash, Object value, long time) {
-        var table = own(key, hash);
         var known = table.get(key, hash);
         var folded = function.apply(known == null ? initial.get() : known, value);
         keep(table, key, hash, folded);
-        next.record(key, hash, folded, time);
+        return folded;
     }
 
     @SuppressWarnings("ReferenceEquality") // it is this table or another

@@ -1,4 +1,4 @@
-package dev.gyre.stream.operator;
+package dev.gyre.stream.worker;
 
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -8,16 +8,14 @@ import java.util.function.Supplier;
  *
  * <p>A volatile read hides the class of the lambda, and the profile does not tell it either: each call site here sees several, each about once a batch.
  */
-public final class NotInlined {
+final class NotInlined {
     private NotInlined() {}
 
-    /** Returns what a call gives. */
-    public static <T> T get(Supplier<T> call) {
+    static <T> T get(Supplier<T> call) {
         return new AtomicReference<>(call).get().get();
     }
 
-    /** Makes a call that gives nothing. */
-    public static void run(Runnable call) {
+    static void run(Runnable call) {
         new AtomicReference<>(call).get().run();
     }
 }

@@ -3,7 +3,6 @@ package dev.gyre.stream.worker;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
-import dev.gyre.stream.operator.NotInlined;
 import dev.gyre.stream.operator.PartitionEvent;
 import java.util.ArrayList;
 import java.util.List;

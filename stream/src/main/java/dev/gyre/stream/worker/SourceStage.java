@@ -6,7 +6,6 @@ import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.CollisionWarning;
 import dev.gyre.stream.operator.ExchangeOutlet;
-import dev.gyre.stream.operator.NotInlined;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import java.util.Map;

@@ -11,7 +11,6 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.BatchLoop;
 import dev.gyre.stream.operator.CollisionWarning;
 import dev.gyre.stream.operator.KeyedStateOperator;
-import dev.gyre.stream.operator.NotInlined;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import java.util.ArrayList;

@@ -7,7 +7,6 @@ import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.operator.NotInlined;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;

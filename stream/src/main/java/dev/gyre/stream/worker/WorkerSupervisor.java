@@ -6,7 +6,6 @@ import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.control.Report;
-import dev.gyre.stream.operator.NotInlined;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
