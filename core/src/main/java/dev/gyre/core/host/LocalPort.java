@@ -41,6 +41,8 @@ final class LocalPort implements Transport {
         if (syncsInline && inReplyTo.isEmpty()) {
             // Peers are to write their copies while this thread writes its own, and not after that.
             sleepers.wakeAll();
+        } else {
+            sleepers.wakeLate(); // a long step that sends as it goes, such as a turn of a dataflow
         }
         if (refusal.isPresent() && identity.isClient() && msgId.isPresent()) {
             // Its inbox has room for an answer to each call. Should it be lost, the call ends by its time-out.

@@ -6,11 +6,11 @@ import java.util.List;
 
 /**
  * Whom a node has to wake when its turn ends. Waking is a system call and lets the other run: done at each message, a receiver on
- * another core would take the first, sleep, and have to be woken for the second. A turn of slow steps does not keep them asleep:
- * after a while they are woken in its midst. For the node's thread.
+ * another core would take the first, sleep, and have to be woken for the second. A slow turn does not keep them asleep: after a
+ * while they are woken by the next step or message of it. For the node's thread.
  */
 final class PendingWakeUps {
-    /** Sleepers wait no longer than this and the step at hand: about what it takes to wake one. */
+    /** Sleepers wait no longer than this, and until the step at hand ends or sends again: about what it takes to wake one. */
     private static final long MAX_WAIT_NANOS = 20_000;
 
     private final List<Inbox<?>> inboxes = new ArrayList<>();

@@ -1,6 +1,7 @@
 package dev.gyre.core.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
@@ -9,6 +10,8 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Service;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +50,31 @@ class LongStepsTest {
                 }
                 case Event.EndOfInput<Msg, String> end -> {}
             }
+        }
+    }
+
+    /** Wake-ups wait for the end of a turn, but not of one that takes long. */
+    @Test
+    void receiverIsWokenDuringALongStepThatSends() {
+        var arrived = new CountDownLatch(1);
+        var wasInTime = new CompletableFuture<Boolean>();
+        try (var host = LocalHost.of(2)) {
+            var receiver = new CompletableFuture<Thread>();
+            host.<Msg, Void>start("n1", Msg.class, node -> {
+                receiver.complete(Thread.currentThread());
+                return (event, network) -> arrived.countDown();
+            });
+            host.<Msg, Void>start("n0", Msg.class, node -> (event, network) -> {
+                long end = System.nanoTime() + LONG.toNanos();
+                while (arrived.getCount() > 0 && System.nanoTime() - end < 0) {
+                    network.send("n1", new Msg.Work());
+                    LockSupport.parkNanos(STEP_NANOS);
+                }
+                wasInTime.complete(arrived.getCount() == 0);
+            });
+            await().until(() -> receiver.join().getState() == Thread.State.WAITING);
+            host.client(Msg.class).send("n0", new Msg.Work());
+            assertThat(wasInTime.join()).isTrue();
         }
     }
 
