@@ -63,12 +63,8 @@ public final class PayloadWeight {
     }
 
     private static long bytes(@Nullable Object value, int depth) {
-        if (depth > MAX_DEPTH) {
+        if (value == null || depth > MAX_DEPTH) {
             return 0;
-        }
-        // These three are nearly all that there is, and are tested faster than in a switch.
-        if (value instanceof Record record) {
-            return SHAPES.get(record.getClass()).bytes(record, depth);
         }
         if (value instanceof String text) {
             return TEXT_BYTES + text.length();
@@ -76,21 +72,22 @@ public final class PayloadWeight {
         if (value instanceof byte[] array) {
             return (long) OBJECT_BYTES + array.length;
         }
-        return switch (value) {
-            case null -> 0;
+        var shape = SHAPES.get(value.getClass());
+        return shape.isContainer ? containerBytes(value, depth) : shape.bytes(value, depth);
+    }
 
+    private static long containerBytes(Object value, int depth) {
+        return switch (value) {
             case ByteBuffer buffer -> OBJECT_BYTES + buffer.capacity();
             case Collection<?> all -> OBJECT_BYTES + all.size() * (REFERENCE_BYTES + average(all, depth));
             case Map<?, ?> map ->
                 OBJECT_BYTES + map.size() * (ENTRY_BYTES + average(map.keySet(), depth) + average(map.values(), depth));
             case Optional<?> optional -> OBJECT_BYTES + bytes(optional.orElse(null), depth + 1);
-            case JsonNode json
-            when json.isContainerNode() -> OBJECT_BYTES + json.size() * (ENTRY_BYTES + average(json.elements(), depth));
             case TextNode text -> TEXT_BYTES + text.textValue().length();
+            case JsonNode json -> OBJECT_BYTES + json.size() * (ENTRY_BYTES + average(json.elements(), depth));
             case Object[] array ->
                 OBJECT_BYTES + array.length * (REFERENCE_BYTES + average(Arrays.asList(array), depth));
-            default ->
-                OBJECT_BYTES + (value.getClass().isArray() ? (long) REFERENCE_BYTES * Array.getLength(value) : 0);
+            default -> OBJECT_BYTES + (long) REFERENCE_BYTES * Array.getLength(value);
         };
     }
 
@@ -115,14 +112,20 @@ public final class PayloadWeight {
         return sum / Math.max(1, count);
     }
 
-    /** What records of a class take. */
+    /** What objects of a class take. Looked up by the class: to find that a callback is no kind of container takes longer than all else. */
     private static final class Shape {
+        private static final List<Class<?>> CONTAINERS =
+                List.of(ByteBuffer.class, Collection.class, Map.class, Optional.class, JsonNode.class);
+
+        private final boolean isContainer;
         private final int own;
         /** They read what a record refers to that may be large. */
         private final Method[] parts;
 
         Shape(Class<?> type) {
-            var components = type.getRecordComponents();
+            isContainer = !type.isRecord()
+                    && (type.isArray() || CONTAINERS.stream().anyMatch(kind -> kind.isAssignableFrom(type)));
+            var components = type.isRecord() ? type.getRecordComponents() : new RecordComponent[0];
             own = OBJECT_BYTES + components.length * REFERENCE_BYTES;
             parts = Arrays.stream(components)
                     .filter(component -> mayBeLarge(component.getType()))
@@ -135,7 +138,7 @@ public final class PayloadWeight {
             return !type.isPrimitive() && !type.isEnum() && !Number.class.isAssignableFrom(type);
         }
 
-        long bytes(Record record, int depth) {
+        long bytes(Object record, int depth) {
             long sum = own;
             for (var part : parts) {
                 sum += PayloadWeight.bytes(read(part, record), depth + 1);
