@@ -51,8 +51,13 @@ final class EdgeRouter implements ItemTransport {
             hasOwn = true;
             offer(edge, me, item);
         } else {
-            port.send(worker, new Frame.Channel(generation, edge, item));
+            send(worker, new Frame.Channel(generation, edge, item));
         }
+    }
+
+    /** The host has rare branches, such as that of two senders at one inbox. Inlined, each would have a whole stage compiled again. */
+    private void send(int worker, Frame frame) {
+        NotInlined.run(() -> port.send(worker, frame));
     }
 
     /** Something has come by an edge. */
@@ -113,7 +118,7 @@ final class EdgeRouter implements ItemTransport {
         if (isDue && sender == me) {
             granted(edge, me, more);
         } else if (isDue) {
-            port.send(sender, new Frame.Credit(generation, edge, more));
+            send(sender, new Frame.Credit(generation, edge, more));
         }
     }
 
