@@ -38,6 +38,7 @@ final class PeerLiveness {
     private long patienceNanos = Long.MAX_VALUE;
     private int awake;
     private long slowUntilNanos = Long.MIN_VALUE;
+    private long pulseNanos;
     private long life;
 
     private static final class Peer {
@@ -47,6 +48,8 @@ final class PeerLiveness {
 
         long heardNanos;
         boolean isSlow;
+        /** A stall of this node was taken off its silence, and it has not been heard since. */
+        boolean isExcused;
 
         void wakeAll() {
             List.copyOf(sleepers).forEach(Quiescence::wake);
@@ -75,7 +78,26 @@ final class PeerLiveness {
 
     /** Any message has come from a node. */
     void heard(String node) {
-        peer(node).heardNanos = part.node().nowNanos();
+        var peer = peer(node);
+        peer.heardNanos = part.node().nowNanos();
+        peer.isExcused = false;
+    }
+
+    /**
+     * A timer fires that was due then. If it is late, this node has stood still, as in a garbage collection, and that time does not count as silence of the others. Once for each silence: a node that is
+     * always late must still miss one that has died.
+     */
+    void timerFired(long dueNanos) {
+        long lateNanos = part.node().nowNanos() - dueNanos;
+        if (lateNanos <= intervalNanos) {
+            return;
+        }
+        for (var peer : peers.values()) {
+            if (!peer.isExcused && peer.heardNanos <= dueNanos) {
+                peer.heardNanos += lateNanos;
+                peer.isExcused = true;
+            }
+        }
     }
 
     long heardNanos(String node) {
@@ -138,12 +160,14 @@ final class PeerLiveness {
 
     private void keepPulsing() {
         if (!timer.isActive()) {
-            timer.reset(
-                    Duration.ofNanos(intervalNanos - Math.floorMod(part.node().nowNanos(), intervalNanos)));
+            long now = part.node().nowNanos();
+            pulseNanos = now + intervalNanos - Math.floorMod(now, intervalNanos);
+            timer.reset(Duration.ofNanos(pulseNanos - now));
         }
     }
 
     private void pulse() {
+        timerFired(pulseNanos);
         peers.forEach((node, peer) -> {
             if (!isHeard(peer)) {
                 peer.wakeAll();

@@ -28,6 +28,7 @@ final class TickTimer {
         this.timing = timing;
         this.gridNanos = Math.max(1, timing.heartbeatIntervalNanos() / TICKS_A_HEARTBEAT);
         this.timer = part.stoppedTimer(() -> {
+            part.liveness().timerFired(setNanos);
             setNanos = Long.MAX_VALUE;
             if (isWaiting) {
                 waitFor(part.firstCampaigns().begin(group, part.node().nowNanos()));
@@ -85,7 +86,7 @@ final class TickTimer {
         long deadlineNanos = Math.max(pausesUntilNanos, isEarly ? waitsUntilNanos : wantedNanos);
         long next = part.isShared() ? Math.ceilDiv(deadlineNanos, gridNanos) * gridNanos : deadlineNanos;
         if (next - now < setNanos - now) {
-            setNanos = next;
+            setNanos = Math.max(next, now);
             timer.reset(Duration.ofNanos(Math.max(0, next - now)));
         }
     }

@@ -48,12 +48,13 @@ class QuiescenceTest {
     private void awaitSleep(SimulationRun<HostMessage> run, Runnable then) {
         run.after(SECOND.multipliedBy(3), sent::clear);
         run.after(SECOND.multipliedBy(4), () -> {
-            assertThat(sent)
-                    .allMatch(message -> message instanceof RaftWire.RaftBeats pulse
-                            && pulse.beats().isEmpty())
-                    .hasSizeBetween(100, 160);
+            assertThat(sent).allMatch(QuiescenceTest::isPulse).hasSizeBetween(100, 160);
             then.run();
         });
+    }
+
+    private static boolean isPulse(Object message) {
+        return message instanceof RaftWire.RaftBeats pulse && pulse.beats().isEmpty();
     }
 
     private long elections() {
@@ -93,6 +94,33 @@ class QuiescenceTest {
             assertThat(leadersSeenBy("n1")).contains("n0");
             run.inject(new Fault.Crash("n0"));
             run.after(SECOND, () -> assertThat(leadersSeenBy("n1")).isSubsetOf("n1", "n2"));
+        });
+    }
+
+    /** As nodes of one JVM do when it collects garbage; they do not go on at the same moment. */
+    @Test
+    void nodesThatStoodStillTogetherDoNotTakeEachOtherForDead() {
+        asleep(run -> {
+            var nodes = List.of("n0", "n1", "n2");
+            for (int i = 0; i < nodes.size(); i++) {
+                var node = nodes.get(i);
+                run.inject(new Fault.Pause(node));
+                run.after(Duration.ofMillis(400 + 10 * i), () -> run.inject(new Fault.Resume(node)));
+            }
+            run.after(SECOND, () -> assertThat(sent).allMatch(QuiescenceTest::isPulse));
+        });
+    }
+
+    @Test
+    void leaderThatDiesIsMissedByNodesThatStandStillMostOfTheTime() {
+        asleep(run -> {
+            run.inject(new Fault.Crash("n0"));
+            for (int millis = 0; millis < 3_000; millis += 300) {
+                run.after(Duration.ofMillis(millis), () -> run.inject(new Fault.Pause("n1")));
+                run.after(Duration.ofMillis(millis + 290), () -> run.inject(new Fault.Resume("n1")));
+            }
+            run.inject(new Fault.Pause("n2"));
+            run.after(SECOND, () -> assertThat(leadersSeenBy("n1")).doesNotContain("n0"));
         });
     }
 
