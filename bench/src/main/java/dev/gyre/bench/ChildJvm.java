@@ -83,6 +83,42 @@ public final class ChildJvm {
         void run(T task, Consumer<Serializable> results) throws Exception;
     }
 
+    /** Keeps what is measured under load for a while. */
+    @FunctionalInterface
+    public interface Load<X extends Exception> {
+        /** Returns when the time is over. */
+        void keepUp(Duration length) throws X, InterruptedException;
+    }
+
+    /** A turn is over in which nothing was measured. */
+    private record WarmUpTurn() implements Serializable {}
+
+    /**
+     * In the JVM that was started: warms up. JVMs that take turns do so from now on. One that was stopped for the whole warm-up of another would see its time-outs fire, and compile again while it is measured.
+     *
+     * @param turn as long as a window
+     */
+    public static <X extends Exception> void warmUp(
+            Duration length, Duration turn, Consumer<Serializable> results, Load<X> load)
+            throws X, InterruptedException {
+        if (!takesTurns()) {
+            load.keepUp(length);
+            return;
+        }
+        for (var left = length; left.isPositive(); left = left.minus(turn).minus(AFTER_STOP)) {
+            load.keepUp(left.compareTo(turn) < 0 ? left : turn);
+            results.accept(new WarmUpTurn());
+        }
+    }
+
+    private static boolean takesTurns() {
+        return Boolean.parseBoolean(System.getenv(TAKES_TURNS));
+    }
+
+    private static boolean endsTurn(Object result) {
+        return result instanceof Window || result instanceof WarmUpTurn;
+    }
+
     private static String write(Serializable value) {
         var bytes = new ByteArrayOutputStream();
         try (var out = new ObjectOutputStream(bytes)) {
@@ -146,7 +182,7 @@ public final class ChildJvm {
     public record Run(ProcessBuilder command, Consumer<Object> results) {}
 
     /**
-     * As {@link #inTurn(List, Duration)}, in reverse order in every other round. The first command is stopped for the whole warm-up of the others; its time-outs fire then, which undoes compiled code.
+     * As {@link #inTurn(List, Duration)}, in reverse order in every other round. So no command is always the one that waits while the others start.
      */
     public static List<Integer> inTurn(List<Run> runs, int round, Duration patience)
             throws IOException, InterruptedException {
@@ -193,15 +229,17 @@ public final class ChildJvm {
         return process;
     }
 
-    /** Takes results up to the next window. Returns false when the process has ended. */
+    /** Takes results up to the end of a turn. Returns false when the process has ended. */
     private static boolean readWindow(Process process, Consumer<Object> results)
             throws IOException, InterruptedException {
         var lines = process.inputReader(StandardCharsets.UTF_8);
         for (var line = lines.readLine(); line != null; line = lines.readLine()) {
             if (line.startsWith(MARK)) {
                 var result = read(line.substring(MARK.length()));
-                results.accept(result);
-                if (result instanceof Window) {
+                if (!(result instanceof WarmUpTurn)) {
+                    results.accept(result);
+                }
+                if (endsTurn(result)) {
                     return true;
                 }
             }
@@ -258,7 +296,7 @@ public final class ChildJvm {
         try {
             measurement.run((T) read(arguments[0]), result -> {
                 parent.println(MARK + write(result));
-                if (result instanceof Window && Boolean.parseBoolean(System.getenv(TAKES_TURNS))) {
+                if (endsTurn(result) && takesTurns()) {
                     awaitTurn();
                 }
             });

@@ -106,7 +106,7 @@ public final class RaftProcess {
     private void load(Group group, Supplier<List<Applied>> applied) throws InterruptedException {
         var cell = job.cell();
         try (var load = new LoadClient(group, cell.payload(), cell.outstanding())) {
-            load.measure(job.warmUp());
+            ChildJvm.warmUp(job.warmUp(), job.window(), results, load::measure);
             for (int i = 0; i < job.times(); i++) {
                 results.accept(load.measure(job.window()));
             }

@@ -52,7 +52,7 @@ public final class StreamProcess {
         Feed.prepare(job.workload());
         new Thread(running, "contender").start();
         awaitRecords();
-        runFor(job.warmUp());
+        ChildJvm.warmUp(job.warmUp(), job.window(), results, this::runFor);
         for (int i = 0; i < job.windows(); i++) {
             results.accept(measure());
         }
