@@ -25,7 +25,8 @@ final class TimeUnitCheck {
                 .or(() -> looksLike(time, 1_000, "milliseconds"))
                 .or(() -> looksLike(time, 1_000_000, "microseconds"));
         return unit.map(name -> "gives records times that lie at " + EventTime.instant(time) + ", as if " + name
-                + " were given for nanoseconds: use assignMillis(…) for milliseconds since 1970, or assignInstants(…)");
+                + " were given for nanoseconds: use assignMillis(…) for milliseconds since 1970, or assignInstants(…)."
+                + " Nanoseconds that count from a start of your own, as those of node.nowNanos(), are right as they are");
     }
 
     private static Optional<String> looksLike(long time, long factor, String unit) {
