@@ -4,11 +4,9 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
-import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.operator.ExchangeOutlet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -23,11 +21,8 @@ import java.util.function.LongSupplier;
  * all that the workers agree on.
  */
 public final class Worker {
-    /** Rounds of a turn, a batch of each stage or source in each: less than a millisecond. Credit comes between turns only, so a turn sends at most half of a window. */
-    private static final int ROUNDS_A_TURN = ExchangeOutlet.WINDOW / Batch.CAPACITY / 2;
-
-    /** Portions of a snapshot that are restored in a turn. */
-    private static final long PORTIONS_A_TURN = 16;
+    /** Rounds of a turn, a batch of each stage or source in each: about a millisecond. What else the node has to do waits for no more. */
+    private static final int ROUNDS_A_TURN = 16;
 
     /** No other round begins then: a round of slow functions takes as long as all of a usual turn does many times. */
     private static final long TURN_NANOS = 10_000_000;
@@ -36,7 +31,7 @@ public final class Worker {
     private static final int ROUNDS_A_READ = 4;
 
     /** Turns between which what was gathered waits to become full batches, while there is more to do: a few milliseconds. */
-    private static final int TURNS_A_FLUSH = 8;
+    private static final int TURNS_A_FLUSH = 4;
 
     private final int me;
     private final long generation;
@@ -105,7 +100,7 @@ public final class Worker {
         var assignment = setup.joining.map(rescaling::join).orElse(setup.assignment);
         new StageBuilder(setup, edges, port, new StageEvents()).build(plan, assignment, stages);
         snapshots = new SnapshotParticipant(generation, setup.snapshots, stages.sources, stages.others, legacy, port);
-        restoredBytesATurn = PORTIONS_A_TURN * setup.snapshots.portionBytes;
+        restoredBytesATurn = (long) ROUNDS_A_TURN * setup.snapshots.portionBytes;
         restored.openSome(restoredBytesATurn);
         isReady = setup.joining.isPresent();
         rescaling.joined();
