@@ -35,7 +35,9 @@ public interface BatchLoop {
             int i = from;
             try {
                 for (; i < to; i++) {
-                    head.record(batch.keys[i], batch.hashes[i], batch.values[i], batch.times[i]);
+                    if (!head.tryRecord(batch.keys[i], batch.hashes[i], batch.values[i], batch.times[i])) {
+                        head.record(batch.keys[i], batch.hashes[i], batch.values[i], batch.times[i]);
+                    }
                 }
             } catch (Exception | Error e) {
                 throw RecordFailure.behind(batch.values[i], e);

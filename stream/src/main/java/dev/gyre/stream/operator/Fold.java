@@ -35,37 +35,45 @@ public final class Fold extends KeyedStateOperator<StateTable> {
 
     @Override
     public void record(Object key, int hash, Object value, long time) {
-        if (awake(hash) instanceof NumberTable numbers && key instanceof Long number) {
-            int cell = numbers.find(number, hash);
-            if (cell != NumberTable.NONE) {
-                var folded = function.apply(numbers.get(cell), value);
-                if (folded instanceof Long sum) {
-                    numbers.set(cell, sum);
-                    // Its own way to the end: where ways meet a number has to be an object.
-                    next.record(key, hash, folded, time);
-                    return;
-                }
-                keep(numbers, key, hash, folded);
-                next.record(key, hash, folded, time);
-                return;
-            }
+        if (!tryRecord(key, hash, value, time)) {
+            var table = own(key, hash);
+            var known = table.get(key, hash);
+            var folded = function.apply(known == null ? initial.get() : known, value);
+            keep(table, key, hash, folded);
+            next.record(key, hash, folded, time);
         }
-        next.record(key, hash, fold(own(key, hash), key, hash, value), time);
     }
 
-    private Object fold(StateTable table, Object key, int hash, Object value) {
+    /** Takes a record whose key is known, and whose group is awake. */
+    @Override
+    public boolean tryRecord(Object key, int hash, Object value, long time) {
+        var table = awake(hash);
+        if (table instanceof NumberTable numbers && key instanceof Long number) {
+            int cell = numbers.find(number, hash);
+            if (cell == NumberTable.NONE) {
+                return false;
+            }
+            var folded = function.apply(numbers.get(cell), value);
+            if (folded instanceof Long sum) {
+                numbers.set(cell, sum);
+                // Its own way to the end: where ways meet a number has to be an object.
+                next.record(key, hash, folded, time);
+                return true;
+            }
+            keep(numbers, key, hash, folded);
+            next.record(key, hash, folded, time);
+            return true;
+        }
         if (table instanceof GroupTable objects) {
             int place = objects.find(key, hash);
             if (place >= 0) {
                 var folded = function.apply(objects.value(place), value);
                 objects.set(place, folded);
-                return folded;
+                next.record(key, hash, folded, time);
+                return true;
             }
         }
-        var known = table.get(key, hash);
-        var folded = function.apply(known == null ? initial.get() : known, value);
-        keep(table, key, hash, folded);
-        return folded;
+        return false;
     }
 
     @SuppressWarnings("ReferenceEquality") // it is this table or another

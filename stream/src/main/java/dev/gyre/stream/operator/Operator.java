@@ -38,6 +38,15 @@ public abstract class Operator {
     public abstract void record(Object key, int hash, Object value, long time);
 
     /**
+     * Takes a record if it is of the usual kind, such as one whose key is known; else does nothing. Kept apart from {@link #record}, it is small enough for a compiler to inline into the loop over a batch.
+     *
+     * @return whether it was taken
+     */
+    public boolean tryRecord(Object key, int hash, Object value, long time) {
+        return false;
+    }
+
+    /**
      * Takes records whose keys and values are numbers: as objects, unless an operator has a better way. It has them all at once, so that its loop has nothing of other operators
      * in it.
      *
