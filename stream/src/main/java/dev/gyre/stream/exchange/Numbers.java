@@ -1,8 +1,7 @@
 package dev.gyre.stream.exchange;
 
 /**
- * Records whose keys and values are numbers, with no object for any of them. What a {@link Batch} is to objects; their hashes are not sent along, as that of a number costs
- * less than a column.
+ * Records whose keys and values are numbers, with no object for any of them. What a {@link Batch} is to objects.
  *
  * <p>Key, value and event time of a record lie side by side: who goes through all of them has one array to hold, and a record is in one line of the cache or two. For loops
  * over them {@link #cells} is public.
@@ -23,7 +22,10 @@ public final class Numbers implements Records {
     /** The records one after the other, of no meaning behind {@link #end}. */
     public final long[] cells;
 
-    private int end;
+    private final int[] hashes;
+    private int size;
+    /** So many of the first records have their hashes. */
+    private int hashed;
 
     /** No records, with room for {@link Batch#CAPACITY}. */
     public Numbers() {
@@ -37,6 +39,7 @@ public final class Numbers implements Records {
      */
     public Numbers(int capacity) {
         cells = new long[capacity * WIDTH];
+        hashes = new int[capacity];
     }
 
     /**
@@ -45,22 +48,41 @@ public final class Numbers implements Records {
      * @return whether it is full now
      */
     public boolean add(long key, long value, long time) {
-        int i = end;
+        int i = size * WIDTH;
         cells[i] = key;
         cells[i + VALUE] = value;
         cells[i + TIME] = time;
-        end = i + WIDTH;
+        size++;
         return isFull();
+    }
+
+    /**
+     * As {@link #add(long, long, long)}, for a sender that has hashed the key and so spares the receiver that. Not behind records without a hash.
+     *
+     * @param hash {@link KeyHash} of the key
+     */
+    public boolean addHashed(long key, int hash, long value, long time) {
+        hashes[size] = hash;
+        hashed = size + 1;
+        return add(key, value, time);
+    }
+
+    /** The {@link KeyHash} of each key, by the number of its record. Those that were not given are computed now. */
+    public int[] hashes() {
+        for (; hashed < size; hashed++) {
+            hashes[hashed] = KeyHash.of(cells[hashed * WIDTH]);
+        }
+        return hashes;
     }
 
     /** Whether there is no room for another record. */
     public boolean isFull() {
-        return end == cells.length;
+        return size == hashes.length;
     }
 
     /** Behind the last cell of the last record. */
     public int end() {
-        return end;
+        return size * WIDTH;
     }
 
     /** The event time of a record, in nanoseconds. */
@@ -70,7 +92,8 @@ public final class Numbers implements Records {
 
     /** Empties it, so that whoever has read it, and is the only one to refer to it, may fill it again. Whether it has room for {@link Batch#CAPACITY}. */
     public boolean clear() {
-        end = 0;
+        size = 0;
+        hashed = 0;
         return cells.length == Batch.CAPACITY * WIDTH;
     }
 
@@ -87,27 +110,27 @@ public final class Numbers implements Records {
      */
     public Numbers part(int from, int to) {
         var part = new Numbers(to - from);
-        part.end = part.cells.length;
-        System.arraycopy(cells, from * WIDTH, part.cells, 0, part.end);
+        part.size = to - from;
+        System.arraycopy(cells, from * WIDTH, part.cells, 0, part.end());
         return part;
     }
 
     @Override
     public Numbers takeOut() {
         var taken = copy();
-        end = 0;
+        clear();
         return taken;
     }
 
     @Override
     public int size() {
-        return end / WIDTH;
+        return size;
     }
 
     @Override
     public Batch asObjects() {
         var batch = new Batch(Math.max(1, size()));
-        for (int i = 0; i < end; i += WIDTH) {
+        for (int i = 0; i < end(); i += WIDTH) {
             batch.add(cells[i], KeyHash.of(cells[i]), cells[i + VALUE], cells[i + TIME]);
         }
         return batch;

@@ -171,8 +171,9 @@ public final class ExchangeOutlet extends Outlet {
         int i = from;
         while (i < end) {
             long key = cells[i];
-            var open = routes[KeyHash.of(key) >>> by].openNumbers;
-            boolean isFull = open.add(key, cells[i + Numbers.VALUE], cells[i + Numbers.TIME]);
+            int hash = KeyHash.of(key);
+            var open = routes[hash >>> by].openNumbers;
+            boolean isFull = open.addHashed(key, hash, cells[i + Numbers.VALUE], cells[i + Numbers.TIME]);
             i += Numbers.WIDTH;
             if (isFull) {
                 break;

@@ -2,7 +2,6 @@ package dev.gyre.stream.operator;
 
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
-import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.exchange.Numbers;
 import java.util.Optional;
 import java.util.function.LongBinaryOperator;
@@ -28,11 +27,14 @@ public final class NumberFold extends KeyedStateOperator<NumberTable> {
     @Override
     public void numbers(Numbers numbers) {
         long[] cells = numbers.cells;
-        int end = numbers.end();
-        int i = foldKnown(cells, 0, end);
-        while (i < end) {
-            cells[i + Numbers.VALUE] = fold(cells[i], KeyHash.of(cells[i]), cells[i + Numbers.VALUE]);
-            i = foldKnown(cells, i + Numbers.WIDTH, end);
+        int[] hashes = numbers.hashes();
+        int size = numbers.size();
+        for (int record = 0; record < size; record++) {
+            record = foldKnown(cells, hashes, record, size);
+            if (record < size) {
+                int i = record * Numbers.WIDTH;
+                cells[i + Numbers.VALUE] = fold(cells[i], hashes[record], cells[i + Numbers.VALUE]);
+            }
         }
         next.numbers(numbers);
     }
@@ -41,25 +43,25 @@ public final class NumberFold extends KeyedStateOperator<NumberTable> {
      * Goes on to the first record whose group rests or whose key is not known. A loop that calls nothing: around a call, even one that is hardly ever made, a compiler keeps
      * what the loop needs in memory.
      *
-     * @return where that record is, or the end
+     * @return the number of that record, or {@code size}
      */
-    private int foldKnown(long[] cells, int from, int end) {
-        for (int i = from; i < end; i += Numbers.WIDTH) {
-            long key = cells[i];
-            int hash = KeyHash.of(key);
+    private int foldKnown(long[] cells, int[] hashes, int from, int size) {
+        for (int record = from; record < size; record++) {
+            int i = record * Numbers.WIDTH;
+            int hash = hashes[record];
             var table = awake(hash);
             if (table == null) {
-                return i;
+                return record;
             }
-            int cell = table.find(key, hash);
+            int cell = table.find(cells[i], hash);
             if (cell == NumberTable.NONE) {
-                return i;
+                return record;
             }
             long folded = function.applyAsLong(table.get(cell), cells[i + Numbers.VALUE]);
             table.set(cell, folded);
             cells[i + Numbers.VALUE] = folded;
         }
-        return end;
+        return size;
     }
 
     private long fold(long key, int hash, long value) {

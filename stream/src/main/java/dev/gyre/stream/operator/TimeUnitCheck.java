@@ -24,9 +24,10 @@ final class TimeUnitCheck {
         var unit = looksLike(time, 1, "seconds")
                 .or(() -> looksLike(time, 1_000, "milliseconds"))
                 .or(() -> looksLike(time, 1_000_000, "microseconds"));
-        return unit.map(name -> "gives records times that lie at " + EventTime.instant(time) + ", as if " + name
-                + " were given for nanoseconds: use assignMillis(…) for milliseconds since 1970, or assignInstants(…)."
-                + " Nanoseconds that count from a start of your own, as those of node.nowNanos(), are right as they are");
+        return unit.map(
+                name -> "gives records times that lie at " + EventTime.instant(time) + ", as if " + name
+                        + " were given for nanoseconds: use assignMillis(…) for milliseconds since 1970, or assignInstants(…)."
+                        + " Nanoseconds that count from a start of your own, as those of node.nowNanos(), are right as they are");
     }
 
     private static Optional<String> looksLike(long time, long factor, String unit) {
