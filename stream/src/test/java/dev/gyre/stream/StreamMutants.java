@@ -55,7 +55,7 @@ final class StreamMutants {
             new Mutant(
                     "consumed records are not granted again",
                     "worker/EdgeRouter",
-                    "port.send(sender, new Frame.Credit(generation, edge, more));",
+                    "send(sender, new Frame.Credit(generation, edge, more));",
                     ""),
             new Mutant(
                     "state stays where it was as well",
