@@ -42,7 +42,8 @@ public final class StreamBench implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description =
-                    "Contenders, instead of all; ours, jet, flink and hand name two each, three all on three nodes.")
+                    "Contenders, instead of all; ours, jet, flink and hand name two each, three all on three nodes;"
+                            + " ours-objects is the first of ours alone.")
     private List<String> names = List.of();
 
     @Option(names = "--warm-up", description = "Seconds before anything is measured (default: 5; 25 for W6).")

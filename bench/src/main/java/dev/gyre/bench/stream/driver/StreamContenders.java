@@ -33,8 +33,11 @@ final class StreamContenders {
                 new HandWritten(true));
     }
 
-    /** One contender of that name, or all variants of an engine of that name. */
+    /** One contender of that name, or all variants of an engine of that name. The variant that is called like its engine is had alone by {@code ours-objects}. */
     static List<StreamContender> named(String name) {
+        if (name.equals(OURS + "-objects")) {
+            return List.of(new GyreStream(false));
+        }
         return all().stream()
                 .filter(contender -> contender.name().equals(name)
                         || engine(contender.name()).equals(name))
