@@ -26,8 +26,23 @@ public interface BatchLoop {
         @Override
         public void feed(Records records, int from, int to) {
             switch (records) {
+                case Batch batch when batch.hasLongKeys() -> feedLongKeys(batch, from, to);
                 case Batch batch -> feed(batch, from, to);
                 case Numbers numbers -> head.numbers(to - from == numbers.size() ? numbers : numbers.part(from, to));
+            }
+        }
+
+        /** Each call has a key of its own: of one that an inlined operator only reads, a compiler then makes no object. */
+        private void feedLongKeys(Batch batch, int from, int to) {
+            int i = from;
+            try {
+                for (; i < to; i++) {
+                    if (!head.tryRecord(batch.longKeys[i], batch.hashes[i], batch.values[i], batch.times[i])) {
+                        head.record(batch.longKeys[i], batch.hashes[i], batch.values[i], batch.times[i]);
+                    }
+                }
+            } catch (Exception | Error e) {
+                throw RecordFailure.behind(batch.values[i], e);
             }
         }
 

@@ -125,15 +125,35 @@ public final class ExchangeOutlet extends Outlet {
     public void record(Object key, int hash, Object value, long time) {
         var peer = byGroup[hash >>> shift];
         var batch = peer.open;
-        if (batch == null) {
-            batch = new Batch();
-            send(peer); // numbers that came before stay before
-            peer.open = batch;
-            peer.openNumbers = Numbers.NONE;
+        boolean isFull;
+        if (key instanceof Long number) { // passed on as a number alone, so that a compiler makes no object of it
+            if (batch == null || !batch.takes(time)) {
+                batch = open(peer, true, time);
+            }
+            isFull = batch.addLongKey(number, hash, value, time);
+        } else {
+            if (batch == null || batch.hasLongKeys()) {
+                batch = open(peer, false, time);
+            }
+            isFull = batch.add(key, hash, value, time);
         }
-        if (batch.add(key, hash, value, time)) {
+        if (isFull) {
             send(peer);
         }
+    }
+
+    /** Opens the leanest batch that takes a record. One that is open already is widened to take any, so that records of mixed kinds still fill it. */
+    private Batch open(Peer peer, boolean isLongKey, long time) {
+        var batch = peer.open;
+        if (batch == null) {
+            send(peer); // numbers that came before stay before
+            peer.openNumbers = Numbers.NONE;
+            batch = isLongKey ? Batch.withLongKeys(time != NO_TIME) : new Batch();
+        } else {
+            batch = batch.asObjects();
+        }
+        peer.open = batch;
+        return batch;
     }
 
     @Override

@@ -67,7 +67,7 @@ final class ItemCodec {
         switch (item) {
             case Batch batch -> {
                 out.writeByte(BATCH);
-                write(batch, new ValueWriter(types, out, places.get(edge)), out);
+                write(batch.asObjects(), new ValueWriter(types, out, places.get(edge)), out);
             }
             case Numbers numbers -> {
                 out.writeByte(NUMBERS);

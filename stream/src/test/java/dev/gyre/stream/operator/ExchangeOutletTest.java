@@ -9,6 +9,7 @@ import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.exchange.Records;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** What an outlet sends of what it has collected. */
@@ -102,6 +103,29 @@ class ExchangeOutletTest {
         numbers(1);
         outlet.flush();
         assertThat(values()).containsExactly("key 0@0", "0 0@0", "1 10@1", "key 0@0", "key 1@1", "0 0@0");
+    }
+
+    @Test
+    void longKeysAreSentAsNumbers() {
+        outlet.record(7L, HASH, "a", Operator.NO_TIME);
+        outlet.flush();
+        assertThat(((Batch) sent.getFirst()).longKeys).containsExactly(7);
+        assertThat(values()).containsExactly("7 a@" + Operator.NO_TIME);
+    }
+
+    @Test
+    void recordsOfMixedKindsShareFullBatchesAndStayAsTheyWere() {
+        var random = new Random(1);
+        var given = new ArrayList<Object>();
+        int batches = 200;
+        for (int i = 0; i < batches * Batch.CAPACITY; i++) {
+            Object key = random.nextInt(Batch.CAPACITY) == 0 ? "key" : (Object) (long) i;
+            long time = random.nextInt(Batch.CAPACITY) == 0 ? i : Operator.NO_TIME;
+            outlet.record(key, HASH, i, time);
+            given.add(key + " " + i + "@" + time);
+        }
+        assertThat(sent).hasSize(batches);
+        assertThat(values()).isEqualTo(given);
     }
 
     @Test
