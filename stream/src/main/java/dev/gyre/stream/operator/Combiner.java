@@ -49,6 +49,8 @@ public final class Combiner extends PreExchangeBuffer {
     private long over = NO_TIME;
     private int keys;
     private int resting;
+    /** Keys that were numbers in the window that was sent last. The next window makes room for as many at once; only that one, as there may be thousands. */
+    private int expectedSums;
 
     /** What is kept of one window. */
     private static final class Pane {
@@ -207,6 +209,8 @@ public final class Combiner extends PreExchangeBuffer {
             }
         }
         var pane = new Pane(from, last);
+        pane.sums.reserve(expectedSums);
+        expectedSums = 0;
         panes.add(pane);
         return pane;
     }
@@ -240,6 +244,7 @@ public final class Combiner extends PreExchangeBuffer {
             if (pane.last <= time) {
                 each.remove();
                 send(pane);
+                expectedSums = pane.sums.size();
                 sent += pane.keys();
                 records += pane.records;
             }

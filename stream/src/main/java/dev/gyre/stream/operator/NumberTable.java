@@ -97,7 +97,7 @@ final class NumberTable implements StateTable {
     private int add(long key, int hash) {
         int places = mask + 1;
         if ((size + 1) * (places < LARGE ? 4 : 2) > places) {
-            grow();
+            resize(Math.max(FIRST_CAPACITY, places * 2));
         }
         int place = freePlace(hash);
         size++;
@@ -118,9 +118,15 @@ final class NumberTable implements StateTable {
         return place;
     }
 
-    private void grow() {
+    @Override
+    public void reserve(int count) {
+        if (size == 0 && count > LARGE) {
+            resize(Integer.highestOneBit(count - 1) * 4);
+        }
+    }
+
+    private void resize(int places) {
         var old = cells;
-        int places = Math.max(FIRST_CAPACITY, (mask + 1) * 2);
         mask = places - 1;
         cells = new long[2 * places + 1];
         for (int i = 0; i + 1 < old.length; i += 2) {
