@@ -57,13 +57,14 @@ public final class Numbers implements Records {
     }
 
     /**
-     * As {@link #add(long, long, long)}, for a sender that has hashed the key and so spares the receiver that. Not behind records without a hash.
+     * As {@link #add(long, long, long)}, for a sender that has hashed the key and so spares the receiver that.
      *
      * @param hash {@link KeyHash} of the key
      */
     public boolean addHashed(long key, int hash, long value, long time) {
-        hashes[size] = hash;
-        hashed = size + 1;
+        if (hashed == size) { // else an earlier record lacks its hash, and all from there on are computed
+            hashes[hashed++] = hash;
+        }
         return add(key, value, time);
     }
 
