@@ -53,6 +53,9 @@ final class ColdStart {
 
     /** Gives up a worker for which there is no node any more. */
     Optional<ControlEntry> loseOne() {
+        if (former.isEmpty()) {
+            return Optional.empty();
+        }
         former.entrySet().removeIf(life -> !state.isAlive(life.getKey()) || life(life.getKey()) != life.getValue());
         int nodes = together.map(Together::nodes).orElse(Integer.MAX_VALUE);
         return former.tailMap(nodes).entrySet().stream()

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  * knows what becomes of it, the state is read again and judged anew. An entry of before may still come: each names what it takes for granted, so the
  * state refuses it if the answer was another by then.
  *
+ * <p>What is done at every tick uses no streams. It is compiled late, when the job runs at full speed, and with streams the compiler would hold a processor for seconds.
+ *
  * <p>For one thread.
  */
 public final class Coordinator {
@@ -187,9 +189,12 @@ public final class Coordinator {
         isProposing |= propose.isPresent();
         var before = notice;
         notice = plan.notice(nowNanos);
-        var told = notice.equals(before) ? Optional.<String>empty() : notice;
-        var news = Stream.concat(troubles.news(state).stream(), told.stream()).toList();
-        return new ControlOutput(propose, false, solicit(nowNanos), answers, news, plan.wakeAt());
+        var news = new ArrayList<String>();
+        troubles.news(state).ifPresent(news::add);
+        if (!notice.equals(before)) {
+            notice.ifPresent(news::add);
+        }
+        return new ControlOutput(propose, false, solicit(nowNanos), answers, List.copyOf(news), plan.wakeAt());
     }
 
     private Optional<Solicitation> solicit(long nowNanos) {

@@ -70,6 +70,9 @@ final class PendingRequests {
 
     /** The entry that answers the first request for which nothing is to be begun, as the job stands. */
     Optional<ControlEntry> settlement() {
+        if (waiting.isEmpty() && surplus.isEmpty()) {
+            return Optional.empty();
+        }
         return waiting.values().stream()
                 .filter(this::isOpen)
                 .flatMap(request -> settled(request).stream())

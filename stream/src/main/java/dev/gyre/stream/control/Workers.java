@@ -2,6 +2,7 @@ package dev.gyre.stream.control;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -35,11 +36,15 @@ final class Workers {
         return life(worker).map(life -> !life.lost).orElse(false);
     }
 
+    /** Without a stream: see {@link Coordinator}. */
     List<Integer> alive() {
-        return lives.values().stream()
-                .filter(life -> !life.lost)
-                .map(Life::worker)
-                .toList();
+        var alive = new ArrayList<Integer>();
+        for (var life : lives.values()) {
+            if (!life.lost) {
+                alive.add(life.worker);
+            }
+        }
+        return Collections.unmodifiableList(alive);
     }
 
     /** Why a job cannot run on a set of workers, if it cannot. */

@@ -20,7 +20,12 @@ final class WatermarkMerger {
 
     /** Whether there is an input whose epochs are waited for. */
     boolean isAnyAwaited() {
-        return inputs.stream().anyMatch(this::isAwaited);
+        for (var input : inputs) { // without a stream, as it is asked at each epoch
+            if (isAwaited(input)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** How far all are that are waited for. */

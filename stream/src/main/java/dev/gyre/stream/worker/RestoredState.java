@@ -159,7 +159,12 @@ public final class RestoredState {
 
     /** Whether it may still turn out that a state does not fit the program: it is not all read, or an operator that goes on from another life of the job has had no record. */
     boolean isOnTrial() {
-        return !unopened.isEmpty() || expecting.stream().anyMatch(KeyedStateOperator::isOnTrial);
+        for (var operator : expecting) { // without a stream, as it is asked at each turn
+            if (operator.isOnTrial()) {
+                return true;
+            }
+        }
+        return !unopened.isEmpty();
     }
 
     /** What was thrown, or what is behind it: a function that casts a state of another version of the program. */
