@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 
 /** What a job needs next, from its state and from what was heard: at most one entry. Decides nothing that the state would not decide again. */
 final class NextDecision {
@@ -20,6 +21,9 @@ final class NextDecision {
     private final WorkerReports heard;
     private final PendingRequests desk;
     private final ColdStart opening;
+    /** What may be needed at a time, the most urgent first. Called from one place, they are compiled one by one, and not as one method that takes seconds. */
+    private final List<LongFunction<Optional<ControlEntry>>> rules;
+
     private final StallTimer<Optional<Operation>> operation = new StallTimer<>();
     private final StallTimer<Long> generation = new StallTimer<>();
     /** A snapshot came to nothing since this node leads: there may be no room for as many as are to be kept, and older ones are of use to nobody who waits for a new one. */
@@ -44,6 +48,15 @@ final class NextDecision {
         this.heard = heard;
         this.desk = desk;
         this.opening = opening;
+        this.rules = List.of(
+                this::workers,
+                now -> desk.settlement(),
+                this::underWay,
+                this::start,
+                now -> state.phase() == JobPhase.RUNNING ? partitions() : Optional.empty(),
+                now -> keepsLastAlone ? retire(1) : Optional.empty(), // first, to make room for the next
+                now -> canBegin() ? begin(now) : Optional.empty(),
+                now -> retire(settings.maxSnapshots()));
     }
 
     /** How long a generation in which something fails lasts at least: twice as long as the one before, until a snapshot is committed. */
@@ -82,7 +95,6 @@ final class NextDecision {
     }
 
     Optional<ControlEntry> next(long nowNanos) {
-        boolean isRunning = state.phase() == JobPhase.RUNNING;
         operation.age(state.operation(), nowNanos);
         generation.age(state.generation(), nowNanos);
         keepsLastAlone |= state.snapshotTrouble().isPresent();
@@ -90,14 +102,13 @@ final class NextDecision {
         if (state.generation() == 0 && first.isPresent()) {
             return Optional.of(new ControlEntry.AdoptSavepoint(first.get()));
         }
-        return workers(nowNanos)
-                .or(desk::settlement)
-                .or(() -> underWay(nowNanos))
-                .or(() -> start(nowNanos))
-                .or(() -> isRunning ? partitions() : Optional.empty())
-                .or(() -> keepsLastAlone ? retire(1) : Optional.empty()) // first, to make room for the next
-                .or(() -> canBegin() ? begin(nowNanos) : Optional.empty())
-                .or(() -> retire(settings.maxSnapshots()));
+        for (var rule : rules) {
+            var entry = rule.apply(nowNanos);
+            if (entry.isPresent()) {
+                return entry;
+            }
+        }
+        return Optional.empty();
     }
 
     /** When a snapshot is due, if no event brings something else before; {@link Long#MAX_VALUE}: at no time. */

@@ -57,6 +57,9 @@ final class PendingRequests {
 
     /** Answers what is decided. */
     List<Answer> settle() {
+        if (isEmpty()) {
+            return List.of();
+        }
         var answers = new ArrayList<Answer>();
         for (var place : List.of(waiting, surplus)) {
             place.keySet()
@@ -70,7 +73,7 @@ final class PendingRequests {
 
     /** The entry that answers the first request for which nothing is to be begun, as the job stands. */
     Optional<ControlEntry> settlement() {
-        if (waiting.isEmpty() && surplus.isEmpty()) {
+        if (isEmpty()) {
             return Optional.empty();
         }
         return waiting.values().stream()
@@ -81,6 +84,10 @@ final class PendingRequests {
                         .filter(this::isOpen)
                         .findFirst()
                         .map(request -> refused(request, MAX_WAITING + " requests are waiting already")));
+    }
+
+    private boolean isEmpty() {
+        return waiting.isEmpty() && surplus.isEmpty();
     }
 
     private boolean isOpen(Request request) {
