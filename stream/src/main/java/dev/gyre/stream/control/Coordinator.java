@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * knows what becomes of it, the state is read again and judged anew. An entry of before may still come: each names what it takes for granted, so the
  * state refuses it if the answer was another by then.
  *
- * <p>What is done at every tick uses no streams. It is compiled late, when the job runs at full speed, and with streams the compiler would hold a processor for seconds.
+ * <p>Keep long stream pipelines out of what is done at every tick. That code is compiled late, when the job runs at full speed, and they make the compiler hold a processor for seconds.
  *
  * <p>For one thread.
  */
