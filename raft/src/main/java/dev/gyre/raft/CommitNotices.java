@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The core reports each commit to each follower at once, in a heartbeat of round 0. Under steady load those notices
  * are a third of all messages, and each wakes a thread. So a notice is delayed if the last one was closely followed by an
- * append, and dropped if that happens again. A follower with clients of its own needs the index to answer them, and gets
+ * append, or if the node leads many busy groups. It is dropped if an append follows. A follower with clients of its own needs the index to answer them, and gets
  * it at once. Raft allows any message to be late or lost, so safety does not depend on this class.
  */
 final class CommitNotices<V> {
@@ -77,7 +77,8 @@ final class CommitNotices<V> {
         void notice(Message<V> notice) {
             noticeNanos = nowNanos();
             delayed = notice;
-            if (!isAppendLikely || noticeNanos - clientsUntilNanos < 0) {
+            boolean canWait = isAppendLikely || part.hasManyBusyGroups();
+            if (!canWait || noticeNanos - clientsUntilNanos < 0) {
                 flush();
             } else if (!timer.isActive()) {
                 timer.reset(DELAY_MAX);

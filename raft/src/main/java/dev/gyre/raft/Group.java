@@ -132,10 +132,13 @@ final class Group<E> {
                     + ": the last one that was handed on is " + delivery.index());
         }
         if (index <= now.core.status().snapshot().last().index() || snapshots.hasAsNew(index)) {
-            return Promise.of(
-                    new Outcome.Ok<>(index)); // One that is at least as new has come from a leader, or is on its way.
+            return Promise.of(new Outcome.Ok<>(index)); // one as new has come from a leader, or is on its way
         }
-        return snapshots.take(now.core.snapshotAt(index), writer);
+        var written = snapshots.take(now.core.snapshotAt(index), writer);
+        if (written.isDone()) {
+            memory.tookCheapSnapshot();
+        }
+        return written;
     }
 
     <T> void restoreBy(SnapshotReader<T> reader, Consumer<? super T> taker) {
@@ -344,6 +347,7 @@ final class Group<E> {
                 now.leadership = (Notice.LeadershipChanged) notice;
                 quiescence.wake();
                 batching.leadershipChanged();
+                part.balancer().leadershipChanged();
                 ticks.goOn(leader.isPresent());
                 counters.elections += role == RoleName.CANDIDATE ? 1 : 0;
                 counters.leaderships += role == RoleName.LEADER ? 1 : 0;

@@ -124,6 +124,10 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         busyGroups += change;
     }
 
+    LeaderBalancer balancer() {
+        return balance;
+    }
+
     PeerLiveness liveness() {
         return liveness;
     }
@@ -254,7 +258,6 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     }
 
     private void received(String src, Beat beat) {
-
         var group = byName.get(beat.group());
         if (group == null) {
             received(src, ofGroup(beat));

@@ -5,9 +5,14 @@ import dev.gyre.raft.core.RoleName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Spreads the lead of many groups over the nodes. Who leads is decided by chance, and a node that was started again would lead nothing, while the others have its work. So a node that leads more than its
@@ -28,7 +33,10 @@ final class LeaderBalancer {
     private final Collection<Group<?>> groups;
     private final Timer timer;
     /** Nodes that sent heartbeats, or answers to them, since the last look. */
-    private final TreeMap<String, Boolean> alive = new TreeMap<>();
+    private TreeSet<String> alive = new TreeSet<>();
+
+    /** The nodes among which the lead was found even, if no group has changed its leader since. Counting touches all groups, so idle ones are not counted again. */
+    private @Nullable Set<String> evenAmong;
 
     LeaderBalancer(GroupMultiplexer part, Collection<Group<?>> groups) {
         this.part = part;
@@ -44,24 +52,35 @@ final class LeaderBalancer {
     }
 
     void heard(String node) {
-        alive.put(node, true);
+        alive.add(node);
+    }
+
+    void leadershipChanged() {
+        evenAmong = null;
     }
 
     private void look() {
         timer.reset(EVERY);
+        var nodes = alive;
+        alive = new TreeSet<>();
+        if (!nodes.equals(evenAmong)) {
+            evenAmong = balance(nodes) ? nodes : null;
+        }
+    }
+
+    /** Hands over some groups if this node leads too many. Returns whether there was no need. */
+    private boolean balance(Set<String> nodes) {
         int difference = Math.max(2, groups.size() / GROUPS_A_DIFFERENCE);
         if (leaderless() > difference) {
-            alive.clear();
-            return; // elections go first
+            return false; // elections go first
         }
         var leads = new TreeMap<String, Integer>();
         List<Group<?>> own = new ArrayList<>();
         for (var node : part.node().nodeIds()) {
-            if (alive.containsKey(node)) {
+            if (nodes.contains(node)) {
                 leads.put(node, 0);
             }
         }
-        alive.clear();
         for (var group : groups) {
             if (group.isRunning()) {
                 var leadership = group.loaded().leadership;
@@ -71,18 +90,18 @@ final class LeaderBalancer {
                 }
             }
         }
+        BooleanSupplier isEven = () -> leads.isEmpty() || own.size() - Collections.min(leads.values()) <= difference;
+        boolean wasEven = isEven.getAsBoolean();
         int left = Math.max(1, groups.size() / GROUPS_A_LOOK);
-        for (int i = own.size() - 1; i >= 0 && left > 0; i--) {
-            var least = least(leads);
-            if (least.isEmpty() || own.size() - leads.getOrDefault(least, 0) <= difference) {
-                return;
-            }
+        for (int i = own.size() - 1; i >= 0 && left > 0 && !isEven.getAsBoolean(); i--) {
+            var least = Collections.min(leads.entrySet(), Map.Entry.comparingByValue()).getKey();
             if (hasCaughtUp(own.get(i), least)) {
                 own.get(i).transferLeadership(least);
                 leads.merge(least, 2, Integer::sum); // one more there, and one less here
                 left--;
             }
         }
+        return wasEven;
     }
 
     private long leaderless() {
@@ -98,15 +117,5 @@ final class LeaderBalancer {
                 && status.members().stream()
                         .anyMatch(member -> member.id().equals(node)
                                 && member.matchIndex() == status.last().index());
-    }
-
-    private static String least(SortedMap<String, Integer> leads) {
-        var least = "";
-        for (var node : leads.keySet()) {
-            if (least.isEmpty() || leads.getOrDefault(node, 0) < leads.getOrDefault(least, 0)) {
-                least = node;
-            }
-        }
-        return least;
     }
 }

@@ -31,12 +31,40 @@ class LogMemoryTest {
         c.hold(90);
         assertThat(askedIn(3)).as("little in all").isEmpty();
         c.hold(100);
-        assertThat(askedIn(5)).as("a short one is not worth it").containsExactly("b", "a");
+        assertThat(askedIn(5)).as("one snapshot frees enough").containsExactly("b");
         b.hold(50);
         c.hold(900);
-        assertThat(askedIn(5)).containsExactly("c 83");
-        b.hold(300);
-        assertThat(askedIn(5)).as("behind its snapshot").containsExactly("b");
+        assertThat(askedIn(5)).containsExactly("c 41");
+        a.hold(900);
+        b.hold(800);
+        assertThat(askedIn(5)).containsExactly("a");
+        a.hold(1_100);
+        assertThat(askedIn(5)).as("it has grown behind its snapshot").containsExactly("b");
+    }
+
+    @Test
+    void shortLogIsNotWorthASnapshot() {
+        b.hold(2_000);
+        c.hold(100);
+        assertThat(askedIn(1)).containsExactly("b");
+        asked.clear();
+        memory.relieve(() -> 2_000_000_000);
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void cheapSnapshotsAreAskedForUntilTheyWillFreeEnough() {
+        var all = new LogMemory(800_000);
+        var count = new AtomicInteger();
+        var groups = Stream.generate(() -> all.share(kept -> count.incrementAndGet()))
+                .limit(100)
+                .toList();
+        groups.forEach(group -> group.hold(2_000));
+        for (int turn = 0; turn < 5; turn++) {
+            all.relieve(() -> 0);
+            groups.forEach(LogMemory.Share::tookCheapSnapshot);
+        }
+        assertThat(count).hasValue(51);
     }
 
     @Test

@@ -259,7 +259,7 @@ final class Replica<E> {
                 break;
             }
             dropped++;
-            coveredBytes -= log.entryAt(dropped).countedBytes();
+            coveredBytes -= log.bytesOf(dropped, dropped);
         }
         log.dropUpTo(dropped);
     }

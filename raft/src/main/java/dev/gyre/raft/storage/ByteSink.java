@@ -14,6 +14,10 @@ final class ByteSink {
         return buffer.position();
     }
 
+    int capacity() {
+        return buffer.capacity();
+    }
+
     /** Drops all; keeps the memory. */
     void clear() {
         buffer.clear();

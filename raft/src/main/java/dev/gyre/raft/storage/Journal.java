@@ -43,6 +43,7 @@ public final class Journal {
 
     private final TreeMap<String, DeferredFile> deferred = new TreeMap<>();
     private final JournalFrame frame = new JournalFrame();
+    private final BatchPool batches = new BatchPool();
     private final List<Change> changes = new ArrayList<>();
     /** The last frame that was written, and the last that is known to be durable. */
     private long sequence;
@@ -116,6 +117,10 @@ public final class Journal {
     /** When the journal of an earlier life is done with: before that no log may go on. */
     Promise<Storage.Synced> begun() {
         return begun;
+    }
+
+    BatchPool batches() {
+        return batches;
     }
 
     // ---- files

@@ -24,6 +24,13 @@ record JournaledStorage(Journal journal, Storage all, String prefix) implements 
         return files instanceof JournaledStorage(var journal, var all, var prefix) && journal.hasAlone(prefix + name);
     }
 
+    /** Whether there is a file of this name. Cheaper than a list, which has to be put together from those of all groups. */
+    static boolean exists(Storage files, String name) {
+        return files instanceof JournaledStorage(var journal, var all, var prefix)
+                ? journal.hasAlone(prefix + name) || Collections.binarySearch(all.list(), prefix + name) >= 0
+                : files.list().contains(name);
+    }
+
     @Override
     public List<String> list() {
         var names = all.list();
@@ -40,7 +47,7 @@ record JournaledStorage(Journal journal, Storage all, String prefix) implements 
     public StorageFile open(String name) {
         boolean isPledge = name.equals(PledgeFile.NAME); // nobody relies on what it has not told yet
         boolean isSegment = SegmentWalk.isSegment(name);
-        boolean isNew = journal.isOn() && !list().contains(name);
+        boolean isNew = journal.isOn() && !exists(this, name);
         // A log that was deleted begins anew under the name of its first segment: that one must not find what is left
         // of the old one.
         if (isNew && (SnapshotFiles.isSnapshot(name) || (isSegment && !name.equals(FIRST_SEGMENT)))) {

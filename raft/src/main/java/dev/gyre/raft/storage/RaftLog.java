@@ -44,7 +44,7 @@ public final class RaftLog<E> implements LogStorage<E> {
     private final SegmentFiles segments;
     private final FileScrubber inspection;
     private final Promise<PersistedState<E>> recovered = new Promise<>();
-    private @Nullable BatchBytes spare;
+    private final BatchPool pool;
     private final Recovery.Findings findings;
     private @Nullable PledgeFile pledges;
     private Position lacksUpTo;
@@ -65,11 +65,12 @@ public final class RaftLog<E> implements LogStorage<E> {
         snapshots = new SnapshotFiles(storage);
         segments = new SegmentFiles(storage, settings, found);
         inspection = new FileScrubber(storage);
+        pool = BatchPool.of(storage);
         mark = found.mark();
         lacksUpTo = found.lacksUpTo();
         findings = found.findings();
         durableSnapshot = mark.snapshot();
-        batch = new Batch(new BatchBytes(), mark, 0);
+        batch = new Batch(pool, mark, 0);
     }
 
     /**
@@ -102,8 +103,8 @@ public final class RaftLog<E> implements LogStorage<E> {
         found.leftovers().forEach(storage::delete);
         whenSynced(segments.open(found.syncedBytes(), found.soundBytes(), mark.lastIndex()), () -> {
             var opening = batch;
-            found.putMended(opening.bytes.sink());
-            batch = new Batch(new BatchBytes(), mark, 0);
+            found.putMended(opening.bytes().sink());
+            batch = new Batch(pool, mark, 0);
             writeAndForce(opening, () -> {
                 // Not before: what vouches for the snapshot may have been in the cache alone.
                 snapshots.passing().deleteAll();
@@ -141,7 +142,7 @@ public final class RaftLog<E> implements LogStorage<E> {
     @Override
     public void identify(GroupIdentity identity) {
         checkUsable();
-        Records.putIdentity(batch.bytes.sink(), identity);
+        Records.putIdentity(batch.bytes().sink(), identity);
         mark = mark.with(identity);
     }
 
@@ -168,18 +169,18 @@ public final class RaftLog<E> implements LogStorage<E> {
         checkUsable();
         hasEnded = true;
         write.hardState().ifPresent(state -> {
-            Records.putHardState(batch.bytes.sink(), state);
+            Records.putHardState(batch.bytes().sink(), state);
             mark = mark.with(state);
         });
         write.chunk().ifPresent(snapshots.incoming()::receive);
         write.installed().ifPresent(this::install);
         if (write.truncateFrom() != 0 && write.truncateFrom() <= mark.lastIndex()) {
-            Records.putTruncate(batch.bytes.sink(), write.truncateFrom());
+            Records.putTruncate(batch.bytes().sink(), write.truncateFrom());
             mark = mark.cutTo(write.truncateFrom() - 1);
         }
         mark = batch.append(write.entries(), mark, codec, Objects.requireNonNull(pledges));
-        if (batch.bytes.recordBytes() > Frame.MAX_PAYLOAD_BYTES - Frame.HEADER_BYTES) {
-            throw new IllegalArgumentException("a batch has " + batch.bytes.recordBytes() + " bytes: sync more often");
+        if (batch.bytes().recordBytes() > Frame.MAX_PAYLOAD_BYTES - Frame.HEADER_BYTES) {
+            throw new IllegalArgumentException("a batch has " + batch.bytes().recordBytes() + " bytes: sync more often");
         }
         batch.token = write.token();
         hasEnded = false;
@@ -187,7 +188,7 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void install(Snapshot snapshot) {
         batch.arrived.add(snapshots.incoming().finish(snapshot));
-        Records.putSnapshot(batch.bytes.sink(), Records.SNAPSHOT_INSTALLED, snapshot);
+        Records.putSnapshot(batch.bytes().sink(), Records.SNAPSHOT_INSTALLED, snapshot);
         mark = mark.with(snapshot).endingAt(snapshot.last());
         Objects.requireNonNull(pledges).membersChangeAt(snapshot.last().index());
     }
@@ -234,7 +235,7 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void keep(SnapshotFiles.Arrived arrived) {
         batch.arrived.add(arrived);
-        Records.putSnapshot(batch.bytes.sink(), Records.SNAPSHOT_KEPT, arrived.snapshot());
+        Records.putSnapshot(batch.bytes().sink(), Records.SNAPSHOT_KEPT, arrived.snapshot());
         mark = mark.with(arrived.snapshot());
     }
 
@@ -305,8 +306,7 @@ public final class RaftLog<E> implements LogStorage<E> {
             return;
         }
         isBusy = true;
-        batch = new Batch(BatchBytes.again(spare), mark, sending.token);
-        spare = null;
+        batch = new Batch(pool, mark, sending.token);
         whenSynced(
                 List.of(chunks, snapshots.publish(sending.arrived)),
                 () -> writeAndForce(sending, () -> {
@@ -325,10 +325,10 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void writeAndForce(Batch sending, Runnable done) {
         hasEnded = true;
-        var synced = segments.write(sending.bytes, sending.before, !sending.arrived.isEmpty());
+        var synced = segments.write(sending.bytes(), sending.before, !sending.arrived.isEmpty());
+        sending.release();
         hasEnded = false;
         whenSynced(synced, () -> {
-            spare = sending.bytes;
             pledge();
             goOn(done);
         });

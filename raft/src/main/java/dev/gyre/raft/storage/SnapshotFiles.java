@@ -10,6 +10,7 @@ import dev.gyre.raft.storage.SnapshotOutput.Content;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +43,8 @@ final class SnapshotFiles {
     }
 
     static String nameOf(Snapshot snapshot) {
-        return PREFIX
-                + "%d-%d-%08x"
-                        .formatted(snapshot.last().index(), snapshot.last().term(), snapshot.crc32c());
+        var last = snapshot.last();
+        return PREFIX + last.index() + "-" + last.term() + "-" + HexFormat.of().toHexDigits(snapshot.crc32c());
     }
 
     static boolean isSnapshot(String name) {
@@ -86,7 +86,7 @@ final class SnapshotFiles {
         }
         var name = nameOf(snapshot);
         // The journal has a file whole before any record names it, so it needs no other name first.
-        var part = isJournaled(content) && !storage.list().contains(name)
+        var part = isJournaled(content) && !JournaledStorage.exists(storage, name)
                 ? new TemporaryFiles.Passing(storage.open(name), name)
                 : passing.begin();
         part.file().write(0, ByteBuffer.wrap(content));

@@ -16,7 +16,7 @@ import java.util.List;
 /** A node with many groups. It keeps a number of writes under way in each group that it leads. */
 final class GroupsNode implements Service<GroupsNode.Call, GroupsNode.OfGroup> {
     private static final byte[] VALUE = new byte[256];
-    private static final int RAMP_CALLS = 32;
+    static final int RAMP_CALLS = 32;
 
     sealed interface Call {
         /** Sets how many writes are to be under way in each group, and asks for the counts. */

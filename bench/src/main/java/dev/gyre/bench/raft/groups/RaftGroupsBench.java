@@ -1,18 +1,16 @@
 package dev.gyre.bench.raft.groups;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.OtherProcesses;
-import dev.gyre.bench.Scratch;
-import dev.gyre.bench.raft.groups.GroupsNode.Call;
-import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.host.LocalClient;
-import dev.gyre.core.host.LocalHost;
-import dev.gyre.core.host.LocalSettings;
-import dev.gyre.core.host.Syncs;
+import dev.gyre.bench.PairedRatio;
+import dev.gyre.bench.Window;
+import dev.gyre.bench.raft.groups.GroupsRun.Start;
+import dev.gyre.bench.raft.groups.GroupsRun.Task;
+import dev.gyre.bench.raft.groups.GroupsRun.Writes;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -25,31 +23,28 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         mixinStandardHelpOptions = true,
         description =
-                "Runs many durable Raft groups on three nodes of one JVM, with 512 MB a node; a new JVM for each row.")
+                "Runs one durable Raft group and many, in turn. Each has three nodes in a JVM of its own, with 512 MB a node.")
 public final class RaftGroupsBench implements Callable<Integer> {
-    private static final int NODES = 3;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private static final Duration POLL = Duration.ofMillis(50);
-
-    @Option(names = "--groups", split = ",", description = "A row for each number (default: 1,1000).")
-    private List<Integer> counts = List.of(1, 1_000);
+    @Option(names = "--groups", description = "How many are compared with one (default: 1000).")
+    private int groups = 1_000;
 
     @Option(
             names = "--outstanding",
-            description = "Writes of 256 bytes under way, in all groups together (default: 16000).")
-    private int outstanding = 16_000;
+            split = ",",
+            description = "Writes of 256 bytes under way in all groups together; a row for each (default: 16000,64000).")
+    private List<Integer> outstanding = List.of(16_000, 64_000);
 
-    @Option(names = "--seconds", description = "Of each measurement (default: 5).")
-    private int seconds = 5;
+    @Option(names = "--seconds", description = "Of each window (default: 4).")
+    private int seconds = 4;
 
-    @Option(names = "--warm-up", description = "Seconds of writes before they are measured (default: 30).")
-    private int warmUpSeconds = 30;
+    @Option(names = "--rounds", description = "Windows for each row (default: 7).")
+    private int rounds = 7;
+
+    @Option(names = "--warm-up", description = "Seconds of writes before the first window (default: 60).")
+    private int warmUpSeconds = 60;
 
     @Option(names = "--jvm", paramLabel = "OPTION", description = "One more option for each JVM; may be repeated.")
     private List<String> options = List.of();
-
-    @Option(names = "--row", hidden = true)
-    private int groups;
 
     /** Runs the benchmark. */
     public static void main(String[] args) {
@@ -58,78 +53,79 @@ public final class RaftGroupsBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (groups > 0) {
-            measure();
-            return 0;
-        }
         System.out.println(ChildJvm.machine());
-        System.out.println("groups  all led after  elections  idle, all nodes   writes/s  elections under load");
-        var jvm = new ArrayList<>(List.of("-Xmx" + NODES * 512 + "m"));
-        jvm.addAll(options);
-        int status = 0;
-        for (int count : counts) {
-            var arguments = List.of(
-                    "--row=" + count,
-                    "--outstanding=" + outstanding,
-                    "--seconds=" + seconds,
-                    "--warm-up=" + warmUpSeconds);
-            var command = new ProcessBuilder(ChildJvm.command(jvm, RaftGroupsBench.class, arguments));
-            status |=
-                    ChildJvm.run(command.inheritIO(), PATIENCE.plusSeconds(3L * seconds + warmUpSeconds), result -> {});
+        System.out.println("groups  all led after  elections  idle, all nodes");
+        var one = new Contender(1);
+        var many = new Contender(groups);
+        var exits = ChildJvm.inTurn(List.of(one.run(), many.run()), many.task.length());
+        if (exits.stream().anyMatch(exit -> exit != 0)) {
+            System.err.println("A JVM has failed; exit codes: " + exits);
+            return 1;
         }
-        return status;
-    }
-
-    private void measure() throws IOException, InterruptedException {
-        try (var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")));
-                var host = LocalHost.of(
-                        NODES, LocalSettings.defaults().dataIn(scratch.dir()).syncing(Syncs.THREAD))) {
-            long begin = System.nanoTime();
-            ServiceFactory<Call, GroupsNode.OfGroup> factory = node -> new GroupsNode(node, groups);
-            host.startAll(Call.class, factory);
-            var client = host.client(Call.class);
-            while (ask(client, 0).leads() < groups) {
-                Thread.sleep(POLL);
-            }
+        System.out.printf("%nwrites under way  writes/s, one group  %,d groups  their elections  ratio%n", groups);
+        for (int row : outstanding) {
             System.out.printf(
-                    "%,6d %12.1f s %,10d",
-                    groups, (System.nanoTime() - begin) / 1e9, ask(client, 0).elections());
-
-            Thread.sleep(Duration.ofSeconds(seconds));
-            var idle = new OtherProcesses();
-            Thread.sleep(Duration.ofSeconds(seconds));
-            System.out.printf("%8.1f %% of CPU", 100 * idle.ownProcessors());
-
-            var warm = load(client, warmUpSeconds);
-            begin = System.nanoTime();
-            var end = load(client, seconds);
-            double rate = (end.applied() - warm.applied()) * 1e9 / (System.nanoTime() - begin);
-            System.out.printf("%,11.0f %,21d%n", rate, end.elections() - warm.elections());
-            host.nodeIds().forEach(host::kill);
+                    "%,16d %,20.0f %,13.0f %,16d  %s%n",
+                    row,
+                    one.median(row),
+                    many.median(row),
+                    many.windows(row).stream().mapToLong(Writes::elections).sum(),
+                    PairedRatio.of(many.rates(row), one.rates(row)));
         }
+        System.out.println("each at its best: " + PairedRatio.of(many.rates(many.best()), one.rates(one.best())));
+        return 0;
     }
 
-    private Call.Counts load(LocalClient<Call> client, int seconds) throws InterruptedException {
-        int each = Math.max(1, outstanding / groups);
-        for (long end = System.nanoTime() + Duration.ofSeconds(seconds).toNanos(); System.nanoTime() - end < 0; ) {
-            ask(client, each);
-            Thread.sleep(POLL);
-        }
-        return ask(client, each);
-    }
+    private final class Contender {
+        private final Task task;
+        private final List<Writes> windows = new ArrayList<>();
 
-    /** Sums of all nodes; of the writes, those that the slowest node has applied. */
-    private static Call.Counts ask(LocalClient<Call> client, int each) {
-        var sum = new Call.Counts(0, 0, Long.MAX_VALUE);
-        for (int node = 0; node < NODES; node++) {
-            var one = (Call.Counts) client.call("n" + node, new Call.Load(each), PATIENCE)
-                    .join()
-                    .orThrow();
-            sum = new Call.Counts(
-                    sum.leads() + one.leads(),
-                    sum.elections() + one.elections(),
-                    Math.min(sum.applied(), one.applied()));
+        Contender(int count) {
+            task = new Task(count, outstanding, Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds), rounds);
         }
-        return sum;
+
+        ChildJvm.Run run() {
+            var jvm = new ArrayList<>(List.of("-Xmx" + GroupsRun.NODES * 512 + "m"));
+            jvm.addAll(options);
+            var command = new ProcessBuilder(ChildJvm.command("gyre", jvm, GroupsRun.class, task));
+            return new ChildJvm.Run(command.redirectError(ProcessBuilder.Redirect.INHERIT), this::take);
+        }
+
+        private void take(Object result) {
+            switch (result) {
+                case Start(double ledAfter, long elections, double idle) ->
+                    System.out.printf(
+                            "%,6d %12.1f s %,10d %7.1f %% of CPU%n", task.groups(), ledAfter, elections, 100 * idle);
+                case Writes writes -> {
+                    windows.add(writes);
+                    System.err.printf(
+                            "window %d of %d, %,d groups: %,.0f writes/s%s%n",
+                            windows.size(),
+                            rounds * outstanding.size(),
+                            task.groups(),
+                            writes.perSecond(),
+                            writes.isNoisy() ? " (other processes were busy)" : "");
+                }
+                default -> System.err.println(result);
+            }
+        }
+
+        List<Writes> windows(int row) {
+            return windows.stream().filter(writes -> writes.outstanding() == row).toList();
+        }
+
+        List<Double> rates(int row) {
+            return windows(row).stream().map(Writes::perSecond).toList();
+        }
+
+        double median(int row) {
+            var sorted = Window.counted(windows(row), Comparator.comparingDouble(Writes::perSecond));
+            return sorted.get(sorted.size() / 2).perSecond();
+        }
+
+        /** The row in which it is fastest. */
+        int best() {
+            return Collections.max(outstanding, Comparator.comparingDouble(this::median));
+        }
     }
 }

@@ -1,0 +1,131 @@
+package dev.gyre.bench.raft.groups;
+
+import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.Scratch;
+import dev.gyre.bench.Window;
+import dev.gyre.bench.raft.groups.GroupsNode.Call;
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.host.LocalClient;
+import dev.gyre.core.host.LocalHost;
+import dev.gyre.core.host.LocalSettings;
+import dev.gyre.core.host.Syncs;
+import java.io.IOException;
+import java.io.Serializable;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** One JVM of {@link RaftGroupsBench}: three nodes with a number of groups. */
+public final class GroupsRun {
+    static final int NODES = 3;
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    /** Until all clients have come. */
+    private static final Duration RAMP = POLL.multipliedBy(GroupsNode.RAMP_CALLS + 4);
+
+    /** Until all writes are done and the groups sleep. A JVM that is stopped earlier would wake up to time-outs. */
+    private static final Duration DRAIN = Duration.ofMillis(1_500);
+
+    /** Until then the JVM compiles what the start has made hot. */
+    private static final Duration BEFORE_IDLE = Duration.ofSeconds(15);
+    private static final Duration IDLE = Duration.ofSeconds(15);
+
+    /** @param outstanding writes under way in all groups together; each round has a window for each number */
+    record Task(int groups, List<Integer> outstanding, Duration warmUp, Duration window, int rounds)
+            implements Serializable {
+        Duration length() {
+            var turn = RAMP.plus(window).plus(DRAIN);
+            return PATIENCE.plus(BEFORE_IDLE).plus(IDLE).plus(warmUp).plus(turn.multipliedBy((long) rounds * outstanding.size()));
+        }
+    }
+
+    /** @param idleProcessors of the whole JVM */
+    record Start(double ledAfterSeconds, long elections, double idleProcessors) implements Serializable {}
+
+    record Writes(int outstanding, double perSecond, long elections, double others) implements Window {}
+
+    private final LocalClient<Call> client;
+    private final Task task;
+
+    private GroupsRun(LocalClient<Call> client, Task task) {
+        this.client = client;
+        this.task = task;
+    }
+
+    /** Takes the task as its argument. */
+    public static void main(String[] args) {
+        ChildJvm.measure(GroupsRun::measure, args);
+    }
+
+    private static void measure(Task task, Consumer<Serializable> results) throws IOException, InterruptedException {
+        try (var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")));
+                var host = LocalHost.of(
+                        NODES, LocalSettings.defaults().dataIn(scratch.dir()).syncing(Syncs.THREAD))) {
+            long beginNanos = System.nanoTime();
+            ServiceFactory<Call, GroupsNode.OfGroup> factory = node -> new GroupsNode(node, task.groups);
+            host.startAll(Call.class, factory);
+            var run = new GroupsRun(host.client(Call.class), task);
+            results.accept(run.start(beginNanos));
+            run.load(Collections.max(task.outstanding), task.warmUp);
+            run.load(0, DRAIN);
+            for (int round = 0; round < task.rounds; round++) {
+                for (int outstanding : task.outstanding) {
+                    results.accept(run.window(outstanding));
+                }
+            }
+            host.nodeIds().forEach(host::kill);
+        }
+    }
+
+    private Start start(long beginNanos) throws InterruptedException {
+        while (ask(0).leads() < task.groups) {
+            Thread.sleep(POLL);
+        }
+        double seconds = (System.nanoTime() - beginNanos) / 1e9;
+        long elections = ask(0).elections();
+        Thread.sleep(BEFORE_IDLE);
+        var idle = new OtherProcesses();
+        Thread.sleep(IDLE);
+        return new Start(seconds, elections, idle.ownProcessors());
+    }
+
+    private Writes window(int outstanding) throws InterruptedException {
+        var before = load(outstanding, RAMP);
+        long beginNanos = System.nanoTime();
+        var machine = new OtherProcesses();
+        var after = load(outstanding, task.window);
+        double rate = (after.applied() - before.applied()) * 1e9 / (System.nanoTime() - beginNanos);
+        var writes = new Writes(outstanding, rate, after.elections() - before.elections(), machine.processors());
+        load(0, DRAIN);
+        return writes;
+    }
+
+    private Call.Counts load(int outstanding, Duration length) throws InterruptedException {
+        int each = Math.ceilDiv(outstanding, task.groups);
+        for (long end = System.nanoTime() + length.toNanos(); System.nanoTime() - end < 0; ) {
+            ask(each);
+            Thread.sleep(POLL);
+        }
+        return ask(each);
+    }
+
+    /** Sums of all nodes; of the writes, those that the slowest node has applied. */
+    private Call.Counts ask(int each) {
+        var sum = new Call.Counts(0, 0, Long.MAX_VALUE);
+        for (int node = 0; node < NODES; node++) {
+            var one = (Call.Counts) client.call("n" + node, new Call.Load(each), PATIENCE)
+                    .join()
+                    .orThrow();
+            sum = new Call.Counts(
+                    sum.leads() + one.leads(),
+                    sum.elections() + one.elections(),
+                    Math.min(sum.applied(), one.applied()));
+        }
+        return sum;
+    }
+}
