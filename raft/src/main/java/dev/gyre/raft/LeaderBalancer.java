@@ -94,7 +94,8 @@ final class LeaderBalancer {
         boolean wasEven = isEven.getAsBoolean();
         int left = Math.max(1, groups.size() / GROUPS_A_LOOK);
         for (int i = own.size() - 1; i >= 0 && left > 0 && !isEven.getAsBoolean(); i--) {
-            var least = Collections.min(leads.entrySet(), Map.Entry.comparingByValue()).getKey();
+            var least = Collections.min(leads.entrySet(), Map.Entry.comparingByValue())
+                    .getKey();
             if (hasCaughtUp(own.get(i), least)) {
                 own.get(i).transferLeadership(least);
                 leads.merge(least, 2, Integer::sum); // one more there, and one less here

@@ -10,20 +10,21 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.HostMessage.HostPropose;
 import dev.gyre.raft.wire.RaftWire;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ProposalBatchingTest {
     private static final int ENTRIES = 40;
 
-    /** Each group gets a proposal per millisecond, and a round trip takes ten. Returns the appends per group and follower. */
-    private static double appendsWith(int groups) {
+    /** Each group gets a proposal every so many milliseconds, and a round trip takes ten. Returns how many such messages go to each follower of a group. */
+    private static double sentWith(int groups, int gapMillis, ToLongFunction<Object> count) {
         var names = IntStream.range(0, groups).mapToObj(i -> "g" + i).toList();
         var probes = new Probe.All(names.stream()
                 .map(RaftOptions.of(HostValue.BINARY).inMemory()::named)
                 .toList());
-        var appends = new ArrayList<Letter>();
+        var sent = new LongAdder();
         Simulation.<HostMessage, Runnable>of(HostMessage.class, probes::start)
                 .faults(FaultPlan.NONE)
                 .latency(Latency.constant(Duration.ofMillis(5)))
@@ -32,31 +33,48 @@ class ProposalBatchingTest {
                     run.observe(new SimulatedNetwork.Observer() {
                         @Override
                         public void sent(long number, Letter letter) {
-                            if (letter.payload() instanceof RaftWire.RaftAppend) {
-                                appends.add(letter);
-                            }
+                            sent.add(count.applyAsLong(letter.payload()));
                         }
                     });
-                    run.after(Duration.ofSeconds(3), appends::clear);
+                    run.after(Duration.ofSeconds(3), sent::reset);
                     for (int i = 1; i <= ENTRIES; i++) {
                         run.after(
-                                Duration.ofMillis(3000 + i),
+                                Duration.ofMillis(3000 + (long) i * gapMillis),
                                 () -> names.forEach(name ->
                                         run.client().call("n0", new HostPropose(name, 1, 1), Duration.ofSeconds(1))));
                     }
                 });
         assertThat(probes.at("n1").committed.values())
                 .allSatisfy(ids -> assertThat(ids).hasSize(ENTRIES).isSorted());
-        return appends.size() / (2.0 * groups);
+        return sent.sum() / (2.0 * groups);
+    }
+
+    private static long appends(Object payload) {
+        return payload instanceof RaftWire.RaftAppend ? 1 : 0;
+    }
+
+    private static long commitNotices(Object payload) {
+        return payload instanceof RaftWire.RaftBeats all
+                ? all.beats().stream()
+                        .filter(beat -> beat.commit() != null && beat.round() == 0)
+                        .count()
+                : 0;
     }
 
     @Test
     void manyBusyGroupsSendABatchPerRoundTrip() {
-        assertThat(appendsWith(60)).isLessThan(ENTRIES / 4.0);
+        assertThat(sentWith(60, 1, ProposalBatchingTest::appends)).isLessThan(ENTRIES / 4.0);
+    }
+
+    @Test
+    void manyBusyGroupsLeaveTheCommitIndexToTheirAppends() {
+        assertThat(sentWith(300, 13, ProposalBatchingTest::commitNotices))
+                .as("followers with clients are still told at once")
+                .isLessThan(0.75 * ENTRIES);
     }
 
     @Test
     void fewGroupsSendEachProposalAtOnce() {
-        assertThat(appendsWith(3)).isEqualTo(ENTRIES);
+        assertThat(sentWith(3, 1, ProposalBatchingTest::appends)).isEqualTo(ENTRIES);
     }
 }

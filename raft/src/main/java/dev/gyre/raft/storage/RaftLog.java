@@ -180,7 +180,8 @@ public final class RaftLog<E> implements LogStorage<E> {
         }
         mark = batch.append(write.entries(), mark, codec, Objects.requireNonNull(pledges));
         if (batch.bytes().recordBytes() > Frame.MAX_PAYLOAD_BYTES - Frame.HEADER_BYTES) {
-            throw new IllegalArgumentException("a batch has " + batch.bytes().recordBytes() + " bytes: sync more often");
+            throw new IllegalArgumentException(
+                    "a batch has " + batch.bytes().recordBytes() + " bytes: sync more often");
         }
         batch.token = write.token();
         hasEnded = false;

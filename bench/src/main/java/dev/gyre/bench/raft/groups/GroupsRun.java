@@ -33,6 +33,7 @@ public final class GroupsRun {
 
     /** Until then the JVM compiles what the start has made hot. */
     private static final Duration BEFORE_IDLE = Duration.ofSeconds(15);
+
     private static final Duration IDLE = Duration.ofSeconds(15);
 
     /** @param outstanding writes under way in all groups together; each round has a window for each number */
@@ -40,7 +41,10 @@ public final class GroupsRun {
             implements Serializable {
         Duration length() {
             var turn = RAMP.plus(window).plus(DRAIN);
-            return PATIENCE.plus(BEFORE_IDLE).plus(IDLE).plus(warmUp).plus(turn.multipliedBy((long) rounds * outstanding.size()));
+            return PATIENCE.plus(BEFORE_IDLE)
+                    .plus(IDLE)
+                    .plus(warmUp)
+                    .plus(turn.multipliedBy((long) rounds * outstanding.size()));
         }
     }
 

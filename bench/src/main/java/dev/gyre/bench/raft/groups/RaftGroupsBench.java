@@ -31,7 +31,8 @@ public final class RaftGroupsBench implements Callable<Integer> {
     @Option(
             names = "--outstanding",
             split = ",",
-            description = "Writes of 256 bytes under way in all groups together; a row for each (default: 16000,64000).")
+            description =
+                    "Writes of 256 bytes under way in all groups together; a row for each (default: 16000,64000).")
     private List<Integer> outstanding = List.of(16_000, 64_000);
 
     @Option(names = "--seconds", description = "Of each window (default: 4).")
@@ -111,7 +112,9 @@ public final class RaftGroupsBench implements Callable<Integer> {
         }
 
         List<Writes> windows(int row) {
-            return windows.stream().filter(writes -> writes.outstanding() == row).toList();
+            return windows.stream()
+                    .filter(writes -> writes.outstanding() == row)
+                    .toList();
         }
 
         List<Double> rates(int row) {
