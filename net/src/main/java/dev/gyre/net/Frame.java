@@ -6,6 +6,8 @@ import io.netty.buffer.ByteBufOutputStream;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A heartbeat is a kind, and nothing more.
+ *
+ * @param payload a view of an array, between its position and its limit, neither of which is moved
  */
-// Made where it is read, and shared with nobody else.
-@SuppressWarnings("ArrayRecordComponent")
-record Frame(OptionalLong msgId, OptionalLong inReplyTo, String type, byte[] payload) {
+record Frame(OptionalLong msgId, OptionalLong inReplyTo, String type, ByteBuffer payload) {
     /** The longest frame. Messages that other hosts carry fit, as those are longer there: they are text. */
     static final int MAX_BYTES = 8 << 20;
 
@@ -91,25 +93,28 @@ record Frame(OptionalLong msgId, OptionalLong inReplyTo, String type, byte[] pay
     }
 
     /**
-     * Reads a frame, without its length.
+     * Reads a frame, without its length. Its payload is the rest of the buffer, not a copy.
      *
      * @return nothing for a heartbeat, and for what a later release may send
      */
-    static @Nullable Frame read(ByteBuf in) throws Malformed {
+    static @Nullable Frame read(ByteBuffer in) throws Malformed {
         try {
-            if (in.readByte() != MESSAGE) {
+            if (in.get() != MESSAGE) {
                 return null;
             }
-            int flags = in.readByte();
-            var msgId = (flags & HAS_ID) == 0 ? OptionalLong.empty() : OptionalLong.of(in.readLong());
-            var inReplyTo = (flags & HAS_REPLY) == 0 ? OptionalLong.empty() : OptionalLong.of(in.readLong());
-            int length = in.readUnsignedByte();
-            var type = in.readCharSequence(length, StandardCharsets.UTF_8).toString();
-            var payload = new byte[in.readableBytes()];
-            in.readBytes(payload);
-            return new Frame(msgId, inReplyTo, type, payload);
-        } catch (IndexOutOfBoundsException e) {
+            int flags = in.get();
+            var msgId = (flags & HAS_ID) == 0 ? OptionalLong.empty() : OptionalLong.of(in.getLong());
+            var inReplyTo = (flags & HAS_REPLY) == 0 ? OptionalLong.empty() : OptionalLong.of(in.getLong());
+            var type = new byte[Byte.toUnsignedInt(in.get())];
+            in.get(type);
+            return new Frame(msgId, inReplyTo, new String(type, StandardCharsets.UTF_8), in);
+        } catch (BufferUnderflowException e) {
             throw new Malformed("a frame ends before what it announces");
         }
+    }
+
+    /** The same with another payload. */
+    Frame with(ByteBuffer other) {
+        return new Frame(msgId, inReplyTo, type, other);
     }
 }

@@ -18,15 +18,12 @@ final class LoopbackLink extends SendQueue {
     void send(ByteBuf full, int count) {
         int size = full.readableBytes();
         try {
-            while (full.isReadable()) {
-                var frame = Frame.read(full.readSlice(full.readInt()));
-                if (frame != null) {
-                    var message = new NetMessage(nodeId, nodeId, frame).bind(intake::protocolOf);
-                    if (!intake.offer(new InboundMessage(message, 0, unbounded))) {
-                        dropped(1);
-                    }
+            new FrameDecoder().read(full, (frame, length) -> {
+                var message = new NetMessage(nodeId, nodeId, frame, intake::protocolOf);
+                if (!intake.offer(new InboundMessage(message, 0, unbounded))) {
+                    dropped(1);
                 }
-            }
+            });
         } catch (Frame.Malformed e) {
             throw new IllegalStateException("the node cannot read what it has written", e);
         } finally {

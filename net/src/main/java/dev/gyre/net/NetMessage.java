@@ -4,42 +4,43 @@ import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
+import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A message that came in a frame. Made by the thread that reads, which also binds its payload if it can; changed by nobody after. */
+/** A message that came in a frame. Made by the thread that reads, which also parses its payload if it can; changed by nobody after. */
 final class NetMessage implements IncomingMessage {
+    private static final ByteBuffer PARSED = ByteBuffer.allocate(0);
+
     private final String src;
     private final String dest;
-    private final Frame frame;
-    private @Nullable PayloadTypes<?> boundTypes;
-    private @Nullable Object bound;
+    private Frame frame;
+    private @Nullable Object parsed;
     private @Nullable MalformedPayload misfit;
 
     /**
-     * A message.
+     * Parses the payload, or copies its bytes if it is a reply or of no known protocol. The frame's memory may be used again afterwards.
      *
      * @param src the node whose connection it came on: whatever a frame says, it speaks for no other
+     * @param routes tells the protocol of a type, which is the one that the node will ask for
      */
-    NetMessage(String src, String dest, Frame frame) {
+    NetMessage(String src, String dest, Frame frame, Function<String, @Nullable PayloadTypes<?>> routes) {
         this.src = src;
         this.dest = dest;
         this.frame = frame;
-    }
-
-    /** Makes the payload's record now, if its protocol is known. */
-    NetMessage bind(Function<String, @Nullable PayloadTypes<?>> routes) {
         var types = frame.inReplyTo().isPresent() ? null : routes.apply(frame.type());
-        if (types != null) {
-            boundTypes = types;
-            try {
-                bound = read(types);
-            } catch (MalformedPayload e) {
-                misfit = e;
-            }
+        if (types == null) {
+            var copy = ByteBuffer.allocate(frame.payload().remaining());
+            this.frame = frame.with(copy.put(frame.payload().duplicate()).flip());
+            return;
         }
-        return this;
+        try {
+            parsed = read(types);
+        } catch (MalformedPayload e) {
+            misfit = e;
+        }
+        this.frame = frame.with(PARSED);
     }
 
     private <M> M read(PayloadTypes<M> types) throws MalformedPayload {
@@ -53,10 +54,10 @@ final class NetMessage implements IncomingMessage {
 
     @Override
     public <M> M payload(PayloadTypes<M> types) throws MalformedPayload {
-        if (misfit != null && types == boundTypes) {
+        if (misfit != null) {
             throw misfit;
         }
-        return bound != null && types == boundTypes ? types.protocol().cast(bound) : read(types);
+        return parsed != null ? types.protocol().cast(parsed) : read(types);
     }
 
     @Override

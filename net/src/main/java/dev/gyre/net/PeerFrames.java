@@ -15,6 +15,7 @@ final class PeerFrames extends SimpleChannelInboundHandler<ByteBuf> {
     private final ConnectionManager wire;
     private final String peer;
     private final ReadThrottle reading;
+    private final FrameDecoder frames = new FrameDecoder();
 
     PeerFrames(ConnectionManager wire, String peer, ReadThrottle reading) {
         this.reading = reading;
@@ -24,13 +25,13 @@ final class PeerFrames extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf in) throws Frame.Malformed {
-        int size = in.readableBytes();
-        var frame = Frame.read(in);
-        if (frame != null) {
-            // One that does not fit is counted, and lost: who waits for an answer asks again.
-            var unused = wire.receive(
-                    new NetMessage(peer, wire.own().node(), frame).bind(wire.intake()::protocolOf), size, reading);
-        }
+        frames.read(in, this::take);
+    }
+
+    private void take(Frame frame, int size) {
+        // One that does not fit is counted, and lost: who waits for an answer asks again.
+        var unused =
+                wire.receive(new NetMessage(peer, wire.own().node(), frame, wire.intake()::protocolOf), size, reading);
     }
 
     @Override
@@ -44,6 +45,7 @@ final class PeerFrames extends SimpleChannelInboundHandler<ByteBuf> {
                         PeerDialer.SILENCE_SECONDS);
                 Sockets.close(context.channel());
             } else if (idle.state() == IdleState.WRITER_IDLE) {
+                frames.trim();
                 var unused = Frame.beat(context);
             }
         }

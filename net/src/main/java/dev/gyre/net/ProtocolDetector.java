@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.LineBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
@@ -99,8 +98,6 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             Sockets.send(context.channel(), wire.own().line());
             context.pipeline()
                     .addLast(PeerDialer.idleness())
-                    .addLast(new LengthFieldBasedFrameDecoder(
-                            Frame.MAX_BYTES, 0, Frame.LENGTH_BYTES, 0, Frame.LENGTH_BYTES))
                     .addLast(new PeerFrames(wire, hello.node(), new ReadThrottle(context.channel())));
             context.pipeline().remove(this);
         } catch (Hello.Refused e) {

@@ -1,7 +1,6 @@
 package dev.gyre.net;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +34,7 @@ abstract class SendQueue {
     final ByteBuf batch() {
         var open = batch;
         if (open == null) {
-            open = ByteBufAllocator.DEFAULT.ioBuffer(Math.clamp(lastBytes, FIRST_BYTES, 2 * BATCH_BYTES));
+            open = Sockets.BUFFERS.ioBuffer(Math.clamp(lastBytes, FIRST_BYTES, 2 * BATCH_BYTES));
             batch = open;
         }
         return open;

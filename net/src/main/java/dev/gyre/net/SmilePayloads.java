@@ -18,6 +18,7 @@ import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.json.WireFeature;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +58,9 @@ final class SmilePayloads {
     }
 
     /** Reads the payload of a type. */
-    static <M> M read(PayloadType<M> type, byte[] bytes) throws MalformedPayload {
-        try (var smile = new Reader(SMILE.createParser(bytes))) {
+    static <M> M read(PayloadType<M> type, ByteBuffer bytes) throws MalformedPayload {
+        int from = bytes.arrayOffset() + bytes.position();
+        try (var smile = new Reader(SMILE.createParser(bytes.array(), from, bytes.remaining()))) {
             return type.payloadClass().cast(READERS.get(type.payloadClass()).readValue(smile));
         } catch (IOException | RuntimeException e) {
             throw new MalformedPayload("a \"" + type.name() + "\" message does not fit: " + e.getMessage());

@@ -1,5 +1,7 @@
 package dev.gyre.net;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -7,6 +9,9 @@ import io.netty.channel.ChannelFutureListener;
 /** What is done to a connection without waiting for its end: whatever goes wrong ends the connection, and its handlers are told of that. For any thread. */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Sockets {
+    /** Netty's default pools no buffer above 16 KiB in a heap of up to 512 MB: each read and each batch would get new memory from the system. */
+    static final ByteBufAllocator BUFFERS = PooledByteBufAllocator.DEFAULT;
+
     private Sockets() {}
 
     static void close(Channel channel) {

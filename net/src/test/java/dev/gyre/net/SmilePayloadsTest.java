@@ -104,11 +104,11 @@ class SmilePayloadsTest {
     private static Sample carried(Sample payload) throws Exception {
         var wire = Unpooled.buffer();
         Frame.write(wire, Hello.VERSION, OptionalLong.of(7), OptionalLong.empty(), payload, TYPES);
-        var frame = Frame.read(wire.readSlice(wire.readInt()));
+        var frame = Frame.read(wire.readSlice(wire.readInt()).nioBuffer());
         assertThat(wire.isReadable()).isFalse();
         assertThat(frame).isNotNull();
         assertThat(frame.msgId()).hasValue(7);
-        return new NetMessage("n0", "n1", frame).payload(TYPES);
+        return new NetMessage("n0", "n1", frame, type -> TYPES).payload(TYPES);
     }
 
     @Test
@@ -183,9 +183,10 @@ class SmilePayloadsTest {
 
     @Test
     void payloadThatDoesNotFitIsMalformed() throws Exception {
-        var frame = new Frame(OptionalLong.empty(), OptionalLong.empty(), "many", new byte[] {1, 2, 3});
+        var frame =
+                new Frame(OptionalLong.empty(), OptionalLong.empty(), "many", ByteBuffer.wrap(new byte[] {1, 2, 3}));
 
-        assertThatThrownBy(() -> new NetMessage("n0", "n1", frame).payload(TYPES))
+        assertThatThrownBy(() -> new NetMessage("n0", "n1", frame, type -> TYPES).payload(TYPES))
                 .isInstanceOf(MalformedPayload.class);
     }
 
@@ -204,9 +205,9 @@ class SmilePayloadsTest {
                 damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
             }
             try {
-                var frame = Frame.read(Unpooled.wrappedBuffer(damaged));
+                var frame = Frame.read(ByteBuffer.wrap(damaged));
                 if (frame != null) {
-                    var unused = new NetMessage("n0", "n1", frame).payload(TYPES);
+                    var unused = new NetMessage("n0", "n1", frame, type -> TYPES).payload(TYPES);
                     read++;
                 }
             } catch (Frame.Malformed | MalformedPayload e) {

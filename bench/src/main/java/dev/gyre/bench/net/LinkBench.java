@@ -20,7 +20,7 @@ import java.util.function.IntConsumer;
 
 /** {@code bench/run link}: echoes between two nodes, in turn with a bare Netty echo. Both ends are in one JVM. */
 public final class LinkBench {
-    private static final Duration WARM_UP = Duration.ofSeconds(10);
+    private static final Duration WARM_UP = Duration.ofSeconds(25);
     private static final Duration WINDOW = Duration.ofMillis(500);
     private static final int WINDOWS = 7;
 

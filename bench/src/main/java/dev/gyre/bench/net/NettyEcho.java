@@ -3,6 +3,7 @@ package dev.gyre.bench.net;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -56,6 +57,7 @@ final class NettyEcho extends ChannelInboundHandlerAdapter {
         return new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
+                channel.config().setAllocator(PooledByteBufAllocator.DEFAULT); // as Gyre: faster in a small heap
                 channel.pipeline()
                         .addLast(new LengthFieldBasedFrameDecoder(1 << 20, 0, Integer.BYTES, 0, Integer.BYTES))
                         .addLast(new LengthFieldPrepender(Integer.BYTES))
