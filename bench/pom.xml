@@ -140,7 +140,20 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeArtifactIds>netty-all</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- Beside ours in one folder, the order of its files would decide which Netty a contender gets. -->
+            <id>netty-of-sofajraft</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>netty-all</includeArtifactIds>
+              <outputDirectory>${project.build.directory}/lib-sofajraft</outputDirectory>
             </configuration>
           </execution>
           <execution>
