@@ -5,7 +5,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -15,14 +14,28 @@ import java.util.List;
 public final class EchoThroughput {
     private static final int REQUESTS = 1_000_000;
     private static final int WARM_UP_ROUNDS = 3;
-    private static final int ROUNDS = 15;
+    private static final int ROUNDS = 9;
+
+    /** The same code differs by several percent from JVM to JVM, as it is compiled differently. */
+    private static final int JVM_PAIRS = 4;
+
     private static final String ECHO_NODE = "dev.gyre.examples.echo.EchoNode";
 
     private EchoThroughput() {}
 
     /** Prints requests a second, and the ratio. */
     public static void main(String[] args) throws IOException {
+        System.out.println(ChildJvm.machine());
         var requests = requests();
+        List<Double> rates = new ArrayList<>();
+        List<Double> otherRates = new ArrayList<>();
+        for (int i = 0; i < JVM_PAIRS; i++) {
+            measurePair(requests, rates, otherRates);
+        }
+        System.out.println("ratio " + PairedRatio.of(rates, otherRates));
+    }
+
+    private static void measurePair(byte[] requests, List<Double> rates, List<Double> otherRates) throws IOException {
         long sumOfIds = (long) REQUESTS * (REQUESTS + 1) / 2;
         var twin = Baseline.withTwin("gyre").getLast();
         try (var ours = NodeUnderTest.start("gyre", ECHO_NODE);
@@ -35,16 +48,13 @@ public final class EchoThroughput {
                     node.exchange(requests, REQUESTS);
                 }
             }
-            List<Double> ratios = new ArrayList<>();
-            System.out.printf("%-6s %14s %14s %8s%n", "round", "gyre req/s", other.name(), "ratio");
-            for (int i = 1; i <= ROUNDS; i++) {
-                double otherRate = REQUESTS / other.exchange(requests, REQUESTS);
-                double rate = REQUESTS / ours.exchange(requests, REQUESTS);
-                ratios.add(rate / otherRate);
-                System.out.printf("%-6d %,14.0f %,14.0f %8.2f%n", i, rate, otherRate, rate / otherRate);
+            for (int i = 0; i < ROUNDS; i++) {
+                otherRates.add(REQUESTS / other.exchange(requests, REQUESTS));
+                rates.add(REQUESTS / ours.exchange(requests, REQUESTS));
+                System.out.printf(
+                        "round %2d: gyre %,10.0f requests/s, %s %,10.0f%n",
+                        rates.size(), rates.getLast(), other.name(), otherRates.getLast());
             }
-            Collections.sort(ratios);
-            System.out.printf("median ratio %.2f (JDK %s)%n", ratios.get(ROUNDS / 2), Runtime.version());
         }
     }
 

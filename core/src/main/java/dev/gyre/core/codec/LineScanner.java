@@ -229,17 +229,24 @@ final class LineScanner {
     /** Steps behind the closing quote of a string; says whether the string is free of escapes. */
     private boolean skipToQuote() throws MalformedLine {
         boolean isPlain = true;
-        while (at < to) {
-            byte b = line[at++];
-            if (b == '"') {
+        for (at = quoteOrEscape(line, at, to); at < to; at = quoteOrEscape(line, at + 2, to)) {
+            if (line[at] == '"') {
+                at++;
                 return isPlain;
             }
-            if (b == '\\') {
-                isPlain = false;
-                at++;
-            }
+            isPlain = false;
         }
         throw new MalformedLine("the line ends inside a string");
+    }
+
+    /** A loop of its own, without fields: the compiler then leaves out the checks of bounds. Returns {@code to} if there is none. */
+    private static int quoteOrEscape(byte[] bytes, int from, int to) {
+        for (int i = from; i < to; i++) {
+            if (bytes[i] == '"' || bytes[i] == '\\') {
+                return i;
+            }
+        }
+        return to;
     }
 
     private void expect(char wanted, String rule) throws MalformedLine {

@@ -60,7 +60,7 @@ public final class LineWriteBuffer extends OutputStream {
         }
         ensure(SHORT_DECIMAL_DIGITS);
         int digits = 1;
-        for (long rest = number / 10; rest > 0; rest /= 10) {
+        for (long power = 10; power <= number; power *= 10) {
             digits++;
         }
         long rest = number;

@@ -48,13 +48,23 @@ final class LineReader {
             return false;
         }
         to += read;
-        while (scanned < to) {
-            if (buffer[scanned++] == '\n') {
-                finishLine(scanned - 1, sink);
-                from = scanned;
+        for (int end = nextBreak(); end < to; end = nextBreak()) {
+            finishLine(end, sink);
+            from = end + 1;
+            scanned = from;
+        }
+        scanned = to;
+        return true;
+    }
+
+    /** Returns {@code to} if there is none. */
+    private int nextBreak() {
+        for (int i = scanned; i < to; i++) {
+            if (buffer[i] == '\n') {
+                return i;
             }
         }
-        return true;
+        return to;
     }
 
     private void finishLine(int end, Sink sink) {
