@@ -103,7 +103,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     Storage files(String group) {
         var shared = journal;
         if (shared == null) {
-            shared = new Journal(files, this::hasManyGroups, this::startTurn);
+            shared = new Journal(files, this::hasManyGroups, this::startTurn, node.random()::nextLong);
             shared.damages().forEach(damage -> log.warn("{}: DAMAGE on the disk: {}", node.nodeId(), damage));
             journal = shared;
         }

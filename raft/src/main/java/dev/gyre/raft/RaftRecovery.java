@@ -33,7 +33,7 @@ public final class RaftRecovery {
     public static void begin(Storage files, String group, String owner, long number) {
         var node = owner.substring(owner.lastIndexOf('/') + 1);
         var log = RaftLog.open(
-                new Journal(files, () -> false, () -> {}).of(group), // which has what a crash took from the log
+                Journal.unused(files).of(group), // which puts back what a crash took from the log
                 RaftLogSettings.of(owner, Membership.NONE),
                 EntryCodec.bytes());
         var closed = log.recovered().then(found -> {

@@ -226,7 +226,7 @@ class ServicePartsTest {
     @Test
     void groupsDoNotSeeEachOthersFiles() {
         var all = new MemoryStorage();
-        var journal = new Journal(all, () -> false, () -> {});
+        var journal = Journal.unused(all);
         var one = journal.of("a");
         var other = journal.of("a-b");
         one.open("log").append(ByteBuffer.wrap(new byte[3]));

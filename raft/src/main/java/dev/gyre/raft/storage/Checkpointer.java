@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Deletes the oldest volumes of the journal, once the files that need them are durable by themselves. One file is synced a turn, so that no more than one such sync is before those that a group waits for. If
+ * Releases the oldest volumes of the journal, once the files that need them are durable by themselves. One file is synced a turn, so that no more than one such sync is before those that a group waits for. If
  * that takes long, more volumes go in the next round.
  */
 final class Checkpointer {
@@ -51,7 +51,7 @@ final class Checkpointer {
             await(next.checkpoint(), () -> {});
         } else {
             await(barrier.get(), () -> {
-                volumes.delete(leaving);
+                volumes.release(leaving);
                 leaving = List.of();
             });
         }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * One log for the logs of many groups. Each group has files of its own; but a write and a sync for each of a thousand would cost far more than their entries do. So what all groups write in a turn goes into the
  * journal, which is synced once, and nowhere else.
  *
- * <p><b>Write-back.</b> A file on the disk {@linkplain DeferredFile catches up} when it is read, or when the {@link Checkpointer} wants to delete the volume that has its writes. New segments and small snapshots
+ * <p><b>Write-back.</b> A file on the disk {@linkplain DeferredFile catches up} when it is read, or when the {@link Checkpointer} wants to give up the volume that has its writes. New segments and small snapshots
  * are not even made on the disk before that. Under load most of them are deleted first, so their bytes are written once.
  *
- * <p><b>Why nothing is lost.</b> A file gets nothing that the journal did not have before, and a volume is deleted only when the files that need it were synced themselves. So what a crash takes from a file is in
+ * <p><b>Why nothing is lost.</b> A file gets nothing that the journal did not have before, and a volume is given up only when the files that need it were synced themselves. So what a crash takes from a file is in
  * the journal, and the next start {@link JournalRecovery puts it back} before a log is read. A log writes each place of a segment once, and pledges have numbers, so that does no harm to what is there already,
  * whatever part of the journal is left.
  *
@@ -36,6 +37,7 @@ public final class Journal {
     private final Storage files;
     private final BooleanSupplier isWanted;
     private final Runnable startTurn;
+    private final LongSupplier random;
     private final JournalVolumes volumes;
     private final Checkpointer checkpointer;
     private final Promise<Storage.Synced> begun;
@@ -63,12 +65,14 @@ public final class Journal {
      * @param files of the node, where all groups have theirs
      * @param isWanted whether there are many groups by now; stays so
      * @param startTurn sees to it that {@link #endTurn} is called
+     * @param random is asked when a journal begins, for the number of its first frame
      */
-    public Journal(Storage files, BooleanSupplier isWanted, Runnable startTurn) {
-        this(files, isWanted, startTurn, VOLUME_BYTES);
+    public Journal(Storage files, BooleanSupplier isWanted, Runnable startTurn, LongSupplier random) {
+        this(files, isWanted, startTurn, random, VOLUME_BYTES);
     }
 
-    Journal(Storage files, BooleanSupplier isWanted, Runnable startTurn, int volumeBytes) {
+    Journal(Storage files, BooleanSupplier isWanted, Runnable startTurn, LongSupplier random, int volumeBytes) {
+        this.random = random;
         this.files = files;
         this.isWanted = isWanted;
         this.startTurn = startTurn;
@@ -85,6 +89,11 @@ public final class Journal {
                 startTurn.run();
             }
         });
+    }
+
+    /** One that puts back what an earlier life has left, and takes nothing new. */
+    public static Journal unused(Storage files) {
+        return new Journal(files, () -> false, () -> {}, () -> 0);
     }
 
     /** What was damaged, and may be missing in a log now: that log tells whether it is. */
@@ -186,6 +195,9 @@ public final class Journal {
     }
 
     private void makeRoom(int length) {
+        if (sequence == 0) {
+            sequence = random.getAsLong() >>> 2; // see JournalIndex.isNext
+        }
         if (!frame.hasRoom(length)) {
             put();
         }

@@ -5,11 +5,15 @@ import dev.gyre.core.StorageFile;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** One file of the journal, named after its first frame. */
 final class JournalFile implements PendingWrites.Source {
     private static final String PREFIX = "raft-journal-";
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{19}");
+
+    private static final String SPARE_PREFIX = PREFIX + "spare-";
+    private static final Pattern SPARE_NAME = Pattern.compile(SPARE_PREFIX + "[0-9]{19}");
 
     /** Zeros are written ahead, as many as there are bytes already: a sync of bytes in their place waits for the disk alone, and not for the file system's own log. */
     private static final int ZEROS_MIN_BYTES = 4 << 10;
@@ -24,17 +28,23 @@ final class JournalFile implements PendingWrites.Source {
     private long position;
     private long lastSequence;
 
-    /** Begins one. */
-    JournalFile(Storage files, long firstSequence) {
+    /** Begins one, in the place of a spare if there is one. */
+    JournalFile(Storage files, long firstSequence, @Nullable String spare) {
         name = PREFIX + "%019d".formatted(firstSequence);
+        if (spare != null) {
+            files.rename(spare, name);
+        }
         file = files.open(name);
     }
 
     /** Those that there are, in order. */
     static List<String> list(Storage files) {
-        return files.list().stream()
-                .filter(name -> NAME.matcher(name).matches())
-                .toList();
+        return files.list().stream().filter(NAME.asMatchPredicate()).toList();
+    }
+
+    /** Those that were kept to be written on again. */
+    static List<String> spares(Storage files) {
+        return files.list().stream().filter(SPARE_NAME.asMatchPredicate()).toList();
     }
 
     /** The number of the first frame of one, by its name. */
@@ -44,6 +54,10 @@ final class JournalFile implements PendingWrites.Source {
 
     String name() {
         return name;
+    }
+
+    String spareName() {
+        return SPARE_PREFIX + name.substring(PREFIX.length());
     }
 
     StorageFile file() {

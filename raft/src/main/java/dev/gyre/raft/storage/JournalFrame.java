@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
  * enough that a changed bit can be put right.
  */
 final class JournalFrame {
-    /** Version 1 has writes only. */
-    private static final int VERSION = 2;
+    /** Version 1 has writes only. Up to version 2 a volume has nothing but zeros behind its frames. */
+    private static final int VERSION = 3;
 
     /** In place of the position of a write, which has no bytes then. */
     private static final long CREATED = -1;
@@ -24,7 +24,7 @@ final class JournalFrame {
 
     private static final int FRAME_BYTES = 768 << 10;
 
-    private static final int EMPTY_BYTES = Frame.HEADER_BYTES + Integer.BYTES + Long.BYTES;
+    static final int EMPTY_BYTES = Frame.HEADER_BYTES + Integer.BYTES + Long.BYTES;
 
     private final ByteSink bytes = new ByteSink();
 

@@ -73,20 +73,31 @@ final class JournalIndex {
     private void read(String volume, Source source) {
         sequence = Math.max(sequence, JournalFile.firstOf(volume) - 1);
         var bytes = content(volume);
+        int end = 0;
         int at = 0;
         while (at < bytes.limit()) {
-            int here = at;
-            var sound = Frame.at(bytes, here);
-            var frame =
-                    sound.or(() -> Frame.corrected(bytes, here, sequence + 1)).filter(JournalFrame::isOne);
-            if (frame.isPresent()) {
-                int payloadOffset = here + Frame.HEADER_BYTES;
-                add(frame.get(), volume, sound.isPresent() ? source : inMemory(frame.get(), payloadOffset));
-                at = frame.get().end();
+            int skipped = at - end;
+            var sound = Frame.at(bytes, at);
+            var found = sound.isEmpty() && skipped == 0 ? Frame.corrected(bytes, at, sequence + 1) : sound;
+            if (found.isPresent() && isNext(found.get(), skipped)) {
+                int payloadOffset = at + Frame.HEADER_BYTES;
+                add(found.get(), volume, sound.isPresent() ? source : inMemory(found.get(), payloadOffset));
+                end = found.get().end();
+                at = end;
             } else {
                 at = Frame.nextBehind(bytes, at, sequence + 1).orElse(bytes.limit());
             }
         }
+    }
+
+    /**
+     * Whether a frame follows the last one, with no more missing between them than fit there. A volume that is written on again ends in what it had before: older frames, and values of users that may look
+     * like frames. Those cannot have such a number, since the first one is drawn by chance.
+     */
+    private boolean isNext(Frame frame, int skippedBytes) {
+        return JournalFrame.isOne(frame)
+                && frame.sequence() > sequence
+                && frame.sequence() - sequence - 1 <= skippedBytes / JournalFrame.EMPTY_BYTES;
     }
 
     /** For a frame that was put right: the volume still has the wrong bit. */

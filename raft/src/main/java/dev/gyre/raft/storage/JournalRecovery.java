@@ -31,6 +31,7 @@ final class JournalRecovery {
 
     /** Puts all back at once; returns when it is durable there, and the journal is gone. */
     Promise<Storage.Synced> run() {
+        JournalFile.spares(files).forEach(files::delete);
         var volumes = JournalFile.list(files);
         if (volumes.isEmpty()) {
             return Promise.of(new Outcome.Ok<>(new Storage.Synced()));

@@ -8,8 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The files of the journal. The last is written on; those before it wait for the {@link Checkpointer}. */
+/**
+ * The files of the journal. The last is written on; those before it wait for the {@link Checkpointer}, and are then written on again: a file that grows costs new pages, new blocks, and
+ * writes to the file system's own log.
+ */
 final class JournalVolumes {
+    private static final int SPARES_MAX = 2;
+
     private final Storage files;
     private final int volumeBytes;
     private @Nullable JournalFile current;
@@ -21,6 +26,12 @@ final class JournalVolumes {
     private final ArrayDeque<JournalFile> full = new ArrayDeque<>();
 
     private long fullBytes;
+
+    /** Spares, the oldest first. */
+    private final ArrayDeque<String> spares = new ArrayDeque<>();
+
+    /** So many of them have durable names. Before that a crash could bring back a volume with holes, which look like damage. */
+    private int readySpares;
 
     JournalVolumes(Storage files, int volumeBytes) {
         this.files = files;
@@ -34,7 +45,7 @@ final class JournalVolumes {
             if (now != null && !unsynced.contains(now)) {
                 unsynced.add(now); // only a sync passes a volume on to be let go
             }
-            now = new JournalFile(files, sequence);
+            now = new JournalFile(files, sequence, takeSpare());
             current = now;
             hasNewName = true;
         }
@@ -44,17 +55,27 @@ final class JournalVolumes {
         return now;
     }
 
+    private @Nullable String takeSpare() {
+        if (readySpares == 0) {
+            return null;
+        }
+        readySpares--;
+        return spares.removeFirst();
+    }
+
     /** Makes all frames durable. Not to be called again before that is done. */
     Promise<Storage.Synced> sync() {
         var written = List.copyOf(unsynced);
         unsynced.clear();
         List<Promise<Storage.Synced>> syncs = new ArrayList<>();
         written.forEach(volume -> syncs.add(volume.file().sync()));
-        if (hasNewName) {
+        int renamed = spares.size() - readySpares;
+        if (hasNewName || renamed > 0) {
             hasNewName = false;
             syncs.add(files.sync());
         }
         return together(syncs).map(synced -> {
+            readySpares += renamed;
             for (var volume : written) {
                 if (volume != current && !unsynced.contains(volume)) {
                     full.add(volume);
@@ -89,10 +110,16 @@ final class JournalVolumes {
         return oldest;
     }
 
-    void delete(List<JournalFile> taken) {
+    /** No file needs these any more. */
+    void release(List<JournalFile> taken) {
         for (var volume : taken) {
             volume.file().close();
-            files.delete(volume.name());
+            if (spares.size() < SPARES_MAX) {
+                files.rename(volume.name(), volume.spareName());
+                spares.add(volume.spareName());
+            } else {
+                files.delete(volume.name());
+            }
         }
     }
 }

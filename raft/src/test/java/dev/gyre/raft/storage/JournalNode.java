@@ -24,7 +24,8 @@ final class JournalNode implements Service<LogNode.Msg, Runnable> {
     JournalNode(NodeContext<LogNode.Msg, Runnable> node, List<LogModel> models) {
         ticksBefore = Math.max(0, node.random().nextInt(-TICKS_MAX, TICKS_MAX));
         turnEnd = node.timers().after(Duration.ZERO, this::endTurn);
-        journal = new Journal(node.storage(), () -> ticksBefore == 0, this::startTurn, VOLUME_BYTES);
+        journal = new Journal(
+                node.storage(), () -> ticksBefore == 0, this::startTurn, node.random()::nextLong, VOLUME_BYTES);
         journal.retain(node.random().nextInt(3) * 10L * VOLUME_BYTES);
         for (int i = 0; i < models.size(); i++) {
             logs.add(new LogNode(node.random(), journal.of("g" + i), models.get(i)));

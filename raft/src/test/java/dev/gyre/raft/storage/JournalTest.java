@@ -19,10 +19,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the journal costs, and what it finds. */
 class JournalTest {
     private static final int LOGS = 50;
+
+    /** The number that chance gives. */
+    private static final long BEFORE_FIRST = 7_000_000_000L;
 
     /** Zeros are content like any other. */
     private static final byte[] STATE = new byte[10];
@@ -30,7 +35,7 @@ class JournalTest {
     private final MemoryStorage disk = new MemoryStorage();
     private final List<String> syncs = new ArrayList<>();
 
-    /** Syncs of the folder, and deletions. */
+    /** Syncs of the folder, deletions, and what becomes of spares. */
     private final List<String> names = new ArrayList<>();
 
     /** Notes what is synced. */
@@ -47,6 +52,7 @@ class JournalTest {
 
         @Override
         public void rename(String from, String to) {
+            names.add(to.contains("spare") ? "kept" : "used");
             files.rename(from, to);
         }
 
@@ -102,7 +108,11 @@ class JournalTest {
     }
 
     private Journal journal() {
-        return new Journal(new Counted(disk, syncs, names), () -> true, () -> {});
+        return journal(32 << 20);
+    }
+
+    private Journal journal(int volumeBytes) {
+        return new Journal(new Counted(disk, syncs, names), () -> true, () -> {}, () -> BEFORE_FIRST << 2, volumeBytes);
     }
 
     private static List<RaftLog<String>> open(Journal journal) {
@@ -180,16 +190,16 @@ class JournalTest {
         var volume = disk.open(JournalFile.list(disk).getFirst());
         var bytes = ByteBuffer.allocate((int) volume.size());
         volume.read(0, bytes);
-        int second = Frame.nextBehind(bytes.flip(), 0, 2).orElseThrow();
+        int second = Frame.nextBehind(bytes.flip(), 0, BEFORE_FIRST + 2).orElseThrow();
         volume.write(second + 100, ByteBuffer.wrap(new byte[512]));
         var again = journal();
-        assertThat(again.damages()).singleElement().asString().contains("raft-journal-", "frame 2");
+        assertThat(again.damages()).singleElement().asString().contains("raft-journal-", "frame " + (BEFORE_FIRST + 2));
         assertThat(open(again)).allMatch(log -> stateOf(log).entries().size() == 3);
     }
 
     @Test
     void volumeThatFillsUpWithItsLastSyncIsDeletedToo() {
-        var journal = new Journal(disk, () -> true, () -> {}, 1 << 10);
+        var journal = journal(1 << 10);
         var logs = open(journal);
 
         for (int index = 1; index <= 20; index++) {
@@ -269,7 +279,7 @@ class JournalTest {
 
     @Test
     void journalStaysWithinWhatItIsToRetain() {
-        var journal = new Journal(disk, () -> true, () -> {}, 1 << 10);
+        var journal = journal(1 << 10);
         journal.retain(100 << 10);
         appendAndCompact(journal, 40);
         turns(journal, 20 * LOGS);
@@ -283,7 +293,7 @@ class JournalTest {
 
     @Test
     void fileOutlivesTheVolumeThatMadeItAndHasNoneOfItsBytes() {
-        var journal = new Journal(disk, () -> true, () -> {}, 1);
+        var journal = journal(1);
         var file = journal.of("g").open(SegmentWalk.nameOf(2));
         file.sync();
         journal.endTurn();
@@ -296,7 +306,7 @@ class JournalTest {
 
     @Test
     void fileThatWasReadIsSyncedWithItsNameBeforeItsVolumeIsDeleted() {
-        var journal = new Journal(new Counted(disk, syncs, names), () -> true, () -> {}, 1);
+        var journal = journal(1);
         journal.retain(Long.MAX_VALUE);
         for (int first = 1; first <= 2; first++) {
             var file = journal.of("g").open(SegmentWalk.nameOf(first));
@@ -310,7 +320,64 @@ class JournalTest {
         turns(journal, 10);
 
         assertThat(syncs).contains("g." + SegmentWalk.nameOf(1));
-        assertThat(names).containsExactly("synced", "deleted");
+        assertThat(names).containsExactly("synced", "kept");
+    }
+
+    /** Writes a file in a volume of its own, which it needs no more afterwards. */
+    private static void writeAndDelete(Journal journal, int number, byte[] content) {
+        var file = journal.of("g").open(SegmentWalk.nameOf(number));
+        file.append(ByteBuffer.wrap(content));
+        file.close();
+        journal.of("g").delete(SegmentWalk.nameOf(number));
+        journal.sync();
+        turns(journal, 3);
+    }
+
+    @Test
+    void volumeIsWrittenOnAgainOnceItsSpareNameIsDurable() {
+        var journal = journal(1);
+        for (int number = 2; number < 20; number++) {
+            writeAndDelete(journal, number, STATE);
+        }
+
+        assertThat(names).containsSequence("kept", "synced").contains("used").doesNotContain("deleted");
+        assertThat(names.subList(names.indexOf("kept"), names.indexOf("used"))).contains("synced");
+        assertThat(JournalFile.spares(disk)).isNotEmpty();
+        journal();
+        assertThat(disk.list()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, BEFORE_FIRST + 1_000, Long.MAX_VALUE})
+    void valueThatLooksLikeAFrameIsNotTakenForOneInAVolumeThatIsUsedAgain(long number) {
+        var forged = new JournalFrame();
+        forged.addCreation("forged");
+        forged.addWrite("forged", 0, ByteBuffer.wrap(STATE));
+        var value = ByteBuffer.allocate(1_000).position(500).put(forged.sealed(number, 0));
+        var journal = journal(1);
+        for (int i = 2; i < 10; i++) {
+            writeAndDelete(journal, i, value.array());
+        }
+        writeAndDelete(journal, 10, STATE);
+
+        assertThat(journal().damages()).isEmpty();
+        assertThat(disk.list()).isEmpty();
+    }
+
+    @Test
+    void olderFrameRightBehindTheLastOneIsNotPutBack() {
+        var journal = journal();
+        var file = journal.of("g").open(SegmentWalk.nameOf(2));
+        file.append(ByteBuffer.wrap(STATE));
+        journal.endTurn();
+        var volume = disk.open(JournalFile.list(disk).getFirst());
+        var bytes = ByteBuffer.allocate((int) volume.size());
+        volume.read(0, bytes);
+        var older = new JournalFrame();
+        older.addDeletion(file.name());
+        volume.write(Frame.at(bytes.flip(), 0).orElseThrow().end(), older.sealed(BEFORE_FIRST - 5, 0));
+
+        assertThat(journal().of("g").list()).containsExactly(SegmentWalk.nameOf(2));
     }
 
     @Test
