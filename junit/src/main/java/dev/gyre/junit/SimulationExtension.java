@@ -58,8 +58,8 @@ public final class SimulationExtension implements ParameterResolver, AfterTestEx
         }
     }
 
-    private static KeptSeed seed(ExtensionContext context) {
-        return KeptSeed.of(context.getRequiredTestClass().getName() + "."
+    private static FailedSeedFile seed(ExtensionContext context) {
+        return FailedSeedFile.of(context.getRequiredTestClass().getName() + "."
                 + context.getRequiredTestMethod().getName());
     }
 

@@ -18,7 +18,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Runs tests with the extension as JUnit does, and looks at how they end. */
 class SimulationExtensionTest {
-    private static final KeptSeed KEPT = KeptSeed.of(CounterSimulationTest.class.getName() + ".totalIsTheSumOfAllAdds");
+    private static final FailedSeedFile KEPT =
+            FailedSeedFile.of(CounterSimulationTest.class.getName() + ".totalIsTheSumOfAllAdds");
 
     /** A test that forgets to say what its nodes run. */
     static class Forgetful {
@@ -92,7 +93,7 @@ class SimulationExtensionTest {
                 .get()
                 .satisfies(failure -> assertThat(failure)
                         .hasMessageContaining("say it with simulation.running(Msg.class, MyNode::new)"));
-        KeptSeed.of(Forgetful.class.getName() + ".nothing").delete();
+        FailedSeedFile.of(Forgetful.class.getName() + ".nothing").delete();
     }
 
     @Test

@@ -54,7 +54,7 @@ final class ConnectionManager implements AutoCloseable {
     /** Peers that are sent to before they have called; there are more only if the service makes ids up. */
     private static final int MAX_AWAITED = 100;
 
-    private final Intake intake;
+    private final InboundSink intake;
     private final NetSettings settings;
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
             THREADS, new DefaultThreadFactory("gyre-net", true), NioIoHandler.newFactory());
@@ -75,14 +75,14 @@ final class ConnectionManager implements AutoCloseable {
     private final AtomicLong lastClient = new AtomicLong(random.nextLong(1L << 52));
 
     private final LoopbackLink itself;
-    private final Optional<Certificates> certificates;
-    private final HttpGuard guard;
+    private final Optional<TlsContexts> certificates;
+    private final HttpOriginGuard guard;
     private final RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(ConnectionManager.class));
     private final AtomicLong refused = new AtomicLong();
-    private final FastThreadLocal<ClientText> texts = new FastThreadLocal<>() {
+    private final FastThreadLocal<ClientRequestParser> texts = new FastThreadLocal<>() {
         @Override
-        protected ClientText initialValue() {
-            return new ClientText(settings.nodeId(), intake);
+        protected ClientRequestParser initialValue() {
+            return new ClientRequestParser(settings.nodeId(), intake);
         }
     };
 
@@ -91,12 +91,13 @@ final class ConnectionManager implements AutoCloseable {
      *
      * @throws IOException when the port cannot be had
      */
-    ConnectionManager(NetSettings settings, Intake intake, HttpRequestHandler.Operations operations)
+    ConnectionManager(NetSettings settings, InboundSink intake, HttpRequestHandler.Operations operations)
             throws IOException {
         this.settings = settings;
         this.intake = intake;
-        this.guard = new HttpGuard(settings.http().map(NetSettings::isLocal).orElse(true));
-        this.certificates = settings.tls().map(Certificates::new);
+        this.guard =
+                new HttpOriginGuard(settings.http().map(NetSettings::isLocal).orElse(true));
+        this.certificates = settings.tls().map(TlsContexts::new);
         this.itself = new LoopbackLink(settings.nodeId(), intake);
         this.door = open(settings.listen(), channel -> channel.pipeline().addLast(new ProtocolDetector(this)));
         var own = Hello.of(
@@ -114,7 +115,7 @@ final class ConnectionManager implements AutoCloseable {
         certificates.ifPresent(tls -> channel.pipeline().addLast(tls.accepting(channel.alloc())));
         channel.pipeline()
                 .addLast(new HttpServerCodec())
-                .addLast(new HttpObjectAggregator(ClientLines.MAX_BYTES))
+                .addLast(new HttpObjectAggregator(ClientLineHandler.MAX_BYTES))
                 .addLast(HttpRequestHandler.idleness())
                 .addLast(new HttpRequestHandler(this, operations, guard));
     }
@@ -170,7 +171,7 @@ final class ConnectionManager implements AutoCloseable {
     }
 
     private PeerLink newLink(String peer, Optional<Address> address) {
-        var link = new PeerLink(peer, new KnownAddresses(address), calls, threads.next(), new Backoff(random.split()));
+        var link = new PeerLink(peer, new PeerAddresses(address), calls, threads.next(), new Backoff(random.split()));
         if (address.isEmpty()) {
             link.awaitCall();
         }
@@ -194,16 +195,16 @@ final class ConnectionManager implements AutoCloseable {
     }
 
     /** With which connections are made secure; without them none is. */
-    Optional<Certificates> certificates() {
+    Optional<TlsContexts> certificates() {
         return certificates;
     }
 
-    Intake intake() {
+    InboundSink intake() {
         return intake;
     }
 
     /** The calling event loop's reader of what clients send. */
-    ClientText clientText() {
+    ClientRequestParser clientText() {
         return texts.get();
     }
 

@@ -55,7 +55,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
 
     private final ConnectionManager wire;
     private final Operations operations;
-    private final HttpGuard guard;
+    private final HttpOriginGuard guard;
     private final ArrayDeque<FullHttpRequest> waiting = new ArrayDeque<>();
     private @Nullable FullHttpRequest served;
     /** The number of the request that is served: an answer to an earlier one comes too late. */
@@ -63,7 +63,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
 
     private Runnable afterAnswer = () -> {};
 
-    HttpRequestHandler(ConnectionManager wire, Operations operations, HttpGuard guard) {
+    HttpRequestHandler(ConnectionManager wire, Operations operations, HttpOriginGuard guard) {
         super(false);
         this.wire = wire;
         this.operations = operations;
@@ -96,7 +96,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         } else if (request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD)) {
             switch (path) {
                 case "/", "/page.css", "/page.js" -> {
-                    var file = Objects.requireNonNull(PageFile.ALL.get(path));
+                    var file = Objects.requireNonNull(StatusPageFile.ALL.get(path));
                     reply(context, turn, 200, file.type(), file.text());
                 }
                 case "/health/live" -> reply(context, turn, 200, JSON, "{\"status\":\"up\"}");
@@ -127,7 +127,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     private void ask(ChannelHandlerContext context, FullHttpRequest request) {
         long number = turn;
         var own = wire.own().node();
-        var link = new HttpLink(
+        var link = new HttpReplyQueue(
                 (status, body) -> context.executor().execute(() -> reply(context, number, status, JSON, body)));
         long client = wire.admit(link);
         var late = context.executor()

@@ -25,12 +25,12 @@ final class InProcessCalls<M> {
 
     private final String nodeId;
     private final PayloadTypes<M> types;
-    private final Intake intake;
+    private final InboundSink intake;
     private final ReadThrottle unbounded = new ReadThrottle(null);
     private final AtomicLong lastCall = new AtomicLong();
     private final Map<Long, CompletableFuture<Outcome<M>>> waiting = new ConcurrentHashMap<>();
 
-    InProcessCalls(String nodeId, PayloadTypes<M> types, Intake intake) {
+    InProcessCalls(String nodeId, PayloadTypes<M> types, InboundSink intake) {
         this.nodeId = nodeId;
         this.types = types;
         this.intake = intake;

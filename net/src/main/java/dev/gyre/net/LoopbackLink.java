@@ -5,10 +5,10 @@ import io.netty.buffer.ByteBuf;
 /** What the node sends to itself: written and read as what it sends to others, so that no service gets used to less. For the node's thread. */
 final class LoopbackLink extends SendQueue {
     private final String nodeId;
-    private final Intake intake;
+    private final InboundSink intake;
     private final ReadThrottle unbounded = new ReadThrottle(null);
 
-    LoopbackLink(String nodeId, Intake intake) {
+    LoopbackLink(String nodeId, InboundSink intake) {
         super(PeerLink.MAX_WAITING_BYTES);
         this.nodeId = nodeId;
         this.intake = intake;

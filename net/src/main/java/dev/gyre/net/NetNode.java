@@ -284,7 +284,7 @@ public final class NetNode<M, S> implements AutoCloseable {
     }
 
     /** Where messages come in, from the first to the last one that the node takes. */
-    private final class Door implements Intake {
+    private final class Door implements InboundSink {
         private volatile @Nullable RealTimeNode node;
         private volatile boolean isClosed;
 

@@ -22,7 +22,7 @@ final class PeerDialer extends SimpleChannelInboundHandler<ByteBuf> {
     static final int SILENCE_SECONDS = 5;
 
     /** What all connections of a node have in common. */
-    record Setting(Hello own, HostResolver names, Optional<Certificates> certificates) {}
+    record Setting(Hello own, HostResolver names, Optional<TlsContexts> certificates) {}
 
     private final PeerLink link;
     private final int attempt;
@@ -73,7 +73,7 @@ final class PeerDialer extends SimpleChannelInboundHandler<ByteBuf> {
                 throw new Hello.Refused("there is " + hello.node() + ": see to the addresses of both");
             }
             if (context.pipeline().get("tls") instanceof SslHandler secure) {
-                Certificates.requireNode(secure, peer);
+                TlsContexts.requireNode(secure, peer);
             }
             isAnswered = true;
             context.pipeline().remove("lines");
@@ -114,7 +114,7 @@ final class PeerDialer extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        end = Certificates.explain(cause);
+        end = TlsContexts.explain(cause);
         Sockets.close(context.channel());
     }
 

@@ -53,7 +53,7 @@ final class PeerLink extends SendQueue {
     private final String peer;
     private final PeerDialer.Setting setting;
     private final EventLoop loop;
-    private final KnownAddresses addresses;
+    private final PeerAddresses addresses;
     private final Backoff backoff;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private volatile State state = State.DOWN;
@@ -66,7 +66,7 @@ final class PeerLink extends SendQueue {
 
     private boolean hasTold;
 
-    PeerLink(String peer, KnownAddresses addresses, PeerDialer.Setting setting, EventLoop loop, Backoff backoff) {
+    PeerLink(String peer, PeerAddresses addresses, PeerDialer.Setting setting, EventLoop loop, Backoff backoff) {
         super(MAX_WAITING_BYTES);
         this.peer = peer;
         this.addresses = addresses;

@@ -57,7 +57,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     }
 
     /** What has come goes through TLS, and then to another doorkeeper. */
-    private void secure(ChannelHandlerContext context, ByteBuf in, Certificates certificates) {
+    private void secure(ChannelHandlerContext context, ByteBuf in, TlsContexts certificates) {
         if (in.getByte(in.readerIndex()) != HANDSHAKE) {
             refuse(context, in, "it does not speak TLS, and this node speaks nothing else");
             return;
@@ -69,9 +69,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     private void admitClient(ChannelHandlerContext context) {
         context.pipeline()
-                .addLast(new LineBasedFrameDecoder(ClientLines.MAX_BYTES, true, true))
-                .addLast(ClientLines.idleness())
-                .addLast(ClientLines.of(wire, context.channel()));
+                .addLast(new LineBasedFrameDecoder(ClientLineHandler.MAX_BYTES, true, true))
+                .addLast(ClientLineHandler.idleness())
+                .addLast(ClientLineHandler.of(wire, context.channel()));
         context.pipeline().remove(this); // hands on what it has read
     }
 
@@ -92,13 +92,13 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                 throw new Hello.Refused("it has the id of this node, " + hello.node());
             }
             if (tls.isPresent()) {
-                Certificates.requireNode(tls.get(), hello.node());
+                TlsContexts.requireNode(tls.get(), hello.node());
             }
             wire.heard(hello, ((InetSocketAddress) context.channel().remoteAddress()).getAddress());
             Sockets.send(context.channel(), wire.own().line());
             context.pipeline()
                     .addLast(PeerDialer.idleness())
-                    .addLast(new PeerFrames(wire, hello.node(), new ReadThrottle(context.channel())));
+                    .addLast(new PeerFrameHandler(wire, hello.node(), new ReadThrottle(context.channel())));
             context.pipeline().remove(this);
         } catch (Hello.Refused e) {
             Sockets.send(context.channel(), Hello.refusal(String.valueOf(e.getMessage())));
@@ -109,8 +109,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause.getCause() instanceof SSLException) {
-            wire.complain("refuses a connection of " + context.channel().remoteAddress() + ": "
-                    + Certificates.explain(cause));
+            wire.complain(
+                    "refuses a connection of " + context.channel().remoteAddress() + ": " + TlsContexts.explain(cause));
         } else if (!(cause instanceof IOException)) {
             wire.complain("closes the connection of " + context.channel().remoteAddress() + ": " + cause);
         }

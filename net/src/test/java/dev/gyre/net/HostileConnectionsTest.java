@@ -73,7 +73,7 @@ class HostileConnectionsTest {
             client.send("{\"type\":\"echo\",\"echo\":\"");
             var piece = new byte[1 << 16];
             Arrays.fill(piece, (byte) 'x');
-            for (int sent = 0; sent <= ClientLines.MAX_BYTES; sent += piece.length) {
+            for (int sent = 0; sent <= ClientLineHandler.MAX_BYTES; sent += piece.length) {
                 client.send(piece);
             }
             assertThat(client.isClosedByNode()).isTrue();

@@ -93,9 +93,9 @@ class HttpTest {
         var answer = post("{\"type\":\"echo\",\"echo\":\"a\"}", "Origin", "http://example.com");
 
         assertThat(answer.statusCode()).isEqualTo(403);
-        assertThat(new HttpGuard(true).refusal(hostOf("example.com"))).isPresent();
-        assertThat(new HttpGuard(false).refusal(hostOf("example.com"))).isEmpty();
-        assertThat(new HttpGuard(true).refusal(hostOf("[::1]:80"))).isEmpty();
+        assertThat(new HttpOriginGuard(true).refusal(hostOf("example.com"))).isPresent();
+        assertThat(new HttpOriginGuard(false).refusal(hostOf("example.com"))).isEmpty();
+        assertThat(new HttpOriginGuard(true).refusal(hostOf("[::1]:80"))).isEmpty();
     }
 
     private static io.netty.handler.codec.http.HttpHeaders hostOf(String name) {
@@ -112,7 +112,7 @@ class HttpTest {
 
     @Test
     void connectionWithoutAWholeRequestIsClosedInTime() {
-        var half = new EmbeddedChannel(new HttpRequestHandler(mock(), mock(), new HttpGuard(true)));
+        var half = new EmbeddedChannel(new HttpRequestHandler(mock(), mock(), new HttpOriginGuard(true)));
         half.pipeline().fireUserEventTriggered(IdleStateEvent.FIRST_READER_IDLE_STATE_EVENT);
         assertThat(half.isOpen()).isFalse();
     }

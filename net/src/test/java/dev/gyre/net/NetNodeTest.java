@@ -185,7 +185,7 @@ class NetNodeTest {
     @Test
     void whoComesBeforeTheNodeIsReadyWaitsAndIsServed() throws Exception {
         var arrivals = new LinkedBlockingQueue<InboundMessage>();
-        Intake intake = mock();
+        InboundSink intake = mock();
         when(intake.offer(any())).thenAnswer(call -> arrivals.add(call.getArgument(0)));
         try (var wire = new ConnectionManager(NetSettings.of("n0"), intake, mock());
                 var client = new LineClient(wire.address())) {

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class EventDelivery<E> {
     private final EventSender<RaftEvent<E>> events;
     private final GroupMultiplexer part;
-    private final Supplier<Proposals<E>> proposals;
+    private final Supplier<ProposalRouter<E>> proposals;
     private final Runnable goOn;
     private final Function<Snapshot, Promise<Runnable>> loader;
-    private final Counters counters;
+    private final GroupCounters counters;
     private final ApplyRate pace;
     private final ArrayDeque<Item<E>> items = new ArrayDeque<>();
     private final ArrayDeque<RaftEvent<E>> first = new ArrayDeque<>();
@@ -43,7 +43,7 @@ final class EventDelivery<E> {
     private long unappliedBytes;
 
     /** What it works in. */
-    record World(GroupMultiplexer part, Counters counters, ApplyRate pace) {}
+    record World(GroupMultiplexer part, GroupCounters counters, ApplyRate pace) {}
 
     private sealed interface Item<E> {
         /** Entries to apply, and which of them is next. */
@@ -87,7 +87,7 @@ final class EventDelivery<E> {
     EventDelivery(
             EventSender<RaftEvent<E>> events,
             World world,
-            Supplier<Proposals<E>> proposals,
+            Supplier<ProposalRouter<E>> proposals,
             Runnable goOn,
             Function<Snapshot, Promise<Runnable>> loader) {
         this.events = events;

@@ -35,17 +35,17 @@ final class Group<E> {
     private final GroupMultiplexer part;
     final LogWriter<Proposal<E>> disk;
     private final GroupStart beginning;
-    final Identification identification;
+    final GroupIdentityCheck identification;
     private final WireMessages<E> wire;
-    private final Counters counters = new Counters();
+    private final GroupCounters counters = new GroupCounters();
     private final DeferredSends<Proposal<E>> held;
     private final GroupSender<E> sender;
     private final ProposalBatching batching;
     private final AdminOperations changes = new AdminOperations();
-    private final Reads reads;
+    private final PendingReads reads;
     final EventDelivery<E> delivery;
-    private final LogMemory.Share memory;
-    private final Snapshots<E> snapshots;
+    private final LogMemoryBudget.Share memory;
+    private final SnapshotManager<E> snapshots;
     final AdmissionControl admission;
     final TickTimer ticks;
     final Quiescence quiescence;
@@ -61,14 +61,14 @@ final class Group<E> {
         this.batching = new ProposalBatching(part);
         this.memory = part.logMemory().share(this::giveUpLog);
         this.wire = new WireMessages<>(options.group(), options.codec());
-        this.reads = new Reads(options.settings().limits().maxWaitingReads());
+        this.reads = new PendingReads(options.settings().limits().maxWaitingReads());
         this.beginning = new GroupStart(self() + " " + name());
         this.disk = new LogWriter<>(
                 log, part, options.durability().stallTimeout(), self() + " " + name(), new Durable(), counters);
-        this.identification = new Identification(part, options, disk, this::accepted);
+        this.identification = new GroupIdentityCheck(part, options, disk, this::accepted);
         this.sender = new GroupSender<>(part, wire, identification, disk);
         this.held = new DeferredSends<>(sender::send);
-        this.snapshots = new Snapshots<>(disk, part, events::accept);
+        this.snapshots = new SnapshotManager<>(disk, part, events::accept);
         long heartbeatNanos = options.settings().timing().heartbeatIntervalNanos();
         this.ticks = new TickTimer(part, name(), options.settings().timing(), this::tick);
         this.quiescence = new Quiescence(this, part, options.settings().timing());
@@ -87,7 +87,7 @@ final class Group<E> {
         var core = beginning.core(options, part, state, storage);
         identification.begin(core, state, storage);
         long term = state.hardState().term();
-        var proposals = new Proposals<>(options, part, delivery::tell, delivery::tellFirst, counters, term);
+        var proposals = new ProposalRouter<>(options, part, delivery::tell, delivery::tellFirst, counters, term);
         running = new LoadedGroup<>(core, proposals);
         if (state.snapshot().last().index() > 0) {
             delivery.restore(state.snapshot());

@@ -9,10 +9,10 @@ import java.util.Optional;
 /** One group's part in a {@link GracefulLeave}. */
 final class GroupDeparture {
     private final Group<?> group;
-    private final Reads reads;
+    private final PendingReads reads;
     private Optional<Promise<String>> handOver = Optional.empty();
 
-    GroupDeparture(Group<?> group, Reads reads) {
+    GroupDeparture(Group<?> group, PendingReads reads) {
         this.group = group;
         this.reads = reads;
     }

@@ -63,8 +63,8 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private final Map<String, List<Beat>> beats = new LinkedHashMap<>();
     private int groupsBehind;
     private int busyGroups;
-    private final LogMemory logMemory;
-    private final Outbox outbox;
+    private final LogMemoryBudget logMemory;
+    private final PacedAppendQueue outbox;
     private final SharedFolderSync files;
     private final int journaledFrom;
     private @Nullable Journal journal;
@@ -81,8 +81,8 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     GroupMultiplexer(NodeContext<RaftWire, Runnable> node, int journaledFrom) {
         this.node = node;
         this.journaledFrom = journaledFrom;
-        logMemory = new LogMemory(node.memoryBytes());
-        outbox = new Outbox(node.network());
+        logMemory = new LogMemoryBudget(node.memoryBytes());
+        outbox = new PacedAppendQueue(node.network());
         balance = new LeaderBalancer(this, groups.values());
         inspections = new LogScrubber(this);
         liveness = new PeerLiveness(this);
@@ -132,7 +132,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         return liveness;
     }
 
-    LogMemory logMemory() {
+    LogMemoryBudget logMemory() {
         return logMemory;
     }
 

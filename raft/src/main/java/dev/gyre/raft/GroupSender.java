@@ -10,11 +10,11 @@ import dev.gyre.raft.wire.WireMessages;
 final class GroupSender<E> {
     private final GroupMultiplexer part;
     private final WireMessages<E> wire;
-    private final Identification identification;
+    private final GroupIdentityCheck identification;
     private final LogWriter<?> disk;
     private final CommitNotices<Proposal<E>> commitNotices;
 
-    GroupSender(GroupMultiplexer part, WireMessages<E> wire, Identification identification, LogWriter<?> disk) {
+    GroupSender(GroupMultiplexer part, WireMessages<E> wire, GroupIdentityCheck identification, LogWriter<?> disk) {
         this.part = part;
         this.wire = wire;
         this.identification = identification;

@@ -21,7 +21,7 @@ final class LoadedGroup<E> {
     /** To be asked; for inputs there is {@link #step}. */
     final RaftCore<Proposal<E>> core;
 
-    final Proposals<E> proposals;
+    final ProposalRouter<E> proposals;
     Notice.LeadershipChanged leadership;
 
     /** The last input of the core, if that was a heartbeat and all that came of it was a confirmation. */
@@ -30,7 +30,7 @@ final class LoadedGroup<E> {
     private Message.@Nullable Heartbeat<Proposal<E>> waiting;
     private long waitingNanos;
 
-    LoadedGroup(RaftCore<Proposal<E>> core, Proposals<E> proposals) {
+    LoadedGroup(RaftCore<Proposal<E>> core, ProposalRouter<E> proposals) {
         this.core = core;
         this.proposals = proposals;
         this.leadership = core.status().leadership();

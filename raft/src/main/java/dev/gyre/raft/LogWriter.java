@@ -26,7 +26,7 @@ final class LogWriter<V> {
     private final Duration stallTimeout;
     private final String label;
     private final Owner owner;
-    private final Counters counters;
+    private final GroupCounters counters;
     private final Timer stall;
     /** Snapshots of this node that are written, and not durable yet. */
     private List<Snapshot> taken = new ArrayList<>();
@@ -61,7 +61,7 @@ final class LogWriter<V> {
             Duration stallTimeout,
             String label,
             Owner owner,
-            Counters counters) {
+            GroupCounters counters) {
         this.storage = storage;
         this.part = part;
         this.stallTimeout = stallTimeout;

@@ -36,7 +36,7 @@ final class ServiceMutants {
                     "return term < currentTerm;"),
             new Mutant(
                     "proposals of others are here",
-                    "Proposals",
+                    "ProposalRouter",
                     "return proposal.origin().equals(self) && open.close(proposal.ticket()) != null;",
                     "return open.close(proposal.ticket()) != null || !proposal.origin().equals(self);"),
             new Mutant("nothing is here", "EventDelivery", "proposals.get().isOwn(proposal)", "false"),
@@ -47,10 +47,10 @@ final class ServiceMutants {
                     "Group",
                     "reads.flush(ticket -> step(new Input.Read<>(ticket)));",
                     "reads.flush(ticket -> decided(new ReadOutcome.Ready(ticket, delivery.index())));"),
-            new Mutant("read that failed is forgotten", "Reads", "waiting.addAll(reads);", ""),
+            new Mutant("read that failed is forgotten", "PendingReads", "waiting.addAll(reads);", ""),
             new Mutant(
                     "late reads are never given up",
-                    "Reads",
+                    "PendingReads",
                     "read.deadlineNanos - nowNanos <= 0",
                     "read.deadlineNanos == 0"),
             new Mutant(
@@ -60,22 +60,25 @@ final class ServiceMutants {
                     ""),
             new Mutant(
                     "a forwarded one that is late has failed",
-                    "Proposals",
+                    "ProposalRouter",
                     "return one.stage == Stage.WAITING\n",
                     "return one.stage != Stage.APPENDED\n"),
             new Mutant(
                     "an appended one that is late has failed",
-                    "Proposals",
+                    "ProposalRouter",
                     "return one.stage == Stage.WAITING\n",
                     "return one.stage != Stage.FORWARDED\n"),
             new Mutant(
                     "tickets begin anew with each life",
-                    "Proposals",
+                    "ProposalRouter",
                     "new OpenProposals<>(1 + (node.random().nextLong(1L << 30) << 20))",
                     "new OpenProposals<>(1)"),
-            new Mutant("all lives are one", "Proposals", "node.random().nextLong(1L << 53)", "1"),
+            new Mutant("all lives are one", "ProposalRouter", "node.random().nextLong(1L << 53)", "1"),
             new Mutant(
-                    "forwarded each turn", "Proposals", "        queue.clear();\n        counters", "        counters"),
+                    "forwarded each turn",
+                    "ProposalRouter",
+                    "        queue.clear();\n        counters",
+                    "        counters"),
             new Mutant("the journal is not put back", "storage/JournalRecovery", "index.putBack(name, file);", ""),
             new Mutant("groups share files", "storage/Journal", "group + \".\"", "\"raft.\""),
             new Mutant(
@@ -85,7 +88,7 @@ final class ServiceMutants {
                     "all.forEach(beat -> groups.values().iterator().next().received(src, ofGroup(beat)))"),
             new Mutant(
                     "failed because a snapshot came",
-                    "Proposals",
+                    "ProposalRouter",
                     "new RaftEvent.ProposalUnknown<>(value, SNAPSHOT_CAME)",
                     "new RaftEvent.ProposalFailed<>(value, SNAPSHOT_CAME)"),
             new Mutant(
@@ -116,12 +119,12 @@ final class ServiceMutants {
                     "one -> Promise.of(new Outcome.Ok<>(new Storage.Synced()))"),
             new Mutant(
                     "forwarded in one term and taken in another",
-                    "Proposals",
+                    "ProposalRouter",
                     "leadership.role() == RoleName.LEADER && leadership.term() == forward.term();",
                     "leadership.role() == RoleName.LEADER;"),
             new Mutant(
                     "failed is told by whoever led the term in an earlier life",
-                    "Proposals",
+                    "ProposalRouter",
                     "new ForwardedProposals<>(storedTerm)",
                     "new ForwardedProposals<>(0)"),
             new Mutant(
@@ -136,22 +139,22 @@ final class ServiceMutants {
                     ""),
             new Mutant(
                     "what was handed on in this term is decided by its first entry",
-                    "Proposals",
+                    "ProposalRouter",
                     "one.stage == Stage.FORWARDED && one.term < term",
                     "one.stage == Stage.FORWARDED && one.term <= term"),
             new Mutant(
                     "what a snapshot may have in it has failed",
-                    "Proposals",
+                    "ProposalRouter",
                     "closed.mayBeInSnapshot",
                     "closed == null"),
             new Mutant(
                     "leaders of another group are followed",
-                    "Identification",
+                    "GroupIdentityCheck",
                     "stranger(src, other);\n        return false;",
                     "return true;"),
             new Mutant(
                     "votes though its log is gone",
-                    "Identification",
+                    "GroupIdentityCheck",
                     "boolean isNew = !hasLog",
                     "boolean isNew = hasLog"),
             new Mutant(

@@ -156,7 +156,7 @@ class ServicePartsTest {
 
     @Test
     void readsOfATurnShareATicketAndThoseThatFailAreAskedAgain() {
-        var reads = new Reads(3);
+        var reads = new PendingReads(3);
         var one = reads.add(100);
         var two = reads.add(200);
         List<Long> tickets = new ArrayList<>();

@@ -33,7 +33,7 @@ class SlowStateMachineTest {
     private final ArrayDeque<Runnable> signals = new ArrayDeque<>();
     private long now;
     private long entryNanos = MILLI / 5;
-    private final Proposals<byte[]> proposals = mock();
+    private final ProposalRouter<byte[]> proposals = mock();
     private int entryBytes = 1;
     private boolean goesOn;
     private long lastIndex;
@@ -53,7 +53,7 @@ class SlowStateMachineTest {
         var part = new GroupMultiplexer(node);
         delivery = new EventDelivery<>(
                 service,
-                new EventDelivery.World(part, new Counters(), new ApplyRate(HEARTBEAT)),
+                new EventDelivery.World(part, new GroupCounters(), new ApplyRate(HEARTBEAT)),
                 () -> proposals,
                 () -> goesOn = true,
                 snapshot -> new Promise<>());

@@ -32,7 +32,7 @@ class LinkMutantsTest {
             InLink         ¦ Optional.ofNullable(early.remove(next))                   ¦ Optional.ofNullable(early.pollFirstEntry()).map(java.util.Map.Entry::getValue)
             InLink         ¦ isConnected && its.equals(connection())                   ¦ isConnected && its.generation() == generation
             InLink         ¦ ack(end > next ? end : 0, true);                          ¦ ack(end > next ? end : 0, false);
-            InLink         ¦ new Inbox<>(context, peer, incarnation, lostEpoch)        ¦ new Inbox<>(context, peer, incarnation, -1)
+            InLink         ¦ new ReceiveBuffer<>(context, peer, incarnation, lostEpoch)        ¦ new Inbox<>(context, peer, incarnation, -1)
             Inbox          ¦ channel.refusedEpoch = Math.max(channel.refusedEpoch, epoch); ¦
             Inbox          ¦ channel.queue.clear();                                    ¦
             InChannel      ¦ dataConsumed += bytes;                                    ¦ controlConsumed += bytes;

@@ -64,7 +64,7 @@ final class StreamMutants {
                     ""),
             new Mutant(
                     "an epoch does not reach the operators",
-                    "worker/Stage",
+                    "worker/ExchangeStage",
                     "case Item.Epoch(var time) -> head.epoch(time);",
                     "case Item.Epoch(var time) -> {}"),
             new Mutant(
@@ -74,7 +74,7 @@ final class StreamMutants {
                     "open(partition.name(), Optional.of(partition.position()));"),
             new Mutant(
                     "a partition that is over is not handed on",
-                    "worker/Partitions",
+                    "worker/PartitionReaders",
                     "return Optional.ofNullable(finished.remove(name));",
                     "return Optional.empty();"));
 
@@ -97,7 +97,7 @@ final class StreamMutants {
                     ""),
             new Mutant(
                     "a group that is frozen changes all the same",
-                    "operator/GroupTable",
+                    "operator/KeyGroupHashTable",
                     "values = values.clone();",
                     ""),
             new Mutant(
@@ -112,7 +112,7 @@ final class StreamMutants {
                     "resting[group] = null;"),
             new Mutant(
                     "what kept snapshots refer to goes with one that is retired",
-                    "control/SnapshotEntries",
+                    "control/SnapshotTransitions",
                     "garbage.removeAll(kept.objects())",
                     "kept.parts().forEach(part -> garbage.remove(part.object()))"),
             new Mutant(
@@ -206,7 +206,7 @@ final class StreamMutants {
                     "(int) ((size - 1 - offset - done) / chunkBytes)"),
             new Mutant(
                     "a put is stored before it is sealed",
-                    "snapshot/OngoingPut",
+                    "snapshot/OngoingUpload",
                     "if (outcome instanceof Outcome.Ok) {\n            goOn();",
                     "if (outcome instanceof Outcome.Ok) {\n            end(outcome);"));
 
@@ -256,14 +256,14 @@ final class StreamMutants {
     /** Found by whole jobs whose nodes hear of a decision at different times: any latency that varies will do. */
     static final List<Mutant> OF_ENDS = List.of(new Mutant(
             "a job is complete before all have shown what is committed",
-            "control/NextDecision",
+            "control/DecisionPolicy",
             "return heard.haveShown(last)",
             "return true"));
 
     /** Found where senders of one intake are idle, and end. */
     static final List<Mutant> OF_INTAKES = List.of(new Mutant(
             "time ends before who is idle has ended",
-            "exchange/Input",
+            "exchange/InputChannel",
             "&& !isJoining && !isAtEnd();",
             "&& !isJoining;"));
 
@@ -290,14 +290,17 @@ final class StreamMutants {
                     "Math.min(time, Long.MAX_VALUE - 1)"),
             new Mutant(
                     "what has finished since the last snapshot is not read again",
-                    "control/Partitions",
+                    "control/PartitionTable",
                     "if (!wanted.contains(new PartitionId(name, partition))) {",
                     "if (false) {"),
             new Mutant(
-                    "a job that reads on finds no new partitions", "control/Partitions", "source.closed = false;", ""),
+                    "a job that reads on finds no new partitions",
+                    "control/PartitionTable",
+                    "source.closed = false;",
+                    ""),
             new Mutant(
                     "snapshots do not have where partitions ended",
-                    "worker/Partitions",
+                    "worker/PartitionReaders",
                     "var positions = new TreeMap<>(finished);",
                     "var positions = new TreeMap<String, Object>();"));
 

@@ -17,10 +17,10 @@ final class CargoSerializer extends TypeSerializer<Cargo> {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    private final SharedJob job;
+    private final PerProcessJob job;
     private transient @Nullable JobFrameCodec codec;
 
-    CargoSerializer(SharedJob job) {
+    CargoSerializer(PerProcessJob job) {
         this.job = job;
     }
 

@@ -11,9 +11,9 @@ final class CargoType extends TypeInformation<Cargo> {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    private final SharedJob job;
+    private final PerProcessJob job;
 
-    CargoType(SharedJob job) {
+    CargoType(PerProcessJob job) {
         this.job = job;
     }
 

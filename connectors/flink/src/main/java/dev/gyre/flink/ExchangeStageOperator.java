@@ -25,9 +25,9 @@ final class ExchangeStageOperator extends StageOperator<HostedExchange>
     @SuppressWarnings("rawtypes") // as Flink has it
     private final List<Input> inputs = new ArrayList<>();
 
-    private @Nullable GroupState groups;
+    private @Nullable KeyGroupState groups;
 
-    ExchangeStageOperator(StreamOperatorParameters<Cargo> parameters, SharedJob shared, int index) {
+    ExchangeStageOperator(StreamOperatorParameters<Cargo> parameters, PerProcessJob shared, int index) {
         super(
                 parameters,
                 shared,
@@ -45,7 +45,8 @@ final class ExchangeStageOperator extends StageOperator<HostedExchange>
 
     @Override
     void restore(HostedExchange made, HostedStage.Site site, StateInitializationContext context) {
-        var state = new GroupState(context.getKeyedStateStore(), this::setCurrentKey, site.assignment(), site.worker());
+        var state =
+                new KeyGroupState(context.getKeyedStateStore(), this::setCurrentKey, site.assignment(), site.worker());
         groups = state;
         made.restore(state, site);
         made.restoreTime(state.time());

@@ -38,14 +38,14 @@ public final class FlinkJobs {
      */
     private static final Duration ALIGNMENT_INTERVAL = Duration.ofMillis(200);
 
-    private final SharedJob shared;
+    private final PerProcessJob shared;
     private final Job job;
     private final StreamExecutionEnvironment environment;
     private final CargoType type;
     /** What sends by an edge. */
     private final TreeMap<Integer, Transformation<Cargo>> senders = new TreeMap<>();
 
-    private FlinkJobs(SharedJob shared, StreamExecutionEnvironment environment) {
+    private FlinkJobs(PerProcessJob shared, StreamExecutionEnvironment environment) {
         this.shared = shared;
         this.job = shared.job();
         this.environment = environment;
@@ -59,7 +59,7 @@ public final class FlinkJobs {
      * @throws IllegalArgumentException when the definition cannot travel, or Flink cannot run the job as the environment is: says why, and what to do
      */
     public static void add(JobDefinition definition, StreamExecutionEnvironment environment) {
-        var jobs = new FlinkJobs(SharedJob.of(definition), environment);
+        var jobs = new FlinkJobs(PerProcessJob.of(definition), environment);
         jobs.check();
         jobs.job.plan().stages().forEach(jobs::add);
     }
@@ -87,13 +87,14 @@ public final class FlinkJobs {
 
     private void add(Plan.StagePlan stage) {
         var operator = stage.root().part() instanceof Vertex.Part.Reads ? source(stage) : exchange(stage);
-        operator.setUid(Uids.of(job, stage));
+        operator.setUid(OperatorUids.of(job, stage));
         operator.setMaxParallelism(job.plan().groups());
         boolean hasExchange = false;
-        for (var edge : Edges.from(job.plan(), stage)) {
-            var sent = new SideOutputTransformation<>(operator, Edges.tag(edge.number(), shared));
+        for (var edge : StageSideOutputs.from(job.plan(), stage)) {
+            var sent = new SideOutputTransformation<>(operator, StageSideOutputs.tag(edge.number(), shared));
             senders.put(
-                    edge.number(), new PartitionTransformation<>(sent, edge.isLocal() ? toSame() : new ToReceiver()));
+                    edge.number(),
+                    new PartitionTransformation<>(sent, edge.isLocal() ? toSame() : new ReceiverPartitioner()));
             hasExchange |= !edge.isLocal();
         }
         if (stage.root().part() instanceof Vertex.Part.Reads && !hasExchange) {
@@ -101,7 +102,7 @@ public final class FlinkJobs {
         }
     }
 
-    /** To the subtask of the same number; never a part of a checkpoint, as with {@link ToReceiver}. */
+    /** To the subtask of the same number; never a part of a checkpoint, as with {@link ReceiverPartitioner}. */
     private static StreamPartitioner<Cargo> toSame() {
         var partitioner = new ForwardPartitioner<Cargo>();
         partitioner.disableUnalignedCheckpoints();
@@ -117,16 +118,16 @@ public final class FlinkJobs {
             times = times.withWatermarkAlignment(job.name(), Duration.ofNanos(drift), ALIGNMENT_INTERVAL);
         }
         var read = environment.fromSource(new PartitionSource(shared, stage.index()), times, name, type);
-        read.uid(Uids.ofSource(job, stage));
+        read.uid(OperatorUids.ofSource(job, stage));
         read.getTransformation().setMaxParallelism(job.plan().groups());
-        return read.transform("behind " + name, type, new StageFactory(shared, stage.index()))
+        return read.transform("behind " + name, type, new StageOperatorFactory(shared, stage.index()))
                 .getTransformation();
     }
 
     private Transformation<Cargo> exchange(Plan.StagePlan stage) {
         var operator = new KeyedMultipleInputTransformation<>(
                 stage.root().name(),
-                new StageFactory(shared, stage.index()),
+                new StageOperatorFactory(shared, stage.index()),
                 type,
                 environment.getParallelism(),
                 Types.INT);
@@ -141,9 +142,9 @@ public final class FlinkJobs {
      * Subtasks that exchange nothing would be restarted by Flink one by one. The writers of a sink begin each generation of a job together, as one cleans up what earlier generations have left: so there is an exchange by which nothing ever goes.
      */
     private void restartTogether(Transformation<Cargo> operator) {
-        var nothing =
-                new SideOutputTransformation<>(operator, Edges.tag(job.plan().edges(), shared));
-        new DataStream<>(environment, new PartitionTransformation<>(nothing, new ToReceiver()))
+        var nothing = new SideOutputTransformation<>(
+                operator, StageSideOutputs.tag(job.plan().edges(), shared));
+        new DataStream<>(environment, new PartitionTransformation<>(nothing, new ReceiverPartitioner()))
                 .sinkTo(new DiscardingSink<>())
                 .name("together")
                 .uid(job.name() + "/together " + operator.getId());

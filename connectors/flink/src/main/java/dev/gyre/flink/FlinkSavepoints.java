@@ -36,9 +36,9 @@ public final class FlinkSavepoints {
     public static void add(
             JobDefinition definition, Path folder, String savepoint, StreamExecutionEnvironment environment) {
 
-        var shared = SharedJob.of(definition);
+        var shared = PerProcessJob.of(definition);
         var job = shared.job();
-        var stored = new StoredJob(shared, folder.toAbsolutePath().toString());
+        var stored = new JobWithSavepoint(shared, folder.toAbsolutePath().toString());
         var snapshot = job.startingFrom(folder).savepoint().orElseThrow().snapshot();
         // With its number, so that the numbers of later checkpoints, and of files that sinks name by them, go on.
         var writer = SavepointWriter.newSavepoint(
@@ -54,29 +54,35 @@ public final class FlinkSavepoints {
     }
 
     private static void addSource(
-            SavepointWriter writer, StoredJob stored, Plan.StagePlan stage, StreamExecutionEnvironment environment) {
+            SavepointWriter writer,
+            JobWithSavepoint stored,
+            Plan.StagePlan stage,
+            StreamExecutionEnvironment environment) {
         Job job = stored.job();
         var positions = OperatorTransformation.bootstrapWith(environment.fromData(0L))
                 .setMaxParallelism(job.plan().groups())
-                .transform(new ListBootstrap(stored, stage.index(), ListBootstrap.Kind.POSITIONS));
-        writer.withOperator(OperatorIdentifier.forUid(Uids.ofSource(job, stage)), positions);
-        if (StoredJob.sinks(stage.root()).isEmpty()) {
+                .transform(new OperatorStateBootstrap(stored, stage.index(), OperatorStateBootstrap.Kind.POSITIONS));
+        writer.withOperator(OperatorIdentifier.forUid(OperatorUids.ofSource(job, stage)), positions);
+        if (JobWithSavepoint.sinks(stage.root()).isEmpty()) {
             return;
         }
         var prepared = OperatorTransformation.bootstrapWith(environment.fromData(0L))
                 .setMaxParallelism(job.plan().groups())
-                .transform(new ListBootstrap(stored, stage.index(), ListBootstrap.Kind.PREPARED));
-        writer.withOperator(OperatorIdentifier.forUid(Uids.of(job, stage)), prepared);
+                .transform(new OperatorStateBootstrap(stored, stage.index(), OperatorStateBootstrap.Kind.PREPARED));
+        writer.withOperator(OperatorIdentifier.forUid(OperatorUids.of(job, stage)), prepared);
     }
 
     private static void addGroups(
-            SavepointWriter writer, StoredJob stored, Plan.StagePlan stage, StreamExecutionEnvironment environment) {
+            SavepointWriter writer,
+            JobWithSavepoint stored,
+            Plan.StagePlan stage,
+            StreamExecutionEnvironment environment) {
         int groups = stored.job().plan().groups();
-        int[] keys = GroupKeys.of(groups);
+        int[] keys = KeyGroupMapping.of(groups);
         var states = OperatorTransformation.bootstrapWith(environment.fromSequence(0, groups - 1L))
                 .setMaxParallelism(groups)
                 .keyBy(group -> keys[group.intValue()], Types.INT)
-                .transform(new GroupBootstrap(stored, stage.index()));
-        writer.withOperator(OperatorIdentifier.forUid(Uids.of(stored.job(), stage)), states);
+                .transform(new KeyedStateBootstrap(stored, stage.index()));
+        writer.withOperator(OperatorIdentifier.forUid(OperatorUids.of(stored.job(), stage)), states);
     }
 }

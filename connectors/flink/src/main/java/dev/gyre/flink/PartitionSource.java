@@ -18,11 +18,11 @@ final class PartitionSource
     @Serial
     private static final long serialVersionUID = 1L;
 
-    private final SharedJob job;
+    private final PerProcessJob job;
     private final int stage;
 
     /** @param stage the number of the stage that begins with it */
-    PartitionSource(SharedJob job, int stage) {
+    PartitionSource(PerProcessJob job, int stage) {
         this.job = job;
         this.stage = stage;
     }

@@ -21,7 +21,7 @@ record PartitionSplit(String name, Optional<Object> position, boolean isFinished
     }
 
     /** Writes splits by the types of the job. */
-    record Serializer(SharedJob job) implements SimpleVersionedSerializer<PartitionSplit> {
+    record Serializer(PerProcessJob job) implements SimpleVersionedSerializer<PartitionSplit> {
         private static final int VERSION = 1;
 
         @Override

@@ -20,7 +20,7 @@ final class SourceStageOperator extends StageOperator<HostedSource>
 
     private boolean isWakeDue;
 
-    SourceStageOperator(StreamOperatorParameters<Cargo> parameters, SharedJob shared, int index) {
+    SourceStageOperator(StreamOperatorParameters<Cargo> parameters, PerProcessJob shared, int index) {
         super(parameters, shared, index, 1);
     }
 

@@ -50,7 +50,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     private boolean isFlushDue;
     private boolean isFinished;
 
-    StageOperator(StreamOperatorParameters<Cargo> parameters, SharedJob shared, int index, int inputs) {
+    StageOperator(StreamOperatorParameters<Cargo> parameters, PerProcessJob shared, int index, int inputs) {
         super(parameters, inputs);
         job = shared.job();
         plan = job.plan().stages().get(index);
@@ -58,7 +58,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         var configuration = parameters.getContainingTask().getJobConfiguration();
         hasLastCheckpoint = CheckpointingOptions.isCheckpointingEnabled(configuration)
                 && configuration.get(CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH);
-        Edges.from(job.plan(), plan).forEach(edge -> outputs.put(edge.number(), Edges.tag(edge.number(), shared)));
+        StageSideOutputs.from(job.plan(), plan)
+                .forEach(edge -> outputs.put(edge.number(), StageSideOutputs.tag(edge.number(), shared)));
     }
 
     /** Makes the stage of this subtask. */

@@ -107,7 +107,7 @@ class PartitionEnumeratorTest {
         var enumerator = started(SharedPartitions.NONE);
         comes(enumerator, 1, A_AT_7);
         var serializer = new SharedPartitions.Serializer(
-                new PartitionSplit.Serializer(SharedJob.of(() -> Sample.WORDS.job("open", "out"))));
+                new PartitionSplit.Serializer(PerProcessJob.of(() -> Sample.WORDS.job("open", "out"))));
 
         var kept = serializer.deserialize(1, serializer.serialize(enumerator.snapshotState(1)));
         readers.clear();

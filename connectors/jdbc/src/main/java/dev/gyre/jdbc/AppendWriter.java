@@ -22,7 +22,7 @@ final class AppendWriter<T> implements Sink.Writer<T> {
 
     private final RowWriter<T> table;
     private final CommitTable commits;
-    private final Session session;
+    private final ConnectionThread session;
     private final String name = UUID.randomUUID().toString();
     private final RowBuffer rows = new RowBuffer();
     private final TreeMap<Long, Batch> prepared = new TreeMap<>();
@@ -59,7 +59,7 @@ final class AppendWriter<T> implements Sink.Writer<T> {
     AppendWriter(DataSource database, RowWriter<T> table, Sink.Context context) {
         this.table = table;
         this.commits = CommitTable.beside(table.table());
-        this.session = new Session(database, table.table(), true);
+        this.session = new ConnectionThread(database, table.table(), true);
         this.made = session.run(connection -> {
             commits.make(connection);
             table.check(connection);
@@ -122,10 +122,10 @@ final class AppendWriter<T> implements Sink.Writer<T> {
     @Override
     public boolean hasShown() {
         if (made.isDone()) {
-            Session.result(made);
+            ConnectionThread.result(made);
         }
         while (!writing.isEmpty() && writing.element().done().isDone()) {
-            Session.result(writing.element().done());
+            ConnectionThread.result(writing.element().done());
             writing.remove();
         }
         return made.isDone() && writing.isEmpty();

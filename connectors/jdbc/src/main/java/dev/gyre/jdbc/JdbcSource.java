@@ -1,6 +1,6 @@
 package dev.gyre.jdbc;
 
-import dev.gyre.jdbc.RangeReader.How;
+import dev.gyre.jdbc.PartitionRowReader.How;
 import dev.gyre.stream.api.Source;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -121,9 +121,9 @@ public final class JdbcSource<T> implements Source<T> {
     /** {@inheritDoc} @throws dev.gyre.stream.api.PermanentFailure when the position is that of another table, column or number of partitions */
     @Override
     public Partition<T> open(String name, Optional<Object> position) {
-        var begin = new TablePosition(how.column(), how.partitions(), RangeReader.NOTHING);
+        var begin = new TablePosition(how.column(), how.partitions(), PartitionRowReader.NOTHING);
         var place = position.map(kept -> begin.from(kept, how.table())).orElse(begin);
-        var reader = new RangeReader<>(how, Integer.parseInt(name), System::nanoTime);
-        return new TablePartition<>(new Session(database, how.table(), false), reader, place);
+        var reader = new PartitionRowReader<>(how, Integer.parseInt(name), System::nanoTime);
+        return new TablePartition<>(new ConnectionThread(database, how.table(), false), reader, place);
     }
 }

@@ -49,7 +49,7 @@ record RowWriter<T>(TableName table, List<Column<T>> keys, List<Column<T>> other
     List<@Nullable Object> row(T value) {
         var row = new ArrayList<@Nullable Object>(keys.size() + others.size());
         for (var column : keys) {
-            var part = Values.of(column.name(), column.value().apply(value));
+            var part = ColumnValues.of(column.name(), column.value().apply(value));
             if (part == null) {
                 throw new IllegalArgumentException(
                         "column \"" + column.name() + "\" of " + table + " is a part of the key, and is given null");
@@ -57,7 +57,7 @@ record RowWriter<T>(TableName table, List<Column<T>> keys, List<Column<T>> other
             row.add(part);
         }
         for (var column : others) {
-            row.add(Values.of(column.name(), column.value().apply(value)));
+            row.add(ColumnValues.of(column.name(), column.value().apply(value)));
         }
         return row;
     }
@@ -87,7 +87,7 @@ record RowWriter<T>(TableName table, List<Column<T>> keys, List<Column<T>> other
         var all = Stream.concat(keyNames.stream(), otherNames.stream()).toList();
         var insert = "INSERT INTO " + name + " (" + String.join(", ", all) + ") VALUES ("
                 + String.join(", ", Collections.nCopies(all.size(), "?")) + ")";
-        return keys.isEmpty() ? insert : Dialect.of(connection).upsert(name, keyNames, otherNames, insert);
+        return keys.isEmpty() ? insert : UpsertDialect.of(connection).upsert(name, keyNames, otherNames, insert);
     }
 
     /** Finds out whether there are such a table and such columns, as far as the database tells without a row. */
@@ -109,7 +109,7 @@ record RowWriter<T>(TableName table, List<Column<T>> keys, List<Column<T>> other
      * @throws PermanentFailure when the database refuses one: names it
      */
     void write(Connection connection, Iterable<List<@Nullable Object>> rows) throws SQLException {
-        boolean hasUuids = Dialect.hasUuids(connection);
+        boolean hasUuids = UpsertDialect.hasUuids(connection);
         try (var prepared = connection.prepareStatement(sql(connection))) {
             int waiting = 0;
             for (var row : rows) {
@@ -154,7 +154,7 @@ record RowWriter<T>(TableName table, List<Column<T>> keys, List<Column<T>> other
     private static void bind(PreparedStatement prepared, List<@Nullable Object> row, boolean hasUuids)
             throws SQLException {
         for (int i = 0; i < row.size(); i++) {
-            Values.bind(prepared, i + 1, row.get(i), hasUuids);
+            ColumnValues.bind(prepared, i + 1, row.get(i), hasUuids);
         }
     }
 
@@ -162,7 +162,7 @@ record RowWriter<T>(TableName table, List<Column<T>> keys, List<Column<T>> other
         var columns = columns();
         var text = new ArrayList<String>();
         for (int i = 0; i < row.size(); i++) {
-            text.add(columns.get(i).name() + " = " + Values.shown(row.get(i)));
+            text.add(columns.get(i).name() + " = " + ColumnValues.shown(row.get(i)));
         }
         return String.join(", ", text);
     }

@@ -1,6 +1,6 @@
 package dev.gyre.jdbc;
 
-import dev.gyre.jdbc.RangeReader.Piece;
+import dev.gyre.jdbc.PartitionRowReader.Piece;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Hands out what a {@link RangeReader} has read, while that reads the next piece. */
+/** Hands out what a {@link PartitionRowReader} has read, while that reads the next piece. */
 final class TablePartition<T> implements Source.Partition<T> {
     /** Until a query is asked after again: what a quick one takes. */
     private static final Polled SOON = Polled.later(Duration.ofMillis(1));
 
-    private final Session session;
-    private final RangeReader<T> reader;
+    private final ConnectionThread session;
+    private final PartitionRowReader<T> reader;
     private final TablePosition place;
     /** All rows up to here have been emitted. */
     private long read;
@@ -24,7 +24,7 @@ final class TablePartition<T> implements Source.Partition<T> {
     private int next;
     private @Nullable Future<Piece<T>> reading;
 
-    TablePartition(Session session, RangeReader<T> reader, TablePosition place) {
+    TablePartition(ConnectionThread session, PartitionRowReader<T> reader, TablePosition place) {
         this.session = session;
         this.reader = reader;
         this.place = place;
@@ -61,7 +61,7 @@ final class TablePartition<T> implements Source.Partition<T> {
             return SOON;
         }
         reading = null;
-        piece = Session.result(asked);
+        piece = ConnectionThread.result(asked);
         next = 0;
         if (!piece.rows().isEmpty()) {
             readBehind(piece);

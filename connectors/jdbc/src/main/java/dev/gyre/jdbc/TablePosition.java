@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * How far a partition is read, and of what: with another column or another number of partitions its rows would be others.
  *
- * @param read the value of the rising column up to which all rows have been emitted, or {@link RangeReader#NOTHING}
+ * @param read the value of the rising column up to which all rows have been emitted, or {@link PartitionRowReader#NOTHING}
  */
 record TablePosition(String column, int partitions, long read) {
     TablePosition at(long value) {

@@ -23,7 +23,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     private static final int MAX_ROWS = 10_000;
 
     private final RowWriter<T> table;
-    private final Session session;
+    private final ConnectionThread session;
     private final Queue<Future<?>> leftBehind;
     private LinkedHashMap<List<Object>, List<@Nullable Object>> next = new LinkedHashMap<>();
     /** The batch on its way, if it is not there yet; batches have numbers. */
@@ -36,7 +36,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     /** @param leftBehind what writers of this sink had on its way when they were closed: this one begins behind that */
     UpsertWriter(DataSource database, RowWriter<T> table, Queue<Future<?>> leftBehind) {
         this.table = table;
-        this.session = new Session(database, table.table(), false);
+        this.session = new ConnectionThread(database, table.table(), false);
         this.leftBehind = leftBehind;
         var before = List.copyOf(leftBehind);
         this.sending = session.run(connection -> {
@@ -50,7 +50,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     /** Waits for the end of a batch, whichever it is. */
     private static void await(Future<?> one) {
         try {
-            Session.result(one);
+            ConnectionThread.result(one);
         } catch (RuntimeException e) {
             log.debug("a batch of an older writer has failed, and is written again from a snapshot", e);
         }
@@ -68,7 +68,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
         if (!sending.isDone()) {
             return;
         }
-        Session.result(sending);
+        ConnectionThread.result(sending);
         if (!next.isEmpty()) {
             var rows = next.values();
             next = new LinkedHashMap<>();

@@ -47,7 +47,7 @@ public final class KafkaSink<T> implements Sink<T> {
     private final Supplier<? extends Function<? super T, ProducerRecord<byte[], byte[]>>> makers;
 
     /** What does not depend on the type of records. */
-    private record Settings(Brokers brokers, String topic, String prefix, boolean isExact, Unknown unknown) {
+    private record Settings(ClientProperties brokers, String topic, String prefix, boolean isExact, Unknown unknown) {
         int maxBytes() {
             var set = brokers.properties().get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG);
             return set == null ? MAX_REQUEST_SIZE : Integer.parseInt(set.toString());
@@ -117,7 +117,7 @@ public final class KafkaSink<T> implements Sink<T> {
     }
 
     private static Settings settings(String servers, String topic) {
-        return new Settings(Brokers.at(servers), topic, "gyre-" + topic, true, Unknown.REFUSE);
+        return new Settings(ClientProperties.at(servers), topic, "gyre-" + topic, true, Unknown.REFUSE);
     }
 
     /** The same sink, which writes at once: for who cares about milliseconds, and not about a record that comes twice after a failure. */
@@ -149,17 +149,17 @@ public final class KafkaSink<T> implements Sink<T> {
     public Writer<T> open(Context context) {
         var left = new ArrayList<Batch>();
         context.prepared().forEach(one -> left.addAll(Batch.ofState(one)));
-        var maker = new RecordMaker<T>(makers.get(), settings.maxBytes());
+        var maker = new RecordEncoder<T>(makers.get(), settings.maxBytes());
         return settings.isExact ? transactional(maker, left) : direct(maker, left);
     }
 
-    private Writer<T> transactional(RecordMaker<T> maker, List<Batch> left) {
+    private Writer<T> transactional(RecordEncoder<T> maker, List<Batch> left) {
         var name = settings.prefix + "-" + Uuid.randomUuid();
-        var committer = new Committer(settings.brokers, settings.topic, name, settings.unknown, left);
+        var committer = new TransactionCommitter(settings.brokers, settings.topic, name, settings.unknown, left);
         return new TransactionalWriter<>(maker, settings.topic, name, committer);
     }
 
-    private Writer<T> direct(RecordMaker<T> maker, List<Batch> left) {
-        return new DirectWriter<>(maker, settings.topic, new Sender(settings.brokers), left);
+    private Writer<T> direct(RecordEncoder<T> maker, List<Batch> left) {
+        return new AtLeastOnceWriter<>(maker, settings.topic, new ProducerThread(settings.brokers), left);
     }
 }

@@ -47,32 +47,36 @@ public final class KafkaSource<T> implements Source<T> {
             ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, "call values(…) or records(…)");
 
     private final Settings settings;
-    private final Supplier<Decoder<T>> decoders;
-    private final TopicList topics;
+    private final Supplier<RecordDecoder<T>> decoders;
+    private final PartitionLister topics;
     /** Of each worker's thread. */
-    private final ConcurrentHashMap<Thread, Fetcher> fetchers = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Thread, ConsumerThread> fetchers = new ConcurrentHashMap<>();
 
     /** What does not depend on the type of records. */
     private record Settings(
-            Brokers brokers, TopicList.Topics topics, StartFinder starts, Duration listedEvery, boolean hasGroup) {
-        Settings with(Brokers other) {
+            ClientProperties brokers,
+            PartitionLister.Topics topics,
+            StartOffsetFinder starts,
+            Duration listedEvery,
+            boolean hasGroup) {
+        Settings with(ClientProperties other) {
             return new Settings(other, topics, starts, listedEvery, hasGroup);
         }
 
-        Settings with(StartFinder other) {
+        Settings with(StartOffsetFinder other) {
             return new Settings(brokers, topics, other, listedEvery, hasGroup);
         }
     }
 
-    private KafkaSource(Settings settings, Supplier<Decoder<T>> decoders) {
+    private KafkaSource(Settings settings, Supplier<RecordDecoder<T>> decoders) {
         this.settings = settings;
         this.decoders = decoders;
-        this.topics = new TopicList(settings.brokers, settings.topics);
+        this.topics = new PartitionLister(settings.brokers, settings.topics);
     }
 
-    private static KafkaSource<byte[]> of(String servers, TopicList.Topics topics) {
-        var starts = new StartFinder(Start.earliest(), Optional.empty());
-        var settings = new Settings(Brokers.at(servers), topics, starts, Duration.ofSeconds(30), false);
+    private static KafkaSource<byte[]> of(String servers, PartitionLister.Topics topics) {
+        var starts = new StartOffsetFinder(Start.earliest(), Optional.empty());
+        var settings = new Settings(ClientProperties.at(servers), topics, starts, Duration.ofSeconds(30), false);
         return new KafkaSource<>(settings, () -> ConsumerRecord::value);
     }
 
@@ -86,12 +90,12 @@ public final class KafkaSource<T> implements Source<T> {
         if (names.length == 0) {
             throw new IllegalArgumentException("a source reads one topic or more: name them");
         }
-        return of(servers, new TopicList.Topics.Named(List.of(names)));
+        return of(servers, new PartitionLister.Topics.Named(List.of(names)));
     }
 
     /** As {@link #topics}, of all topics whose whole names match a pattern, now or later. */
     public static KafkaSource<byte[]> topicsLike(String servers, Pattern names) {
-        return of(servers, new TopicList.Topics.Matching(names));
+        return of(servers, new PartitionLister.Topics.Matching(names));
     }
 
     /**
@@ -163,14 +167,15 @@ public final class KafkaSource<T> implements Source<T> {
 
     /** Where partitions are read from of which the job has no position; {@link Start#earliest} without this. */
     public KafkaSource<T> from(Start start) {
-        return new KafkaSource<>(settings.with(new StartFinder(start, settings.starts.ifGone())), decoders);
+        return new KafkaSource<>(settings.with(new StartOffsetFinder(start, settings.starts.ifGone())), decoders);
     }
 
     /**
      * Where to go on when a position is not there any more, since the brokers have deleted what was there or the topic was made anew. Records may be left out then, or read twice, which the log tells. Without this, the job ends.
      */
     public KafkaSource<T> ifGone(Start start) {
-        return new KafkaSource<>(settings.with(new StartFinder(settings.starts.start(), Optional.of(start))), decoders);
+        return new KafkaSource<>(
+                settings.with(new StartOffsetFinder(settings.starts.start(), Optional.of(start))), decoders);
     }
 
     /** Tells a consumer group how far the job has read, whenever a snapshot is committed: for tools that show lag. No other consumer may be in that group. */
@@ -216,14 +221,14 @@ public final class KafkaSource<T> implements Source<T> {
 
     @Override
     public Partition<T> open(String name, Optional<Object> position) {
-        var partition = TopicList.partition(name);
-        var feed = new Feed(partition, offset(partition, position));
+        var partition = PartitionLister.partition(name);
+        var feed = new FetchQueue(partition, offset(partition, position));
         var decoder = decoders.get();
-        return new TopicReader<T>(feed, read(feed), decoder, settings.hasGroup);
+        return new TopicPartitionReader<T>(feed, read(feed), decoder, settings.hasGroup);
     }
 
     private long offset(TopicPartition partition, Optional<Object> position) {
-        return switch (position.orElseGet(() -> StartFinder.unknown(settings.starts.start()))) {
+        return switch (position.orElseGet(() -> StartOffsetFinder.unknown(settings.starts.start()))) {
             case Long offset -> offset;
             case Object other ->
                 throw new IllegalArgumentException(other + " is no offset in " + partition
@@ -232,13 +237,13 @@ public final class KafkaSource<T> implements Source<T> {
     }
 
     /** All partitions that are opened on a thread are read by one consumer: so there is one for each worker. */
-    private Fetcher read(Feed feed) {
-        fetchers.values().removeIf(Fetcher::isOver);
+    private ConsumerThread read(FetchQueue feed) {
+        fetchers.values().removeIf(ConsumerThread::isOver);
         return fetchers.compute(Thread.currentThread(), (worker, there) -> {
             if (there != null && there.open(feed)) {
                 return there;
             }
-            var made = new Fetcher(settings.brokers, settings.starts);
+            var made = new ConsumerThread(settings.brokers, settings.starts);
             made.open(feed);
             made.start();
             return made;

@@ -34,13 +34,13 @@ import org.slf4j.LoggerFactory;
 final class Ledger implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Ledger.class);
 
-    private static final Duration ANSWER = Duration.ofMillis(Brokers.ANSWER_MILLIS);
+    private static final Duration ANSWER = Duration.ofMillis(ClientProperties.ANSWER_MILLIS);
 
     /** For the connections to end: nothing is under way that matters. */
     private static final Duration GOODBYE = Duration.ofMillis(500);
 
     private final String name;
-    private final Brokers brokers;
+    private final ClientProperties brokers;
     private final TopicPartition place;
     private final KafkaProducer<byte[], byte[]> producer;
     /** Of the group, which it never joins: it asks. */
@@ -52,7 +52,7 @@ final class Ledger implements AutoCloseable {
     private record Refused(ProducerRecord<byte[], byte[]> record, Exception why) {}
 
     /** @param topic where the mark is: it belongs to the first partition, as an offset needs one that is there */
-    private Ledger(String name, Brokers brokers, String topic) {
+    private Ledger(String name, ClientProperties brokers, String topic) {
         this.name = name;
         this.brokers = brokers;
         this.place = new TopicPartition(topic, 0);
@@ -64,12 +64,12 @@ final class Ledger implements AutoCloseable {
     }
 
     /** A new one. Its mark is there before the first batch, so that one which is missing later has been deleted. */
-    static Ledger begin(String name, Brokers brokers, String topic) {
+    static Ledger begin(String name, ClientProperties brokers, String topic) {
         return open(new Ledger(name, brokers, topic), true);
     }
 
     /** One that another writer has begun. */
-    static Ledger resume(String name, Brokers brokers, String topic) {
+    static Ledger resume(String name, ClientProperties brokers, String topic) {
         return open(new Ledger(name, brokers, topic), false);
     }
 
@@ -87,7 +87,8 @@ final class Ledger implements AutoCloseable {
             ledger.close();
             throw e instanceof InterruptException
                     ? e
-                    : Failures.of("topic \"" + ledger.place.topic() + "\" cannot be written", ledger.brokers, e);
+                    : FailureClassifier.of(
+                            "topic \"" + ledger.place.topic() + "\" cannot be written", ledger.brokers, e);
         }
     }
 
@@ -143,11 +144,12 @@ final class Ledger implements AutoCloseable {
             abort();
             var first = refused.poll();
             throw first == null
-                    ? Failures.of(
+                    ? FailureClassifier.of(
                             batch.records() + " records for topic \"" + batch.topic() + "\" cannot be written",
                             brokers,
                             e)
-                    : Failures.of(Failures.name(first.record) + " cannot be written", brokers, first.why);
+                    : FailureClassifier.of(
+                            FailureClassifier.name(first.record) + " cannot be written", brokers, first.why);
         }
     }
 

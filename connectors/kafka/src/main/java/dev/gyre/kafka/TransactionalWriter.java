@@ -21,10 +21,10 @@ final class TransactionalWriter<T> implements Sink.Writer<T> {
 
     private static final long SLOWLY_NANOS = 20_000_000;
 
-    private final RecordMaker<T> maker;
+    private final RecordEncoder<T> maker;
     private final String topic;
     private final String ledger;
-    private final Committer committer;
+    private final TransactionCommitter committer;
     private final PackedRecords packed = new PackedRecords();
     /** What is prepared and not committed, by snapshot. */
     private final TreeMap<Long, Batch> prepared = new TreeMap<>();
@@ -34,7 +34,7 @@ final class TransactionalWriter<T> implements Sink.Writer<T> {
     private long tookNanos;
 
     /** @param ledger the name of the committer's own */
-    TransactionalWriter(RecordMaker<T> maker, String topic, String ledger, Committer committer) {
+    TransactionalWriter(RecordEncoder<T> maker, String topic, String ledger, TransactionCommitter committer) {
         this.maker = maker;
         this.topic = topic;
         this.ledger = ledger;

@@ -38,7 +38,7 @@ public final class CounterChecker {
         var checker = new CounterChecker();
         try {
             history.forEach(checker::take);
-            var acceptable = new SumRanges(checker.sum);
+            var acceptable = new PossibleSums(checker.sum);
             checker.unknownDeltas.forEach(acceptable::maybe);
             return checker.judge(acceptable);
         } catch (ArithmeticException overflow) {
@@ -64,7 +64,7 @@ public final class CounterChecker {
         }
     }
 
-    private CheckResult judge(SumRanges acceptable) {
+    private CheckResult judge(PossibleSums acceptable) {
         var errors = finalReads.stream()
                 .filter(read -> !acceptable.contains(value(read)))
                 .toList();
@@ -85,14 +85,14 @@ public final class CounterChecker {
                     + " tell whether the final reads are among them; no read lies beyond them all.";
             return new CheckResult(Validity.UNKNOWN, sentence, details);
         }
-        String sentence =
-                Phrases.count(finalReads.size(), "final read agrees", "final reads agree") + " with " + sums() + ".";
+        String sentence = ReportPhrases.count(finalReads.size(), "final read agrees", "final reads agree") + " with "
+                + sums() + ".";
         return new CheckResult(Validity.VALID, sentence, details);
     }
 
-    private String wrong(Operation<CounterInput, CounterOutput> read, SumRanges acceptable) {
+    private String wrong(Operation<CounterInput, CounterOutput> read, PossibleSums acceptable) {
         long value = value(read);
-        return "A final read shows " + value + " " + Phrases.where(read) + ", which does not agree with " + sums()
+        return "A final read shows " + value + " " + ReportPhrases.where(read) + ", which does not agree with " + sums()
                 + (unknownDeltas.isEmpty()
                         ? ""
                         : ": the acceptable value nearest to it is " + acceptable.nearest(value))

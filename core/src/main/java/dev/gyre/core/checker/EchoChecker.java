@@ -49,7 +49,7 @@ public final class EchoChecker {
             return new CheckResult(Validity.UNKNOWN, "No echo was answered, so there is nothing to judge.", details);
         }
         String sentence =
-                Phrases.count(acknowledged, "echo reply", "echo replies") + " checked: each equals its request.";
+                ReportPhrases.count(acknowledged, "echo reply", "echo replies") + " checked: each equals its request.";
         return new CheckResult(Validity.VALID, sentence, details);
     }
 
@@ -64,6 +64,6 @@ public final class EchoChecker {
             case Outcome.Failed<T>(RpcError error) -> "the node did not: " + error.getMessage();
             case Outcome.Unknown<T>(RpcError error) -> "the node did not: " + error.getMessage();
         };
-        return "Asked to echo " + mismatch.input() + ", " + answer + " " + Phrases.where(mismatch) + ".";
+        return "Asked to echo " + mismatch.input() + ", " + answer + " " + ReportPhrases.where(mismatch) + ".";
     }
 }

@@ -29,7 +29,9 @@ public final class ExactlyOnceChecker {
 
     /** What one read may show. */
     private record Judged(
-            Operation<CounterInput, CounterOutput> read, SumRanges acceptable, Optional<TotalExplanation> wrong) {}
+            Operation<CounterInput, CounterOutput> read,
+            PossibleSums acceptable,
+            Optional<WrongTotalExplanation> wrong) {}
 
     /**
      * Judges the history of one total. Without a final read that was answered, when there are adds, or when the sums do not fit in 64 bits, the verdict
@@ -68,21 +70,21 @@ public final class ExactlyOnceChecker {
             }
             if (add.isOk() && add.completedNanos() < read.invokedNanos()) {
                 required.add(add);
-                sum = Math.addExact(sum, TotalExplanation.delta(add));
+                sum = Math.addExact(sum, WrongTotalExplanation.delta(add));
             } else if (add.isOk() || add.isUnknown()) {
                 optional.add(add);
             } else {
                 failed.add(add);
             }
         }
-        var acceptable = new SumRanges(sum);
-        optional.forEach(add -> acceptable.maybe(TotalExplanation.delta(add)));
+        var acceptable = new PossibleSums(sum);
+        optional.forEach(add -> acceptable.maybe(WrongTotalExplanation.delta(add)));
         return new Judged(
                 read,
                 acceptable,
                 acceptable.contains(value(read))
                         ? Optional.empty()
-                        : Optional.of(TotalExplanation.of(
+                        : Optional.of(WrongTotalExplanation.of(
                                 value(read), isFinal(read), acceptable, required, optional, failed)));
     }
 
@@ -117,14 +119,14 @@ public final class ExactlyOnceChecker {
                             + " are what reads show; no read lies beyond them all.";
             return new CheckResult(Validity.UNKNOWN, sentence, details);
         }
-        String sentence = Phrases.count(reads.size(), "read counts", "reads count") + " each add exactly once, of "
-                + Phrases.count(adds.size(), "add", "adds") + ".";
+        String sentence = ReportPhrases.count(reads.size(), "read counts", "reads count")
+                + " each add exactly once, of " + ReportPhrases.count(adds.size(), "add", "adds") + ".";
         return new CheckResult(Validity.VALID, sentence, details);
     }
 
     private static String sentence(Judged judged) {
         return (isFinal(judged.read) ? "A final read shows " : "A read shows ") + value(judged.read) + " "
-                + Phrases.where(judged.read) + ", and "
+                + ReportPhrases.where(judged.read) + ", and "
                 + judged.wrong.orElseThrow().sentence();
     }
 

@@ -41,7 +41,7 @@ final class LinearizationReport<S, I, O> {
             case LINEARIZABLE ->
                 new CheckResult(
                         Validity.VALID,
-                        Phrases.count(certain.size(), "operation is", "operations are") + " linearizable.",
+                        ReportPhrases.count(certain.size(), "operation is", "operations are") + " linearizable.",
                         details);
             case IMPOSSIBLE -> {
                 addCounterexample(details);
@@ -120,7 +120,7 @@ final class LinearizationReport<S, I, O> {
     }
 
     private String name(Operation<I, O> operation) {
-        return model.describe(operation.input(), operation.outcome()) + " " + Phrases.where(operation);
+        return model.describe(operation.input(), operation.outcome()) + " " + ReportPhrases.where(operation);
     }
 
     private String shorten(S state) {

@@ -16,8 +16,8 @@ import java.util.List;
  * <ul>
  *   <li>What only reads is placed as soon as it fits: that leaves the state as it is and takes nothing from the others.
  *   <li>What has an unknown outcome is tried last, and one at a time of those with equal inputs ({@link
- *       PossibleOperations}). Nor is a configuration entered that differs from one seen only in having used up more of them
- *       ({@link ConfigurationSet}).
+ *       IndeterminateOperations}). Nor is a configuration entered that differs from one seen only in having used up more of them
+ *       ({@link VisitedConfigurations}).
  *   <li>Operations are numbered by return, so a set of them is a number below which all are placed, and a few above it:
  *       a configuration takes some tens of bytes, however long the history is.
  * </ul>
@@ -39,12 +39,12 @@ final class LinearizationSearch<S, I, O> {
     private final Model<S, I, O> model;
     private final SearchBudget budget;
     private final List<Operation<I, O>> certain;
-    private final PossibleOperations<I, O> possible;
+    private final IndeterminateOperations<I, O> possible;
     private final BitSet readOnly = new BitSet();
-    private final Timeline timeline;
+    private final CallReturnList timeline;
 
     private final Interner<S> states = new Interner<>();
-    private final ConfigurationSet seen = new ConfigurationSet();
+    private final VisitedConfigurations seen = new VisitedConfigurations();
     private long stateBytes;
     private long steps;
 
@@ -89,8 +89,8 @@ final class LinearizationSearch<S, I, O> {
         this.model = model;
         this.budget = budget;
         this.certain = certain;
-        this.possible = new PossibleOperations<>(unknown);
-        this.timeline = new Timeline(certain);
+        this.possible = new IndeterminateOperations<>(unknown);
+        this.timeline = new CallReturnList(certain);
         for (int i = 0; i < certain.size(); i++) {
             readOnly.set(i, model.isReadOnly(certain.get(i).input()));
         }
@@ -126,9 +126,9 @@ final class LinearizationSearch<S, I, O> {
     }
 
     private void placeReads() {
-        for (int at = timeline.first(); !Timeline.isReturn(at); at = timeline.after(at)) {
+        for (int at = timeline.first(); !CallReturnList.isReturn(at); at = timeline.after(at)) {
             steps++;
-            int operation = Timeline.operation(at);
+            int operation = CallReturnList.operation(at);
             if (readOnly.get(operation) && step(certain.get(operation)) != NO_STATE) {
                 placeCertain(operation, state);
             }
@@ -137,9 +137,9 @@ final class LinearizationSearch<S, I, O> {
 
     /** Places the next operation that fits, from where the last look ended. */
     private boolean placeNext() {
-        for (; !Timeline.isReturn(entry); entry = timeline.after(entry)) {
+        for (; !CallReturnList.isReturn(entry); entry = timeline.after(entry)) {
             steps++;
-            int operation = Timeline.operation(entry);
+            int operation = CallReturnList.operation(entry);
             int after = readOnly.get(operation) ? NO_STATE : step(certain.get(operation));
             if (after != NO_STATE) {
                 placeCertain(operation, after);
@@ -167,7 +167,7 @@ final class LinearizationSearch<S, I, O> {
             sharedDepth = Math.min(sharedDepth, depth);
             if (operation < 0) {
                 possible.unplace(~operation);
-                entry = Timeline.call(frontier) + 1;
+                entry = CallReturnList.call(frontier) + 1;
                 group = ~operation + 1;
                 return true;
             }
@@ -176,7 +176,7 @@ final class LinearizationSearch<S, I, O> {
             placedCount--;
             frontier = Math.min(frontier, operation);
             if (!readOnly.get(operation)) {
-                entry = timeline.after(Timeline.call(operation));
+                entry = timeline.after(CallReturnList.call(operation));
                 group = 0;
                 return true;
             }

@@ -34,8 +34,8 @@ public final class PerKey {
                     .add(withoutKey(operation));
         }
         var worst = Validity.VALID;
-        String sentence = Phrases.count(histories.size(), "key", "keys") + " checked with "
-                + Phrases.count(history.size(), "operation", "operations") + ": each is valid.";
+        String sentence = ReportPhrases.count(histories.size(), "key", "keys") + " checked with "
+                + ReportPhrases.count(history.size(), "operation", "operations") + ": each is valid.";
         var failures = new ArrayList<String>();
         var unknown = new ArrayList<String>();
         var results = new LinkedHashMap<String, Object>();

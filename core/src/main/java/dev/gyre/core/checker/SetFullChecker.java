@@ -43,13 +43,13 @@ public final class SetFullChecker {
                 .sorted(Comparator.comparingInt(Operation::index))
                 .toList();
         // Looked up for each element of each read; put in order, for iteration, once it is complete.
-        var byValue = new HashMap<Long, SetElement>();
+        var byValue = new HashMap<Long, SetElementHistory>();
         for (var operation : ordered) {
             if (operation.input() instanceof SetInput.Add(long value)) {
-                byValue.computeIfAbsent(value, SetElement::new).added(operation);
+                byValue.computeIfAbsent(value, SetElementHistory::new).added(operation);
             }
         }
-        var attempted = new TreeMap<>(byValue).values().toArray(SetElement[]::new);
+        var attempted = new TreeMap<>(byValue).values().toArray(SetElementHistory[]::new);
         int reads = 0;
         for (var operation : ordered) {
             if (operation.input() instanceof SetInput.Read
@@ -64,13 +64,14 @@ public final class SetFullChecker {
         return new SetFullReport(List.copyOf(new TreeMap<>(byValue).values()), reads).result();
     }
 
-    private static void present(Operation<SetInput, SetOutput> read, SetOutput output, Map<Long, SetElement> byValue) {
+    private static void present(
+            Operation<SetInput, SetOutput> read, SetOutput output, Map<Long, SetElementHistory> byValue) {
         if (!(output instanceof SetOutput.Elements elements)) {
             throw new IllegalArgumentException("the answer of a read is its elements, not " + output
                     + ": see operation " + read.index() + " of process " + read.process());
         }
         for (int i = 0; i < elements.size(); i++) {
-            byValue.computeIfAbsent(elements.get(i), SetElement::new).present(read);
+            byValue.computeIfAbsent(elements.get(i), SetElementHistory::new).present(read);
         }
     }
 }

@@ -18,24 +18,24 @@ final class SetFullReport {
     private static final List<String> QUANTILES = List.of("0", "0.5", "0.95", "0.99", "1");
 
     private final int reads;
-    private final List<SetElement> attempted;
-    private final List<SetElement> stable;
-    private final List<SetElement> lost;
-    private final List<SetElement> neverRead;
-    private final List<SetElement> stale;
-    private final List<SetElement> duplicated;
-    private final List<SetElement> unexpected;
+    private final List<SetElementHistory> attempted;
+    private final List<SetElementHistory> stable;
+    private final List<SetElementHistory> lost;
+    private final List<SetElementHistory> neverRead;
+    private final List<SetElementHistory> stale;
+    private final List<SetElementHistory> duplicated;
+    private final List<SetElementHistory> unexpected;
 
     /** Takes the elements in ascending order, and how many reads there were. */
-    SetFullReport(List<SetElement> elements, int reads) {
+    SetFullReport(List<SetElementHistory> elements, int reads) {
         this.reads = reads;
         attempted = filter(elements, element -> element.add != null);
-        stable = filter(attempted, element -> element.fate() == SetElement.Fate.STABLE);
-        lost = filter(attempted, element -> element.fate() == SetElement.Fate.LOST);
-        neverRead = filter(attempted, element -> element.fate() == SetElement.Fate.NEVER_READ);
+        stable = filter(attempted, element -> element.fate() == SetElementHistory.Fate.STABLE);
+        lost = filter(attempted, element -> element.fate() == SetElementHistory.Fate.LOST);
+        neverRead = filter(attempted, element -> element.fate() == SetElementHistory.Fate.NEVER_READ);
         stale = filter(stable, element -> element.stableLatencyMillis() > 0);
         duplicated = filter(elements, element -> element.duplicating != null);
-        unexpected = filter(elements, SetElement::isUnexpected);
+        unexpected = filter(elements, SetElementHistory::isUnexpected);
     }
 
     CheckResult result() {
@@ -47,8 +47,8 @@ final class SetFullReport {
             String why = reads == 0 ? "no read was answered" : "no read shows an element to stay";
             return new CheckResult(Validity.UNKNOWN, "Nothing can be judged: " + why + ".", details());
         }
-        String sentence = stable.size() + " of " + Phrases.count(attempted.size(), "element", "elements")
-                + " stayed visible in " + Phrases.count(reads, "read", "reads") + ", and none was lost.";
+        String sentence = stable.size() + " of " + ReportPhrases.count(attempted.size(), "element", "elements")
+                + " stayed visible in " + ReportPhrases.count(reads, "read", "reads") + ", and none was lost.";
         return new CheckResult(Validity.VALID, sentence, details());
     }
 
@@ -68,15 +68,17 @@ final class SetFullReport {
         details.put(
                 "stable-latencies",
                 quantiles(stable.stream()
-                        .mapToLong(SetElement::stableLatencyMillis)
+                        .mapToLong(SetElementHistory::stableLatencyMillis)
                         .toArray()));
         details.put(
                 "lost-latencies",
-                quantiles(lost.stream().mapToLong(SetElement::lostLatencyMillis).toArray()));
+                quantiles(lost.stream()
+                        .mapToLong(SetElementHistory::lostLatencyMillis)
+                        .toArray()));
         details.put(
                 "worst-stale",
                 stale.stream()
-                        .sorted(Comparator.comparingLong(SetElement::stableLatencyMillis)
+                        .sorted(Comparator.comparingLong(SetElementHistory::stableLatencyMillis)
                                 .reversed())
                         .limit(WORST_STALE_MAX)
                         .map(SetFullReport::describeStale)
@@ -84,11 +86,13 @@ final class SetFullReport {
         return details;
     }
 
-    private static List<SetElement> filter(List<SetElement> elements, Predicate<SetElement> wanted) {
+    private static List<SetElementHistory> filter(
+            List<SetElementHistory> elements, Predicate<SetElementHistory> wanted) {
         return elements.stream().filter(wanted).toList();
     }
 
-    private static void putElements(SequencedMap<String, Object> details, String key, List<SetElement> elements) {
+    private static void putElements(
+            SequencedMap<String, Object> details, String key, List<SetElementHistory> elements) {
         details.put(key, elements.stream().map(element -> element.value).toList());
         details.put(key + "-count", elements.size());
     }
@@ -106,7 +110,7 @@ final class SetFullReport {
         return result;
     }
 
-    private static SequencedMap<String, Object> describeStale(SetElement element) {
+    private static SequencedMap<String, Object> describeStale(SetElementHistory element) {
         var description = new LinkedHashMap<String, Object>();
         description.put("element", element.value);
         description.put("stable-latency", element.stableLatencyMillis());
@@ -122,11 +126,11 @@ final class SetFullReport {
             var present = element.lastPresent;
             return "Element " + element.value + " is lost: "
                     + (known.input() instanceof SetInput.Add ? "its add was acknowledged " : "a read shows it ")
-                    + Phrases.where(known)
+                    + ReportPhrases.where(known)
                     + (present == null || present.index() == known.index()
                             ? ""
-                            : ", a read still shows it " + Phrases.where(present))
-                    + ", but a later read misses it " + Phrases.where(Objects.requireNonNull(element.lastAbsent))
+                            : ", a read still shows it " + ReportPhrases.where(present))
+                    + ", but a later read misses it " + ReportPhrases.where(Objects.requireNonNull(element.lastAbsent))
                     + ", and none shows it after.";
         });
     }
@@ -138,11 +142,11 @@ final class SetFullReport {
             if (add == null) {
                 why = "which nobody added";
             } else if (add.isOk() || add.isUnknown()) {
-                why = "before its add began " + Phrases.where(add);
+                why = "before its add began " + ReportPhrases.where(add);
             } else {
-                why = "whose add failed " + Phrases.where(add);
+                why = "whose add failed " + ReportPhrases.where(add);
             }
-            return "A read " + Phrases.where(Objects.requireNonNull(element.firstPresent)) + " shows element "
+            return "A read " + ReportPhrases.where(Objects.requireNonNull(element.firstPresent)) + " shows element "
                     + element.value + ", " + why + ".";
         });
     }
@@ -150,7 +154,7 @@ final class SetFullReport {
     private Optional<String> duplicatedSentence() {
         return duplicated.stream()
                 .findFirst()
-                .map(element -> "A read " + Phrases.where(Objects.requireNonNull(element.duplicating))
+                .map(element -> "A read " + ReportPhrases.where(Objects.requireNonNull(element.duplicating))
                         + " holds element " + element.value + " " + element.copiesMax
                         + " times. Maelstrom's checker means to reject that, but never notices it, so it is allowed here"
                         + " too.");

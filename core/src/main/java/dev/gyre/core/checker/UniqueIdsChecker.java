@@ -58,7 +58,7 @@ public final class UniqueIdsChecker {
         if (acknowledged == 0) {
             return new CheckResult(Validity.UNKNOWN, "No id was given out, so there is nothing to judge.", details);
         }
-        String sentence = Phrases.count(acknowledged, "id", "ids") + " checked: none was given out twice.";
+        String sentence = ReportPhrases.count(acknowledged, "id", "ids") + " checked: none was given out twice.";
         return new CheckResult(Validity.VALID, sentence, details);
     }
 
@@ -84,8 +84,8 @@ public final class UniqueIdsChecker {
     private static <I> String sentence(List<List<Operation<I, JsonNode>>> repeated) {
         var soonest = Collections.min(
                 repeated, Comparator.comparingInt(same -> same.get(1).index()));
-        return "Id " + id(soonest.getFirst()) + " was given out twice: " + Phrases.where(soonest.getFirst()) + " and "
-                + Phrases.where(soonest.get(1)) + ".";
+        return "Id " + id(soonest.getFirst()) + " was given out twice: " + ReportPhrases.where(soonest.getFirst())
+                + " and " + ReportPhrases.where(soonest.get(1)) + ".";
     }
 
     private static <I> JsonNode id(Operation<I, JsonNode> operation) {

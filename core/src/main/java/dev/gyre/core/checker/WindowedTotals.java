@@ -57,7 +57,7 @@ public final class WindowedTotals {
                         if (before != null && !before.equals(total)) {
                             changed.add("Key " + operation.input().key() + ": the window from " + start
                                     + " is shown with " + before + " and with " + total + ", which a read "
-                                    + Phrases.where(operation) + " shows");
+                                    + ReportPhrases.where(operation) + " shows");
                         }
                     }));
         }

@@ -24,7 +24,7 @@ final class FlatRecordWriter {
     }
 
     /** Writes the line, or returns false with an unfinished one in the buffer. */
-    boolean write(Header header, PayloadType<?> type, FlatRecord plain, Object payload) {
+    boolean write(OutgoingHeader header, PayloadType<?> type, FlatRecord plain, Object payload) {
         out.write(SRC);
         boolean isPlain = out.writePlain(header.src());
         out.write(DEST);

@@ -27,9 +27,9 @@ public final class Json {
             .addModule(new ParameterNamesModule())
             .addModule(new Jdk8Module())
             .addModule(new JavaTimes())
-            .accessorNaming(new RecordNames())
+            .accessorNaming(new RecordFieldIntrospector())
             .annotationIntrospector(
-                    AnnotationIntrospector.pair(RequiredUnlessNullable.beforeJacksons(), new SealedComponents()))
+                    AnnotationIntrospector.pair(RequiredUnlessNullable.beforeJacksons(), new SealedTypeIntrospector()))
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * the work on a message. For one thread, but for {@link #useRoutes}.
  */
 public final class LineDecoder {
-    private final LineScanner scanner = new LineScanner();
+    private final EnvelopeScanner scanner = new EnvelopeScanner();
     private volatile Function<String, @Nullable PayloadTypes<?>> routes = type -> null;
 
     /**

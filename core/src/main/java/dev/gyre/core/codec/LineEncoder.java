@@ -43,7 +43,7 @@ public final class LineEncoder {
     public <M> void encode(
             String src, String dest, OptionalLong msgId, OptionalLong inReplyTo, M payload, PayloadTypes<M> types) {
         var type = types.of(payload);
-        var header = new Header(src, dest, msgId, inReplyTo);
+        var header = new OutgoingHeader(src, dest, msgId, inReplyTo);
         int before = buffer.size();
         var plain = type.plain();
         if (plain.isPresent() && plainWriter.write(header, type, plain.get(), payload)) {
@@ -60,7 +60,7 @@ public final class LineEncoder {
         }
     }
 
-    private void writeWithJackson(Header header, PayloadType<?> type, Object payload) throws IOException {
+    private void writeWithJackson(OutgoingHeader header, PayloadType<?> type, Object payload) throws IOException {
         generator.writeStartObject();
         generator.writeStringField("src", header.src());
         generator.writeStringField("dest", header.dest());

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param <M> the sealed interface
  */
 public final class PayloadTypes<M> {
-    private static final Cache MESSAGES = new Cache(SerializableTypes.OF_MESSAGES);
-    private static final Cache PARTS = new Cache(SerializableTypes.OF_PARTS);
+    private static final Cache MESSAGES = new Cache(RoundTripCheck.OF_MESSAGES);
+    private static final Cache PARTS = new Cache(RoundTripCheck.OF_PARTS);
 
     private final Class<M> protocol;
     private final SequencedMap<String, PayloadType<? extends M>> byName = new LinkedHashMap<>();
@@ -72,7 +72,7 @@ public final class PayloadTypes<M> {
         var types = new PayloadTypes<M>(protocol);
         types.add(protocol);
         for (var type : types.byName.values()) {
-            var bound = SerializableTypes.check(type.payloadClass(), taken);
+            var bound = RoundTripCheck.check(type.payloadClass(), taken);
             types.boundToProcess = types.boundToProcess.or(() -> bound);
         }
         return types;
@@ -90,7 +90,7 @@ public final class PayloadTypes<M> {
                     type.getName() + " is neither a record nor a sealed interface of records:"
                             + " declare payloads as records, and what they share as a sealed interface");
         }
-        OpenPackages.check(type);
+        ModuleAccessCheck.check(type);
         var payloadType = new PayloadType<M>(nameOf(type), type);
         var other = byName.putIfAbsent(payloadType.name(), payloadType);
         if (other != null) {

@@ -30,7 +30,7 @@ final class StdioNode<M, S> {
     private static final long MAX_EARLY_BYTES = StdioInbox.MAX_BYTES;
 
     private static final Logger log = LoggerFactory.getLogger(StdioNode.class);
-    private static final PayloadTypes<Handshake> HANDSHAKE = PayloadTypes.of(Handshake.class);
+    private static final PayloadTypes<InitHandshake> HANDSHAKE = PayloadTypes.of(InitHandshake.class);
 
     private final PayloadTypes<M> types;
     private final ServiceFactory<M, S> factory;
@@ -62,7 +62,7 @@ final class StdioNode<M, S> {
                         return StdioHost.EXIT_OK;
                     }
                     inbox.door().park(Long.MAX_VALUE, inbox.door()::isStopping);
-                } else if (!message.type().equals(Handshake.INIT)) {
+                } else if (!message.type().equals(InitHandshake.INIT)) {
                     keep(message);
                 } else {
                     var init = read(message);
@@ -88,9 +88,9 @@ final class StdioNode<M, S> {
     }
 
     /** Who the node is; nothing if the message does not tell, which it is answered with. */
-    private Optional<Handshake.Init> read(LineMessage message) {
+    private Optional<InitHandshake.Init> read(LineMessage message) {
         try {
-            var init = (Handshake.Init) message.payload(HANDSHAKE);
+            var init = (InitHandshake.Init) message.payload(HANDSHAKE);
             if (init.nodeIds().contains(init.nodeId())) {
                 return Optional.of(init);
             }
@@ -106,7 +106,7 @@ final class StdioNode<M, S> {
         port.refuse(init, code, text);
     }
 
-    private int live(LineMessage message, Handshake.Init init, LineDecoder decoder) throws InterruptedException {
+    private int live(LineMessage message, InitHandshake.Init init, LineDecoder decoder) throws InterruptedException {
         port.begin(init.nodeId());
         var setup = new RealTimeNode.Setup(init.nodeId(), init.nodeIds(), arguments, "gyre-", Duration.ZERO);
         try (var node = new RealTimeNode(setup, inbox.door(), port, disk(init.nodeId()))) {
@@ -114,8 +114,8 @@ final class StdioNode<M, S> {
                 return StdioHost.EXIT_FAILED;
             }
             decoder.useRoutes(node::protocolOf);
-            port.sendFirst(() ->
-                    port.send(message.src(), OptionalLong.empty(), message.msgId(), new Handshake.InitOk(), HANDSHAKE));
+            port.sendFirst(() -> port.send(
+                    message.src(), OptionalLong.empty(), message.msgId(), new InitHandshake.InitOk(), HANDSHAKE));
             port.takeFirst(early);
             node.live();
             return StdioHost.EXIT_OK;

@@ -75,7 +75,7 @@ final class StdioPort implements Transport {
         for (var message = pollAny(); message != null; message = pollAny()) {
             if (isLeaving) {
                 log.debug("{}: dropped: the node ends", message.where());
-            } else if (message.type().equals(Handshake.INIT)) {
+            } else if (message.type().equals(InitHandshake.INIT)) {
                 refuse(message, ErrorCode.PRECONDITION_FAILED, "this node has its id already");
             } else {
                 return message;

@@ -13,7 +13,7 @@ final class InLink<P> {
 
     private final LinkContext<P> context;
     private final String peer;
-    private Inbox<P> inbox;
+    private ReceiveBuffer<P> inbox;
     private long senderIncarnation;
     private long generation;
     private boolean isConnected;
@@ -30,7 +30,7 @@ final class InLink<P> {
     InLink(LinkContext<P> context, String peer) {
         this.context = context;
         this.peer = peer;
-        this.inbox = new Inbox<>(context, peer, 0, -1);
+        this.inbox = new ReceiveBuffer<>(context, peer, 0, -1);
     }
 
     void hello(LinkFrame.Hello<P> hello, long now) {
@@ -85,7 +85,7 @@ final class InLink<P> {
     private void newLife(long incarnation) {
         long lostEpoch = inbox.highestEpoch();
         boolean isFirst = senderIncarnation == 0;
-        inbox = new Inbox<>(context, peer, incarnation, lostEpoch);
+        inbox = new ReceiveBuffer<>(context, peer, incarnation, lostEpoch);
         senderIncarnation = incarnation;
         generation = 0;
         next = 1;

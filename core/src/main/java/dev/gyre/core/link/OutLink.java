@@ -4,7 +4,7 @@ import dev.gyre.core.link.PeerState.Sending;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending half of a link: makes connections, and puts on them what its {@link Outbox} has accepted, again if need be. The owner of all transitions:
+ * The sending half of a link: makes connections, and puts on them what its {@link SendWindow} has accepted, again if need be. The owner of all transitions:
  *
  * <pre>
  * IDLE ─ first send ─► CONNECTING ─ Welcome ─► UP ─ all acknowledged after close ─► IDLE
@@ -21,8 +21,8 @@ final class OutLink<P> {
     private final LinkContext<P> context;
     private final String peer;
     private final ReconnectBackoff connecting;
-    private final Outbox<P> outbox;
-    private final Unacknowledged<P> retained;
+    private final SendWindow<P> outbox;
+    private final RetransmitBuffer<P> retained;
     private Sending state = Sending.IDLE;
     private boolean isClosing;
     private long generation;
@@ -38,7 +38,7 @@ final class OutLink<P> {
         this.context = context;
         this.peer = peer;
         this.connecting = new ReconnectBackoff(context.settings, context.random);
-        this.outbox = new Outbox<>(context, peer);
+        this.outbox = new SendWindow<>(context, peer);
         this.retained = outbox.retained();
     }
 
@@ -100,7 +100,7 @@ final class OutLink<P> {
         nextToSend = retained.next();
     }
 
-    private void sendItem(Unacknowledged.Entry<P> entry) {
+    private void sendItem(RetransmitBuffer.Entry<P> entry) {
         context.send(peer, outbox.frame(connection(), entry));
     }
 

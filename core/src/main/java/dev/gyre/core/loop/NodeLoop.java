@@ -65,7 +65,7 @@ public final class NodeLoop {
     final TimerQueue timers;
     final PendingCalls calls;
     private final ServiceErrorLog defects;
-    private final Map<String, NodePart<?, ?>> routes = new LinkedHashMap<>();
+    private final Map<String, HostedService<?, ?>> routes = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> signals = new ArrayDeque<>();
     private final Runnable signalDelivery = this::deliverSignals;
     private @Nullable Message<?> current;
@@ -93,14 +93,14 @@ public final class NodeLoop {
 
     /** Makes the node's service. What the factory throws, this throws. */
     public <M, S> void start(PayloadTypes<M> types, ServiceFactory<M, S> factory) {
-        var endpoint = new NodePart<M, S>(this, types);
+        var endpoint = new HostedService<M, S>(this, types);
         addRoutes(types, endpoint);
         endpoint.start(factory.create(endpoint));
         isStarted = true;
         deliverSignals();
     }
 
-    void addRoutes(PayloadTypes<?> types, NodePart<?, ?> endpoint) {
+    void addRoutes(PayloadTypes<?> types, HostedService<?, ?> endpoint) {
         if (isStarted) {
             throw new IllegalStateException(nodeId + " runs already: embed services while its own is made");
         }
@@ -138,7 +138,7 @@ public final class NodeLoop {
         deliverSignals();
     }
 
-    private <M, S> void receive(IncomingMessage incoming, NodePart<M, S> endpoint) {
+    private <M, S> void receive(IncomingMessage incoming, HostedService<M, S> endpoint) {
         M payload;
         try {
             payload = incoming.payload(endpoint.types());

@@ -77,7 +77,7 @@ public final class MessageStory {
                 add(hops, entry);
             }
         }
-        return hops.isEmpty() ? List.of() : MessageColumns.draw(nodes, fewest(hops));
+        return hops.isEmpty() ? List.of() : TextSequenceDiagram.draw(nodes, fewest(hops));
     }
 
     /** Nodes are started by clients too. */

@@ -66,11 +66,11 @@ public final class SimulatedClient<M> implements SimulatedNetwork.Endpoint {
                 letter.inReplyTo().isPresent() ? calls.remove(letter.inReplyTo().getAsLong()) : null;
         if (call != null) {
             call.timeout.cancel();
-            call.promise.complete(outcome(new LetterMessage(letter, id)));
+            call.promise.complete(outcome(new SimulatedMessage(letter, id)));
         }
     }
 
-    private Outcome<M> outcome(LetterMessage reply) {
+    private Outcome<M> outcome(SimulatedMessage reply) {
         try {
             return reply.type().equals(ErrorBody.TYPE)
                     ? Outcome.of(reply.error().toError())

@@ -182,7 +182,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         if (isPaused) {
             waiting.add(() -> receive(letter));
         } else {
-            current.advance(() -> current.loop.receive(new LetterMessage(letter, identity.id)));
+            current.advance(() -> current.loop.receive(new SimulatedMessage(letter, identity.id)));
         }
     }
 

@@ -1,7 +1,7 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.simulation.ClientRandom.Action;
+import dev.gyre.core.simulation.RecordingRandom.Action;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;

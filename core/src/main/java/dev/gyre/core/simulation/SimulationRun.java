@@ -2,7 +2,7 @@ package dev.gyre.core.simulation;
 
 import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.PayloadTypes;
-import dev.gyre.core.simulation.ClientRandom.Action;
+import dev.gyre.core.simulation.RecordingRandom.Action;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class SimulationRun<M> {
     private final Timeline timeline;
     private final SimulatedNetwork network;
     private final RandomStreams streams;
-    private final ClientRandom random;
+    private final RecordingRandom random;
     private final List<String> nodeIds;
     private final Map<String, SimulatedNode<?, ?>> nodes = new TreeMap<>();
     private final List<Runnable> whenSettled = new ArrayList<>();
@@ -46,7 +46,7 @@ public final class SimulationRun<M> {
         this.observers.add(trace);
         this.timeline = timeline;
         this.streams = streams;
-        this.random = new ClientRandom(streams.fork("clients"));
+        this.random = new RecordingRandom(streams.fork("clients"));
         this.nodeIds = simulation.nodeIds();
         this.chaosNanos = simulation.chaosNanos();
         this.network = new SimulatedNetwork(timeline, simulation.latency(), streams.fork("network"), new Messages());

@@ -23,9 +23,9 @@ import java.util.Set;
 /** Judges a history in a file, of Jepsen's or of a run here. */
 public final class JepsenHistory {
     private final Path file;
-    private final List<Line<EdnValue>> lines;
+    private final List<HistoryLine<EdnValue>> lines;
 
-    private JepsenHistory(Path file, List<Line<EdnValue>> lines) {
+    private JepsenHistory(Path file, List<HistoryLine<EdnValue>> lines) {
         this.file = file;
         this.lines = lines;
     }
@@ -36,7 +36,7 @@ public final class JepsenHistory {
      * @throws UnreadableFile when it cannot be read or is no history; the message names the line and the column
      */
     public static JepsenHistory read(Path file) throws UnreadableFile {
-        return new JepsenHistory(file, JepsenFile.read(file));
+        return new JepsenHistory(file, JepsenHistoryReader.read(file));
     }
 
     /**
@@ -50,8 +50,8 @@ public final class JepsenHistory {
         for (var line : lines) {
             switch (line.function()) {
                 case "txn" -> {
-                    for (var part : CasRegister.elements(line.value())) {
-                        var model = inferred(CasRegister.elements(part));
+                    for (var part : RegisterOperationParser.elements(line.value())) {
+                        var model = inferred(RegisterOperationParser.elements(part));
                         if (model.isPresent()) {
                             return model.get();
                         }
@@ -88,7 +88,7 @@ public final class JepsenHistory {
         if (part.size() != 3) {
             return Optional.empty();
         }
-        return switch (JepsenFile.word(EdnJson.name(part.getFirst()))) {
+        return switch (JepsenHistoryReader.word(EdnJson.name(part.getFirst()))) {
             case "append" -> Optional.of(JepsenModel.LIST_APPEND);
             case "w" -> Optional.of(JepsenModel.RW_REGISTER);
             default -> part.get(2) instanceof EdnValue.Vector ? Optional.of(JepsenModel.LIST_APPEND) : Optional.empty();
@@ -104,16 +104,16 @@ public final class JepsenHistory {
     public Results judge(JepsenModel model, Set<ConsistencyModel> models) throws UnreadableFile {
         return switch (model) {
             case CAS_REGISTER -> {
-                var reader = CasRegister.of(lines);
-                var history = Pairing.operations(lines, reader);
-                yield Results.of(CasRegister.check(history, reader.keyed()), counts(history));
+                var reader = RegisterOperationParser.of(lines);
+                var history = InvocationPairing.operations(lines, reader);
+                yield Results.of(RegisterOperationParser.check(history, reader.keyed()), counts(history));
             }
             case LIST_APPEND -> {
-                var history = Pairing.operations(lines, new Transactions.OfLists());
+                var history = InvocationPairing.operations(lines, new TransactionParser.OfLists());
                 yield Results.of(new ListAppendChecker(models).check(history), counts(history));
             }
             case RW_REGISTER -> {
-                var history = Pairing.operations(lines, new Transactions.OfRegisters());
+                var history = InvocationPairing.operations(lines, new TransactionParser.OfRegisters());
                 yield Results.of(new RwRegisterChecker(models).check(history), counts(history));
             }
             default -> {
@@ -124,9 +124,9 @@ public final class JepsenHistory {
     }
 
     private <I, O> Results judge(Workload<I, O> workload) throws UnreadableFile {
-        var converted = new ArrayList<Line<JsonNode>>(lines.size());
+        var converted = new ArrayList<HistoryLine<JsonNode>>(lines.size());
         for (var line : lines) {
-            converted.add(new Line<>(
+            converted.add(new HistoryLine<>(
                     line.where(),
                     line.type(),
                     line.process(),
@@ -136,7 +136,7 @@ public final class JepsenHistory {
                     EdnJson.json(line.value()),
                     line.details()));
         }
-        var history = Pairing.operations(converted, new WorkloadValues<>(workload));
+        var history = InvocationPairing.operations(converted, new WorkloadOperationParser<>(workload));
         return Results.of(workload.check(history), counts(history));
     }
 

@@ -30,13 +30,13 @@ public final class StoredHistory {
     public static <I, O> List<Operation<I, O>> read(Path folder, Workload<I, O> workload)
             throws IOException, UnreadableFile {
         var file = folder.resolve(HistoryFile.NAME);
-        var lines = new ArrayList<Line<JsonNode>>();
+        var lines = new ArrayList<HistoryLine<JsonNode>>();
         int number = 0;
         for (var event : HistoryFile.read(file)) {
             number++;
             if (!event.process().equals(HistoryEvent.NEMESIS)
                     && !event.function().equals(HistoryEvent.CRASH)) {
-                lines.add(new Line<>(
+                lines.add(new HistoryLine<>(
                         file + ":" + number,
                         event.type(),
                         Integer.parseInt(event.process()),
@@ -47,7 +47,7 @@ public final class StoredHistory {
                         event.details()));
             }
         }
-        return Pairing.operations(lines, new WorkloadValues<>(workload));
+        return InvocationPairing.operations(lines, new WorkloadOperationParser<>(workload));
     }
 
     private static RpcError error(Optional<String> text) {

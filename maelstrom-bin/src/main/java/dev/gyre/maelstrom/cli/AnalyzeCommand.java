@@ -112,9 +112,9 @@ final class AnalyzeCommand implements Callable<Integer> {
     private Results ofFile(Path file) throws UnreadableFile {
         var named = JepsenModel.named(String.valueOf(model));
         if (model != null && named.isEmpty()) {
-            throw FlagValues.unknown("model", model, JepsenModel.labels());
+            throw FlagParsers.unknown("model", model, JepsenModel.labels());
         }
-        var models = KeyFlags.models(consistencyModels == null ? STRICTEST : consistencyModels);
+        var models = KeyWorkloadFlags.models(consistencyModels == null ? STRICTEST : consistencyModels);
         if (given == null) {
             throw new UsageError(file + ": there is no such folder; run something first, or name a folder or a file");
         }
@@ -129,7 +129,7 @@ final class AnalyzeCommand implements Callable<Integer> {
         }
         var settings = settings(RunArguments.read(folder), folder);
         var options = settings.options();
-        var models = consistencyModels == null ? options.models() : KeyFlags.models(consistencyModels);
+        var models = consistencyModels == null ? options.models() : KeyWorkloadFlags.models(consistencyModels);
         return judge(folder, settings, with(options, models));
     }
 

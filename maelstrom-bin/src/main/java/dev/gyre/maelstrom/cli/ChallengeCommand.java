@@ -69,7 +69,7 @@ final class ChallengeCommand implements Callable<Integer> {
         return ids.stream()
                 .map(id -> Challenge.of(id)
                         .orElseThrow(() -> new UsageError("unknown challenge \"" + id + "\"."
-                                + Suggestions.didYouMean(id, Challenge.ids()) + " There are: "
+                                + SpellingSuggestions.didYouMean(id, Challenge.ids()) + " There are: "
                                 + String.join(", ", Challenge.ids()) + ", all")))
                 .toList();
     }

@@ -76,7 +76,7 @@ final class DemoCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var node = FlagValues.executable("--bin", bin == null ? home().resolve(WordCountNodes.EXECUTABLE) : bin);
+        var node = FlagParsers.executable("--bin", bin == null ? home().resolve(WordCountNodes.EXECUTABLE) : bin);
         var text = file == null ? Optional.<TextInput>empty() : Optional.of(text(file));
         var root = text.isPresent() ? Path.of("") : repository();
         var folder = StoreFolder.create(store, "demo", ZonedDateTime.now(ZoneId.systemDefault()));

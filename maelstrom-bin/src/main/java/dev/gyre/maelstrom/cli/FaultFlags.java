@@ -40,14 +40,14 @@ final class FaultFlags {
     }
 
     /** The faults that can befall the nodes of a run that is no simulation. */
-    RunPlan.FaultPlan forNodes(Placement nodes) {
+    RunPlan.FaultPlan forNodes(NodeLocation nodes) {
         return plan(
                 switch (nodes) {
-                    case Placement.OnStreams all -> names(Faults.names());
-                    case Placement.OnSockets all -> names(Faults.connectedNames());
-                    case Placement.Elsewhere all when parts().stream().allMatch(Rescaler.NAME::equals) -> List.of();
-                    case Placement.Elsewhere all when nemesis.isBlank() -> List.of();
-                    case Placement.Elsewhere all ->
+                    case NodeLocation.OnStreams all -> names(Faults.names());
+                    case NodeLocation.OnSockets all -> names(Faults.connectedNames());
+                    case NodeLocation.Elsewhere all when parts().stream().allMatch(Rescaler.NAME::equals) -> List.of();
+                    case NodeLocation.Elsewhere all when nemesis.isBlank() -> List.of();
+                    case NodeLocation.Elsewhere all ->
                         throw new UsageError("--nemesis " + nemesis
                                 + " strikes nodes that somebody else runs: with --connect" + " there is rescale alone");
                 });
@@ -99,11 +99,11 @@ final class FaultFlags {
         }
         var all = new ArrayList<>(known);
         all.addAll(List.of(Rescaler.NAME, ALL));
-        return FlagValues.unknown("fault in --nemesis", name, all);
+        return FlagParsers.unknown("fault in --nemesis", name, all);
     }
 
     private RunPlan.FaultPlan plan(List<String> names) {
-        long interval = FlagValues.nanos("--nemesis-interval", nemesisInterval);
+        long interval = FlagParsers.nanos("--nemesis-interval", nemesisInterval);
         if (interval == 0) {
             throw new UsageError("--nemesis-interval is a number of seconds above 0, not " + nemesisInterval);
         }

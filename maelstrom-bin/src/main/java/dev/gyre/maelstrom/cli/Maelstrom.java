@@ -105,10 +105,10 @@ public final class Maelstrom {
             var known = new TreeSet<>(
                     e.getCommandLine().getCommandSpec().optionsMap().keySet());
             if (word.startsWith("-")) {
-                return "unknown flag " + word + "." + Suggestions.didYouMean(word, known) + seeHelp(e);
+                return "unknown flag " + word + "." + SpellingSuggestions.didYouMean(word, known) + seeHelp(e);
             }
             known.addAll(e.getCommandLine().getSubcommands().keySet());
-            return "what is \"" + word + "\"?" + Suggestions.didYouMean(word, known) + seeHelp(e);
+            return "what is \"" + word + "\"?" + SpellingSuggestions.didYouMean(word, known) + seeHelp(e);
         }
         return Arrays.stream(Objects.requireNonNullElse(e.getMessage(), "bad arguments")
                                 .split("\\R"))

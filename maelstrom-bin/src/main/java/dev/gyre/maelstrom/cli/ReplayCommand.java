@@ -78,7 +78,7 @@ final class ReplayCommand implements Callable<Integer> {
             case "simulate" -> {
                 var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
                 StoredFlags.parse(simulate, arguments, folder);
-                var report = simulate.replay(logs.logging(), Shrinking.script(folder));
+                var report = simulate.replay(logs.logging(), ShrinkRunner.script(folder));
                 console.print(compare(folder, report));
                 console.print("");
                 yield report;

@@ -79,7 +79,7 @@ final class SimulateCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        FlagValues.atLeastOne("--seeds", seeds);
+        FlagParsers.atLeastOne("--seeds", seeds);
         long first = flags.seed().orElse(1L);
         quieten(flags.logsNodes());
         var nodes = SimulatedNodes.of(flags, service, nodeArguments);
@@ -195,7 +195,7 @@ final class SimulateCommand implements Callable<Integer> {
             Path folder, TestSettings settings, SimulatedNodes nodes, Optional<Script> script)
             throws IOException, InterruptedException {
         long seed = settings.plan().random().seed();
-        return new Shrinking(console, new TestRunner(store, console))
+        return new ShrinkRunner(console, new TestRunner(store, console))
                 .shrink(folder, settings, arguments(seed), nodes.program(), script);
     }
 
@@ -204,7 +204,7 @@ final class SimulateCommand implements Callable<Integer> {
         quieten(flags.logsNodes());
         var nodes = SimulatedNodes.of(flags, service, nodeArguments);
         var settings = flags.simulated(nodes.name(), flags.seed().orElse(0L));
-        var report = shrink(folder, settings, nodes, Shrinking.script(folder));
+        var report = shrink(folder, settings, nodes, ShrinkRunner.script(folder));
         if (report.isEmpty()) {
             console.print(
                     "This run cannot be made smaller: its history breaks no promise, or not each time that it is repeated.");

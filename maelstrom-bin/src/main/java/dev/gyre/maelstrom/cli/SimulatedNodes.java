@@ -28,7 +28,7 @@ record SimulatedNodes(String name, Program<?, ?> program) {
         try {
             String name = flags.program();
             var program = Programs.named(name, arguments)
-                    .orElseThrow(() -> FlagValues.unknown("node", name, Programs.names()));
+                    .orElseThrow(() -> FlagParsers.unknown("node", name, Programs.names()));
             return new SimulatedNodes(name, program);
         } catch (IllegalArgumentException e) {
             throw new UsageError(String.valueOf(e.getMessage()));

@@ -106,12 +106,12 @@ final class TestCommand implements Callable<Integer> {
         return flags.settings(nodeArguments(), seed, placement());
     }
 
-    private Placement placement() {
+    private NodeLocation placement() {
         if (connect == null) {
             return transport.placement();
         }
         try {
-            return new Placement.Elsewhere(
+            return new NodeLocation.Elsewhere(
                     NetSettings.of("workbench").withPeers(connect).peers());
         } catch (IllegalArgumentException e) {
             throw new UsageError("--connect: " + e.getMessage());

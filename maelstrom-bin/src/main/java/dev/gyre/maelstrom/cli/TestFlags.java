@@ -100,7 +100,7 @@ final class TestFlags {
     private @Nullable String availability;
 
     @Mixin
-    private final KeyFlags keys = new KeyFlags();
+    private final KeyWorkloadFlags keys = new KeyWorkloadFlags();
 
     @Mixin
     private final LogFlags logs = new LogFlags();
@@ -157,13 +157,13 @@ final class TestFlags {
      * @param binaryArguments what follows {@code --}
      * @throws UsageError when that cannot be
      */
-    TestSettings settings(List<String> binaryArguments, long runSeed, Placement placement) {
-        if (placement instanceof Placement.OnSockets && nodes.leaveRunning()) {
+    TestSettings settings(List<String> binaryArguments, long runSeed, NodeLocation placement) {
+        if (placement instanceof NodeLocation.OnSockets && nodes.leaveRunning()) {
             throw new UsageError(
                     "--leave-db-running leaves nodes that reach each other through the workbench alone: leave"
                             + " it out, or use --transport stdio");
         }
-        if (placement instanceof Placement.Elsewhere(var places)) {
+        if (placement instanceof NodeLocation.Elsewhere(var places)) {
             if (bin != null) {
                 throw new UsageError("--bin starts nodes, and --connect names some that run: leave one out");
             }
@@ -206,16 +206,16 @@ final class TestFlags {
 
     private TestSettings settingsOf(List<String> names, List<String> command, long runSeed, RunPlan.FaultPlan breaks) {
         var topologyNamed = Topology.named(topology)
-                .orElseThrow(() -> FlagValues.unknown("topology", topology, labels(Topology.values())));
+                .orElseThrow(() -> FlagParsers.unknown("topology", topology, labels(Topology.values())));
         var load = load(names.size());
         var latencies = latencyModel();
         var clients = new Workloads.Clients(
                 load.workers(), load.ratePerSecond(), latencies.meanNanos(), faults.leaveNodesUp());
         var options = new Workloads.Settings(names, topologyNamed, clients, keys.settings(), keys.models());
         if (Workloads.create(workload, options).isEmpty()) {
-            throw FlagValues.unknown("workload", workload, Workloads.names());
+            throw FlagParsers.unknown("workload", workload, Workloads.names());
         }
-        FlagValues.atLeastOne("--test-count", testCount);
+        FlagParsers.atLeastOne("--test-count", testCount);
         var plan = new RunPlan(names, load, latencies, breaks, new RandomStreams(runSeed));
         return new TestSettings(
                 command, workload, options, plan, requiredAvailability(), nodes.leaveRunning(), logs.logging());
@@ -226,18 +226,18 @@ final class TestFlags {
             throw new UsageError("--bin is missing; name the executable that runs a node, as in --bin ./my-node");
         }
         var command = new ArrayList<String>();
-        command.add(FlagValues.executable("--bin", bin).toString());
+        command.add(FlagParsers.executable("--bin", bin).toString());
         command.addAll(binaryArguments);
         return command;
     }
 
     private RunPlan.Load load(int count) {
-        long limit = FlagValues.nanos("--time-limit", timeLimit);
+        long limit = FlagParsers.nanos("--time-limit", timeLimit);
         if (!(rate >= 0 && rate <= 1e6)) {
             throw new UsageError("--rate is a number of operations a second, from 0 to 1000000, not " + rate);
         }
         return new RunPlan.Load(
-                FlagValues.workers(concurrency, count), rate, limit, FlagValues.nanos("--final-wait", finalWait));
+                FlagParsers.workers(concurrency, count), rate, limit, FlagParsers.nanos("--final-wait", finalWait));
     }
 
     private Latency latencyModel() {
@@ -248,7 +248,7 @@ final class TestFlags {
         var distribution = Arrays.stream(distributions)
                 .filter(it -> it.name().toLowerCase(Locale.ROOT).equals(latencyDistribution))
                 .findFirst()
-                .orElseThrow(() -> FlagValues.unknown(
+                .orElseThrow(() -> FlagParsers.unknown(
                         "--latency-dist",
                         latencyDistribution,
                         Arrays.stream(distributions)

@@ -41,14 +41,14 @@ final class TestRunner {
 
     private final Path store;
     private final Console console;
-    private final Placement placement;
+    private final NodeLocation placement;
 
     TestRunner(Path store, Console console) {
-        this(store, console, new Placement.OnStreams());
+        this(store, console, new NodeLocation.OnStreams());
     }
 
     /** @param placement of nodes that are not simulated */
-    TestRunner(Path store, Console console, Placement placement) {
+    TestRunner(Path store, Console console, NodeLocation placement) {
         this.store = store;
         this.console = console;
         this.placement = placement;
@@ -123,7 +123,7 @@ final class TestRunner {
             TestSettings settings, Workload<I, O> workload, StoreFolder folder, RunObserver observer)
             throws IOException, InterruptedException {
         Run.warmUp();
-        if (placement instanceof Placement.Elsewhere(var places)) {
+        if (placement instanceof NodeLocation.Elsewhere(var places)) {
             try (var host = new ConnectedHost(places)) {
                 return drive(settings, workload, host, host.events(), observer);
             }
@@ -135,7 +135,7 @@ final class TestRunner {
                 folder.resolve(StoreFolder.DATA).toAbsolutePath(),
                 settings.logging().nodeLogs() ? Optional.of(console::note) : Optional.empty());
         var plan = settings.plan();
-        boolean isNetwork = placement instanceof Placement.OnSockets;
+        boolean isNetwork = placement instanceof NodeLocation.OnSockets;
         try (var network = isNetwork ? new ServerNetwork(plan.nodes(), plan.latency()) : null;
                 var host = new ProcessHost(spec, Optional.ofNullable(network))) {
             var result = drive(settings, workload, host, host.events(), observer);

@@ -19,8 +19,8 @@ final class TransportFlag {
     private String kind = STDIO;
 
     /** Where nodes are that the run starts. */
-    Placement placement() {
-        return isTcp() ? new Placement.OnSockets() : new Placement.OnStreams();
+    NodeLocation placement() {
+        return isTcp() ? new NodeLocation.OnSockets() : new NodeLocation.OnStreams();
     }
 
     /** Whether nodes are servers. */
@@ -28,7 +28,7 @@ final class TransportFlag {
         return switch (kind) {
             case STDIO -> false;
             case TCP -> true;
-            default -> throw FlagValues.unknown("--transport", kind, List.of(STDIO, TCP));
+            default -> throw FlagParsers.unknown("--transport", kind, List.of(STDIO, TCP));
         };
     }
 }

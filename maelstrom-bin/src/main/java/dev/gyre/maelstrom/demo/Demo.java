@@ -57,7 +57,7 @@ public final class Demo {
     private final Driver driver;
     private final Consumer<String> teller;
     private final Nodes nodes;
-    private final JobWatch watch;
+    private final JobStatusPoller watch;
     private String doing = "starting";
     /** The job ended before the script. */
     private boolean isCut;
@@ -98,7 +98,7 @@ public final class Demo {
                 timeline, Latency.constant(Duration.ZERO), random.fork("latency"), new SimulatedNetwork.Observer() {});
         nodes = new Nodes(NODES, host, timeline, network, new Problems(teller), this::broken);
         nodes.initTimeout(Duration.ofNanos(PATIENCE_NANOS));
-        watch = new JobWatch(timeline, nodes);
+        watch = new JobStatusPoller(timeline, nodes);
     }
 
     private String progress() {

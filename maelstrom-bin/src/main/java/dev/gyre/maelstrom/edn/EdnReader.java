@@ -24,16 +24,16 @@ public final class EdnReader {
 
     private static final String DELIMITERS = "()[]{}\";\\";
 
-    private final Characters in;
+    private final CharacterReader in;
     private int line = 1;
     private int column = 1;
     private int depth;
     private int parts;
-    private int closing = Characters.END;
+    private int closing = CharacterReader.END;
 
     /** Reads from a text. */
     public EdnReader(Reader in) {
-        this.in = new Characters(in);
+        this.in = new CharacterReader(in);
     }
 
     /** The line on which the value that was read last begins, from 1. */
@@ -73,16 +73,16 @@ public final class EdnReader {
         line = in.line();
         column = in.column();
         int c = in.peek();
-        if (closing == Characters.END) {
-            return c == Characters.END ? Optional.empty() : Optional.of(value());
+        if (closing == CharacterReader.END) {
+            return c == CharacterReader.END ? Optional.empty() : Optional.of(value());
         }
         if (c != closing) {
             return Optional.of(value());
         }
         in.take();
-        closing = Characters.END;
+        closing = CharacterReader.END;
         skip();
-        if (in.peek() != Characters.END) {
+        if (in.peek() != CharacterReader.END) {
             throw wrong("something follows after the last element");
         }
         return Optional.empty();
@@ -97,14 +97,14 @@ public final class EdnReader {
         while (true) {
             int c = in.peek();
             if (c == ';') {
-                while (in.peek() != '\n' && in.peek() != Characters.END) {
+                while (in.peek() != '\n' && in.peek() != CharacterReader.END) {
                     in.take();
                 }
             } else if (c == '#' && in.peekSecond() == '_') {
                 in.take();
                 in.take();
                 value();
-            } else if (c != Characters.END && isBlank(c)) {
+            } else if (c != CharacterReader.END && isBlank(c)) {
                 in.take();
             } else {
                 return;
@@ -126,7 +126,7 @@ public final class EdnReader {
             throw wrong("a value has more than " + PARTS_MAX + " parts");
         }
         var value = switch (in.peek()) {
-            case Characters.END -> throw wrong("the text ends where a value is expected");
+            case CharacterReader.END -> throw wrong("the text ends where a value is expected");
             case '(' -> new EdnValue.Listing(elements(')'));
             case '[' -> new EdnValue.Vector(elements(']'));
             case '{' -> map();
@@ -146,7 +146,7 @@ public final class EdnReader {
         char open = (char) in.take();
         var elements = new ArrayList<EdnValue>();
         for (skip(); in.peek() != close; skip()) {
-            if (in.peek() == Characters.END) {
+            if (in.peek() == CharacterReader.END) {
                 throw new EdnException(open + " is never closed", fromLine, fromColumn);
             }
             elements.add(value());
@@ -201,13 +201,15 @@ public final class EdnReader {
         String token = token();
         return EdnAtoms.of(token)
                 .orElseThrow(() -> new EdnException(
-                        "\"" + EdnText.abridged(token) + "\" is no number, keyword or symbol", fromLine, fromColumn));
+                        "\"" + EdnStringEscapes.abridged(token) + "\" is no number, keyword or symbol",
+                        fromLine,
+                        fromColumn));
     }
 
     /** All up to a blank or a bracket. */
     private String token() throws IOException, EdnException {
         var token = new StringBuilder();
-        while (in.peek() != Characters.END && !isBlank(in.peek()) && DELIMITERS.indexOf(in.peek()) < 0) {
+        while (in.peek() != CharacterReader.END && !isBlank(in.peek()) && DELIMITERS.indexOf(in.peek()) < 0) {
             append(token, (char) in.take());
         }
         return token.toString();
@@ -224,15 +226,15 @@ public final class EdnReader {
         int fromLine = in.line();
         int fromColumn = in.column();
         in.take();
-        if (in.peek() == Characters.END || Character.isWhitespace(in.peek())) {
+        if (in.peek() == CharacterReader.END || Character.isWhitespace(in.peek())) {
             throw new EdnException("a backslash without a character", fromLine, fromColumn);
         }
         // The first one may be a bracket.
         String name = (char) in.take() + token();
-        return EdnText.named(name)
+        return EdnStringEscapes.named(name)
                 .map(EdnValue.Char::new)
-                .orElseThrow(() ->
-                        new EdnException("\"\\" + EdnText.abridged(name) + "\" is no character", fromLine, fromColumn));
+                .orElseThrow(() -> new EdnException(
+                        "\"\\" + EdnStringEscapes.abridged(name) + "\" is no character", fromLine, fromColumn));
     }
 
     private String string() throws IOException, EdnException {
@@ -245,7 +247,7 @@ public final class EdnReader {
             if (c == '"') {
                 return text.toString();
             }
-            if (c == Characters.END) {
+            if (c == CharacterReader.END) {
                 throw new EdnException("a string is never closed", fromLine, fromColumn);
             }
             append(text, c == '\\' ? escape() : (char) c);
@@ -260,10 +262,10 @@ public final class EdnReader {
                 name.append((char) in.take());
             }
             if (name.length() == 5) {
-                return EdnText.named(name.toString()).orElseThrow(() -> wrong("a string has a bad \\u"));
+                return EdnStringEscapes.named(name.toString()).orElseThrow(() -> wrong("a string has a bad \\u"));
             }
         }
-        return EdnText.escaped((char) c)
+        return EdnStringEscapes.escaped((char) c)
                 .orElseThrow(() -> wrong("a string has a backslash before something else than \\ \" n r t f b or four"
                         + " hexadecimal digits after u"));
     }

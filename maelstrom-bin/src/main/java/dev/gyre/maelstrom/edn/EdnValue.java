@@ -59,7 +59,7 @@ public sealed interface EdnValue {
     record Text(String value) implements EdnValue {
         @Override
         public String toString() {
-            return EdnText.quoted(value);
+            return EdnStringEscapes.quoted(value);
         }
     }
 
@@ -67,7 +67,7 @@ public sealed interface EdnValue {
     record Char(char value) implements EdnValue {
         @Override
         public String toString() {
-            return EdnText.character(value);
+            return EdnStringEscapes.character(value);
         }
     }
 
@@ -96,7 +96,7 @@ public sealed interface EdnValue {
 
         @Override
         public String toString() {
-            return EdnText.joined("[", elements, "]");
+            return EdnStringEscapes.joined("[", elements, "]");
         }
     }
 
@@ -109,7 +109,7 @@ public sealed interface EdnValue {
 
         @Override
         public String toString() {
-            return EdnText.joined("(", elements, ")");
+            return EdnStringEscapes.joined("(", elements, ")");
         }
     }
 
@@ -142,7 +142,7 @@ public sealed interface EdnValue {
 
         @Override
         public String toString() {
-            return EdnText.joined("#{", elements, "}");
+            return EdnStringEscapes.joined("#{", elements, "}");
         }
     }
 

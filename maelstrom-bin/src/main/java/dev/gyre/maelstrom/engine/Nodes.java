@@ -18,8 +18,8 @@ public final class Nodes {
     private final Timeline timeline;
     private final NodeHost host;
     private final SimulatedNetwork network;
-    private final Client.Factory clients;
-    private final Cluster cluster;
+    private final ClientConnection.Factory clients;
+    private final NodeLifecycle cluster;
     private final Consumer<RunFailure> whenBroken;
 
     /**
@@ -41,15 +41,15 @@ public final class Nodes {
         this.host = host;
         this.network = network;
         this.whenBroken = whenBroken;
-        clients = new Client.Factory(network, timeline, problems);
-        cluster = new Cluster(ids, host, network, clients, (node, text) -> fail(node, text, Optional.empty()));
+        clients = new ClientConnection.Factory(network, timeline, problems);
+        cluster = new NodeLifecycle(ids, host, network, clients, (node, text) -> fail(node, text, Optional.empty()));
     }
 
-    Client.Factory clients() {
+    ClientConnection.Factory clients() {
         return clients;
     }
 
-    Cluster cluster() {
+    NodeLifecycle cluster() {
         return cluster;
     }
 

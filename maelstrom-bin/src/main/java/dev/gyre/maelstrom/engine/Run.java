@@ -25,15 +25,15 @@ public final class Run<I, O> implements DrivenTask {
     private final Workload<I, O> workload;
     private final Timeline timeline;
     private final RunObserver observer;
-    private final Traffic traffic;
+    private final MessageTracer traffic;
     private final SimulatedNetwork network;
     private final Problems problems;
     private final Nodes nodes;
-    private final Recorder<I, O> recorder;
-    private final Cluster cluster;
+    private final HistoryRecorder<I, O> recorder;
+    private final NodeLifecycle cluster;
     private final Nemesis nemesis;
     private final Rescaler rescaler;
-    private final List<Worker<I, ?>> workers = new ArrayList<>();
+    private final List<ClientWorker<I, ?>> workers = new ArrayList<>();
     private Phase phase;
     private Runnable whenFreed = () -> {};
     private Optional<Schedule> schedule = Optional.empty();
@@ -55,14 +55,14 @@ public final class Run<I, O> implements DrivenTask {
         this.workload = workload;
         this.timeline = timeline;
         this.observer = observer;
-        traffic = new Traffic(timeline, observer);
+        traffic = new MessageTracer(timeline, observer);
         if (host.connectsNodes()) {
             traffic.counts().leaveOutServers();
         }
         network = new SimulatedNetwork(timeline, plan.latency(), plan.random().fork("latency"), traffic);
         plan.nodes().forEach(network::nameNode);
         problems = new Problems(observer::note);
-        recorder = new Recorder<>(timeline, workload, observer::event);
+        recorder = new HistoryRecorder<>(timeline, workload, observer::event);
         nodes = new Nodes(plan.nodes(), host, timeline, network, problems, this::broken);
         cluster = nodes.cluster();
         nemesis = new Nemesis(timeline, cluster, plan.faults().intervalNanos(), this::nemesisStep);
@@ -72,7 +72,7 @@ public final class Run<I, O> implements DrivenTask {
                 plan.faults().intervalNanos(),
                 plan.random().fork("fault " + Rescaler.NAME),
                 this::nemesisStep);
-        phase = new Phase("starting", 0, Cluster.INIT_TIMEOUT_NANOS);
+        phase = new Phase("starting", 0, NodeLifecycle.INIT_TIMEOUT_NANOS);
     }
 
     /** Sets the faults and operations of the run, in place of those that the plan's chances would draw. Before the start. */
@@ -91,13 +91,13 @@ public final class Run<I, O> implements DrivenTask {
 
     /** Does once what a JVM does slowly the first time and nodes wait for. Before a run in real time. */
     public static void warmUp() {
-        Services.warmUp();
+        BuiltInServices.warmUp();
     }
 
     /** Starts the nodes, and with them the run. */
     @Override
     public void start() {
-        Services.attach(timeline, network, plan.random());
+        BuiltInServices.attach(timeline, network, plan.random());
         cluster.start(this::greet);
     }
 
@@ -147,15 +147,16 @@ public final class Run<I, O> implements DrivenTask {
     }
 
     private void greet() {
-        enter("greeting", Cluster.INIT_TIMEOUT_NANOS);
-        var staff = new Worker.Staff<>(
+        enter("greeting", NodeLifecycle.INIT_TIMEOUT_NANOS);
+        var staff = new ClientWorker.Staff<>(
                 workload, nodes.clients(), recorder, problems, plan.load().workers(), () -> whenFreed.run());
         for (int i = 0; i < plan.load().workers(); i++) {
-            workers.add(new Worker<>(staff, i, plan.nodes().get(i % plan.nodes().size())));
+            workers.add(new ClientWorker<>(
+                    staff, i, plan.nodes().get(i % plan.nodes().size())));
         }
-        var ready = new Cluster.Countdown(workload.greeting().isPresent() ? workers.size() : 0, this::work);
+        var ready = new NodeLifecycle.Countdown(workload.greeting().isPresent() ? workers.size() : 0, this::work);
         workload.greeting().ifPresent(request -> {
-            var greeting = new Cluster.Greeting(request, workload::checkGreeting);
+            var greeting = new NodeLifecycle.Greeting(request, workload::checkGreeting);
             cluster.greetWith(greeting);
             for (var worker : workers) {
                 cluster.ask(worker.client(), worker.node(), greeting.copy(), ready::countDown);
@@ -189,14 +190,15 @@ public final class Run<I, O> implements DrivenTask {
                     timeline, workers, workload, schedule.get().requests());
         }
         var generator = workload.generator(plan.random().fork("operations"));
-        return new Dispatcher<>(timeline, workers, generator, plan.random().fork("pauses"), plan.load());
+        return new OperationDispatcher<>(
+                timeline, workers, generator, plan.random().fork("pauses"), plan.load());
     }
 
     /** Continues when no operation is pending. That takes no longer than a client's time-out. */
     private void drain(Runnable next) {
-        enter("finishing", Worker.TIMEOUT_NANOS);
+        enter("finishing", ClientWorker.TIMEOUT_NANOS);
         whenFreed = () -> {
-            if (workers.stream().noneMatch(Worker::isBusy)) {
+            if (workers.stream().noneMatch(ClientWorker::isBusy)) {
                 whenFreed = () -> {};
                 next.run();
             }
@@ -222,7 +224,7 @@ public final class Run<I, O> implements DrivenTask {
     }
 
     private void readLast(Generator<I> generator) {
-        enter("last reads", Worker.TIMEOUT_NANOS);
+        enter("last reads", ClientWorker.TIMEOUT_NANOS);
         whenFreed = () -> {
             boolean idle = true;
             for (var worker : workers) {

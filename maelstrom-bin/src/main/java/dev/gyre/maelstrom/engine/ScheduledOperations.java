@@ -13,7 +13,7 @@ import java.util.Queue;
 /** Starts the operations of a {@link Schedule}, each at its time. A worker that is still busy then begins it as soon as it is idle. */
 final class ScheduledOperations<I, O> implements OperationSource {
     private final Timeline timeline;
-    private final List<Worker<I, ?>> workers;
+    private final List<ClientWorker<I, ?>> workers;
     private final List<Due<I>> operations = new ArrayList<>();
     private final List<Queue<Due<I>>> waiting = new ArrayList<>();
     private boolean isStopped;
@@ -26,7 +26,7 @@ final class ScheduledOperations<I, O> implements OperationSource {
      * @throws IllegalArgumentException if the workload has no such operation, or there is no such worker
      */
     ScheduledOperations(
-            Timeline timeline, List<Worker<I, ?>> workers, Workload<I, O> workload, List<Request> requests) {
+            Timeline timeline, List<ClientWorker<I, ?>> workers, Workload<I, O> workload, List<Request> requests) {
         this.timeline = timeline;
         this.workers = workers;
         for (var request : requests) {

@@ -36,8 +36,8 @@ public final class Faults {
                         (net, src, dest) -> net.slow(src, dest, SLOW_LINK_FACTOR),
                         (net, src, dest) -> net.slow(src, dest, 1))),
                 of(() -> new LinkFault("clog", SimulatedNetwork::clog, SimulatedNetwork::unclog)),
-                of(() -> new ShareFault("loss", SimulatedNetwork::lose)),
-                of(() -> new ShareFault("duplicate", SimulatedNetwork::duplicate)),
+                of(() -> new RandomMessageFault("loss", SimulatedNetwork::lose)),
+                of(() -> new RandomMessageFault("duplicate", SimulatedNetwork::duplicate)),
                 of(() -> new NodeFault("services", Faults::clogServices, Faults::unclogServices)),
                 of(() -> new NodeFault("kill", FaultTarget::kill, FaultTarget::restart)),
                 of(() -> new NodeFault("pause", FaultTarget::pause, FaultTarget::resume)))) {

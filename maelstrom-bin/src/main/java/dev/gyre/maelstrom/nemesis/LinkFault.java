@@ -56,7 +56,7 @@ final class LinkFault implements Fault {
         var links = new ArrayList<Link>();
         int count = 1 + random.nextInt(nodes.size());
         while (links.size() < count) {
-            var ends = Choice.shuffled(nodes, random);
+            var ends = RandomFaultChoices.shuffled(nodes, random);
             links.add(new Link(ends.get(0), ends.get(1)));
         }
         return links.stream().distinct().map(Link::toString).toList();
@@ -65,12 +65,12 @@ final class LinkFault implements Fault {
     @Override
     public String strike(FaultTarget target, List<String> what) {
         if (what.isEmpty()) {
-            return Choice.NO_LINKS;
+            return RandomFaultChoices.NO_LINKS;
         }
         victims = what.stream().map(link -> Link.of(name, link)).toList();
-        victims.forEach(link -> Choice.checkNodes(name, List.of(link.src, link.dest), target.nodes()));
+        victims.forEach(link -> RandomFaultChoices.checkNodes(name, List.of(link.src, link.dest), target.nodes()));
         victims.forEach(link -> strike.apply(target.network(), link.src, link.dest));
-        return Choice.group(what);
+        return RandomFaultChoices.group(what);
     }
 
     @Override

@@ -140,7 +140,7 @@ public final class Nemesis {
 
     /** Called after each step. */
     private void look() {
-        boolean isLeft = Majority.isLeft(target, inForce.values());
+        boolean isLeft = MajorityCheck.isLeft(target, inForce.values());
         if (isLeft == hasMajority || isStopped) {
             return;
         }

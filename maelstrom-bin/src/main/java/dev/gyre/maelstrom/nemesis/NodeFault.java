@@ -24,7 +24,7 @@ final class NodeFault implements Fault {
 
     @Override
     public List<String> draw(List<String> all, RandomGenerator random) {
-        var nodes = Choice.shuffled(all, random);
+        var nodes = RandomFaultChoices.shuffled(all, random);
         int count = nodes.size();
         int struck = switch (random.nextInt(8)) {
             case 0 -> count;
@@ -37,10 +37,10 @@ final class NodeFault implements Fault {
 
     @Override
     public String strike(FaultTarget target, List<String> what) {
-        Choice.checkNodes(name, what, target.nodes());
+        RandomFaultChoices.checkNodes(name, what, target.nodes());
         victims = List.copyOf(what);
         victims.forEach(node -> strike.accept(target, node));
-        return Choice.group(victims);
+        return RandomFaultChoices.group(victims);
     }
 
     @Override

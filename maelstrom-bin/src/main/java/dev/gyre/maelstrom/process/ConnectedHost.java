@@ -121,7 +121,7 @@ public final class ConnectedHost implements NodeHost, AutoCloseable {
         private final String node;
         private final Address place;
         private volatile Socket socket;
-        private volatile NodeInput input;
+        private volatile StdinWriter input;
         private volatile boolean isLost;
         private volatile boolean isClosed;
 
@@ -145,8 +145,8 @@ public final class ConnectedHost implements NodeHost, AutoCloseable {
             }
         }
 
-        private NodeInput open(Socket made) throws IOException {
-            var next = new NodeInput(made.getOutputStream());
+        private StdinWriter open(Socket made) throws IOException {
+            var next = new StdinWriter(made.getOutputStream());
             Thread.ofVirtual().name("requests to " + node).start(next);
             return next;
         }
@@ -185,7 +185,7 @@ public final class ConnectedHost implements NodeHost, AutoCloseable {
 
         void close() {
             isClosed = true;
-            Relay.close(socket);
+            TcpProxy.close(socket);
         }
     }
 }

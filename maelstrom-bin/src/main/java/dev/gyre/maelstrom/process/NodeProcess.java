@@ -22,8 +22,8 @@ final class NodeProcess {
 
     private final String node;
     private final Process process;
-    private final NodeInput input;
-    private final NodeLog log;
+    private final StdinWriter input;
+    private final StderrCopier log;
     private final BlockingQueue<NodeEvent> events;
     private final LineReader lines;
     private final Optional<ServerConnection> server;
@@ -42,8 +42,8 @@ final class NodeProcess {
         this.server = server;
         this.events = events;
         var written = server.map(it -> it.watch(process.getInputStream())).orElseGet(process::getErrorStream);
-        log = new NodeLog(node, written, spec.logDirectory().resolve(node + ".log"), spec.logLines());
-        input = new NodeInput(server.map(ServerConnection::out).orElseGet(process::getOutputStream));
+        log = new StderrCopier(node, written, spec.logDirectory().resolve(node + ".log"), spec.logLines());
+        input = new StdinWriter(server.map(ServerConnection::out).orElseGet(process::getOutputStream));
         logger = thread("stderr", log);
         lines = new LineReader(server.map(ServerConnection::in).orElseGet(process::getInputStream));
         reader = thread("stdout", this::read);

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The network of nodes that are servers, on this machine: a {@link Relay} in front of each, and Maelstrom's services as servers beside them, which call the nodes and are called back. Nodes
+ * The network of nodes that are servers, on this machine: a {@link TcpProxy} in front of each, and Maelstrom's services as servers beside them, which call the nodes and are called back. Nodes
  * are told of each other alone, since services are no members of a cluster.
  */
 public final class ServerNetwork implements AutoCloseable {
@@ -36,9 +36,9 @@ public final class ServerNetwork implements AutoCloseable {
     }
 
     private final List<String> nodes;
-    private final LinkStates links = new LinkStates();
+    private final LinkFaultStates links = new LinkFaultStates();
     private final Latency latency;
-    private final SortedMap<String, Relay> relays = new TreeMap<>();
+    private final SortedMap<String, TcpProxy> relays = new TreeMap<>();
     private final List<NetNode<?, ?>> services = new ArrayList<>();
 
     /**
@@ -57,13 +57,14 @@ public final class ServerNetwork implements AutoCloseable {
         this.<KvMessage, Void>serve("seq-kv", KvMessage.class, SeqKvService::new);
         this.<KvMessage, Void>serve("lww-kv", KvMessage.class, LwwKvService::new);
         this.<TsoMessage, Void>serve("lin-tso", TsoMessage.class, LinTsoService::new);
-        relays.values().forEach(Relay::begin);
+        relays.values().forEach(TcpProxy::begin);
     }
 
     private void open(String participant) throws IOException {
         relays.put(
                 participant,
-                new Relay(participant, links, latency, caller -> relay(caller).port()));
+                new TcpProxy(
+                        participant, links, latency, caller -> relay(caller).port()));
     }
 
     private <M, S> void serve(String name, Class<M> payloads, ServiceFactory<M, S> factory) throws IOException {
@@ -76,7 +77,7 @@ public final class ServerNetwork implements AutoCloseable {
         relay(name).listensAt(service.address().port());
     }
 
-    private Relay relay(String participant) {
+    private TcpProxy relay(String participant) {
         return Objects.requireNonNull(relays.get(participant), participant);
     }
 
@@ -114,7 +115,7 @@ public final class ServerNetwork implements AutoCloseable {
     @Override
     public void close() {
         links.close();
-        relays.values().forEach(Relay::close);
+        relays.values().forEach(TcpProxy::close);
         services.forEach(NetNode::close);
     }
 }

@@ -44,8 +44,8 @@ final class ArrowPainter {
             this.meaning = meaning;
         }
 
-        static Look of(Arrow arrow) {
-            if (arrow.fate() == Arrow.Fate.DROPPED) {
+        static Look of(MessageArrow arrow) {
+            if (arrow.fate() == MessageArrow.Fate.DROPPED) {
                 return DROPPED;
             }
             if (arrow.event().words().error()) {
@@ -71,17 +71,17 @@ final class ArrowPainter {
         }
     }
 
-    private final Markup svg;
+    private final MarkupWriter svg;
     private final DiagramColumns columns;
     private final IntToDoubleFunction rowY;
 
-    ArrowPainter(Markup svg, DiagramColumns columns, IntToDoubleFunction rowY) {
+    ArrowPainter(MarkupWriter svg, DiagramColumns columns, IntToDoubleFunction rowY) {
         this.svg = svg;
         this.columns = columns;
         this.rowY = rowY;
     }
 
-    void draw(Arrow arrow) {
+    void draw(MessageArrow arrow) {
         Look look = Look.of(arrow);
         svg.open("g", "class", "message " + look.label(), "color", look.colour());
         svg.element("title", arrow.details());
@@ -95,33 +95,33 @@ final class ArrowPainter {
     }
 
     /** Why a message was dropped, beside its cross. To be drawn after all messages, since later ones may pass here. */
-    void drawReason(Arrow arrow) {
-        if (arrow.fate() == Arrow.Fate.DROPPED) {
-            Way cut = way(arrow).shorter(BEFORE_DEST);
+    void drawReason(MessageArrow arrow) {
+        if (arrow.fate() == MessageArrow.Fate.DROPPED) {
+            SvgSegment cut = way(arrow).shorter(BEFORE_DEST);
             svg.open("g", "class", "message reason", "color", Palette.RED);
-            String reason = Text.ellipsis(arrow.event().reason(), REASON_MAX_CHARS);
+            String reason = TextSanitizer.ellipsis(arrow.event().reason(), REASON_MAX_CHARS);
             drawText(reason, cut.toX(), cut.toY() + 11, !cut.rightwards());
             svg.close();
         }
     }
 
     /** Where the message goes; when its end is outside the picture, a stub. */
-    private Way way(Arrow arrow) {
+    private SvgSegment way(MessageArrow arrow) {
         double src = columns.x(arrow.event().route().src());
         double dest = columns.x(arrow.event().route().dest());
         double side = Math.signum(dest - src);
         double top = rowY.applyAsDouble(arrow.from());
-        if (arrow.to() == Arrow.OUTSIDE) {
-            return new Way(src, top, src + side * STUB, top + MessageDiagramSvg.ROW_HEIGHT / 2);
+        if (arrow.to() == MessageArrow.OUTSIDE) {
+            return new SvgSegment(src, top, src + side * STUB, top + MessageDiagramSvg.ROW_HEIGHT / 2);
         }
-        return new Way(src, top, dest, rowY.applyAsDouble(arrow.to()));
+        return new SvgSegment(src, top, dest, rowY.applyAsDouble(arrow.to()));
     }
 
-    private void drawLine(Arrow arrow, Look look, Way way) {
-        boolean dropped = arrow.fate() == Arrow.Fate.DROPPED;
-        Way drawn = dropped ? way.shorter(BEFORE_DEST) : way;
-        String line = arrow.fate() == Arrow.Fate.OPEN ? "open" : look.line();
-        String head = arrow.fate() == Arrow.Fate.RECEIVED ? drawn.head() : "";
+    private void drawLine(MessageArrow arrow, Look look, SvgSegment way) {
+        boolean dropped = arrow.fate() == MessageArrow.Fate.DROPPED;
+        SvgSegment drawn = dropped ? way.shorter(BEFORE_DEST) : way;
+        String line = arrow.fate() == MessageArrow.Fate.OPEN ? "open" : look.line();
+        String head = arrow.fate() == MessageArrow.Fate.RECEIVED ? drawn.head() : "";
         if (arrow.rows() > LONG_ROWS) {
             svg.leaf("path", "class", "faint", "d", drawn.path());
             String ends = drawn.first(LONG_STUB).path() + drawn.last(LONG_STUB).path();
@@ -136,20 +136,23 @@ final class ArrowPainter {
     }
 
     private void drawCross(double x, double y) {
-        String falling = new Way(x - CROSS, y - CROSS, x + CROSS, y + CROSS).path();
-        String rising = new Way(x - CROSS, y + CROSS, x + CROSS, y - CROSS).path();
+        String falling = new SvgSegment(x - CROSS, y - CROSS, x + CROSS, y + CROSS).path();
+        String rising = new SvgSegment(x - CROSS, y + CROSS, x + CROSS, y - CROSS).path();
         svg.leaf("path", "class", "cross", "d", falling + rising);
     }
 
     /** A message of a node to itself. */
-    private void drawLoop(Arrow arrow) {
+    private void drawLoop(MessageArrow arrow) {
         double x = columns.x(arrow.event().route().src());
         double top = rowY.applyAsDouble(arrow.from());
-        double end = arrow.to() == Arrow.OUTSIDE ? top + MessageDiagramSvg.ROW_HEIGHT : rowY.applyAsDouble(arrow.to());
-        String path = "M" + Way.point(x, top) + "C" + Way.point(x + LOOP, top) + " " + Way.point(x + LOOP, end) + " "
-                + Way.point(x, end);
+        double end = arrow.to() == MessageArrow.OUTSIDE
+                ? top + MessageDiagramSvg.ROW_HEIGHT
+                : rowY.applyAsDouble(arrow.to());
+        String path = "M" + SvgSegment.point(x, top) + "C" + SvgSegment.point(x + LOOP, top) + " "
+                + SvgSegment.point(x + LOOP, end) + " " + SvgSegment.point(x, end);
         switch (arrow.fate()) {
-            case RECEIVED -> svg.leaf("path", "class", "solid", "d", path + new Way(x + LOOP, end, x, end).head());
+            case RECEIVED ->
+                svg.leaf("path", "class", "solid", "d", path + new SvgSegment(x + LOOP, end, x, end).head());
             case OPEN -> svg.leaf("path", "class", "open", "d", path);
             case DROPPED -> {
                 svg.leaf("path", "class", "dashed", "d", path);
@@ -158,7 +161,7 @@ final class ArrowPainter {
         }
     }
 
-    private void drawLabels(Arrow arrow) {
+    private void drawLabels(MessageArrow arrow) {
         DiagramEvent.Route route = arrow.event().route();
         String type = arrow.event().words().label();
         boolean rightwards = columns.x(route.dest()) >= columns.x(route.src());
@@ -167,14 +170,14 @@ final class ArrowPainter {
             String label = isLong ? type + " to " + shortName(route.dest()) : type;
             drawText(label, columns.x(route.src()), rowY.applyAsDouble(arrow.from()) - 4, rightwards);
         }
-        if (isLong && arrow.fate() == Arrow.Fate.RECEIVED) {
+        if (isLong && arrow.fate() == MessageArrow.Fate.RECEIVED) {
             String label = type + " from " + shortName(route.src());
             drawText(label, columns.x(route.dest()), rowY.applyAsDouble(arrow.to()) - 4, !rightwards);
         }
     }
 
     private static String shortName(String id) {
-        return Text.ellipsis(id, 12);
+        return TextSanitizer.ellipsis(id, 12);
     }
 
     /** Text beside a place, to its right or to its left. */

@@ -32,7 +32,7 @@ final class DiagramColumns {
     private static final Pattern NUMBERED = Pattern.compile("(\\D*)(\\d{1,18})");
 
     /** A vertical line and what stands over it. */
-    record Column(String name, Role role, double x) {}
+    record Column(String name, ParticipantKind role, double x) {}
 
     private final List<Column> columns = new ArrayList<>();
     private final Map<String, Double> places = new LinkedHashMap<>();
@@ -46,16 +46,18 @@ final class DiagramColumns {
             ids.add(event.route().src());
             ids.add(event.route().dest());
         }
-        for (Role role : Role.values()) {
-            place(role, ids.stream().filter(id -> Role.of(id) == role).toList());
+        for (ParticipantKind role : ParticipantKind.values()) {
+            place(
+                    role,
+                    ids.stream().filter(id -> ParticipantKind.of(id) == role).toList());
         }
     }
 
-    private void place(Role role, List<String> ids) {
-        double spacing = role == Role.CLIENT
+    private void place(ParticipantKind role, List<String> ids) {
+        double spacing = role == ParticipantKind.CLIENT
                 ? Math.clamp(CLIENTS_WIDTH / Math.max(1, ids.size()), CLIENT_SPACING_MIN, CLIENT_SPACING_MAX)
                 : Math.clamp(NODES_WIDTH / Math.max(1, ids.size()), NODE_SPACING_MIN, NODE_SPACING_MAX);
-        int own = role == Role.CLIENT && ids.size() > CLIENTS_MAX ? CLIENTS_MAX - 1 : ids.size();
+        int own = role == ParticipantKind.CLIENT && ids.size() > CLIENTS_MAX ? CLIENTS_MAX - 1 : ids.size();
         for (int i = 0; i < ids.size(); i++) {
             double x = end + spacing / 2 + Math.min(i, own) * spacing;
             places.put(ids.get(i), x);

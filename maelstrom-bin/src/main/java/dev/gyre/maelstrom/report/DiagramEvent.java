@@ -28,7 +28,8 @@ record DiagramEvent(What what, long atNanos, long messageId, Route route, Words 
         }
 
         boolean ofClient() {
-            return Role.of(src) == Role.CLIENT || Role.of(dest) == Role.CLIENT;
+            return ParticipantKind.of(src) == ParticipantKind.CLIENT
+                    || ParticipantKind.of(dest) == ParticipantKind.CLIENT;
         }
     }
 
@@ -43,7 +44,7 @@ record DiagramEvent(What what, long atNanos, long messageId, Route route, Words 
             String type = body.path("type").asText("(no type)");
             boolean error = type.equals("error");
             String label = error ? "error " + body.path("code").asText("?") : type;
-            return new Words(Text.ellipsis(label, LABEL_MAX_CHARS), Text.cut(body.toString()), error);
+            return new Words(TextSanitizer.ellipsis(label, LABEL_MAX_CHARS), TextSanitizer.cut(body.toString()), error);
         }
     }
 

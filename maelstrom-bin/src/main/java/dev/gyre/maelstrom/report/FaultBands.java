@@ -10,10 +10,10 @@ final class FaultBands {
     private static final double CHAR_WIDTH = 5.8;
     private static final double ROW_HEIGHT = 13;
 
-    private final Markup svg;
+    private final MarkupWriter svg;
     private final LongToDoubleFunction x;
 
-    FaultBands(Markup svg, LongToDoubleFunction x) {
+    FaultBands(MarkupWriter svg, LongToDoubleFunction x) {
         this.svg = svg;
         this.x = x;
     }
@@ -32,9 +32,9 @@ final class FaultBands {
     }
 
     private void drawName(FaultWindow fault, double x, double top, double[] rowEnds) {
-        String name = Text.ellipsis(fault.name(), LABEL_MAX_CHARS);
+        String name = TextSanitizer.ellipsis(fault.name(), LABEL_MAX_CHARS);
         double end = x + name.length() * CHAR_WIDTH;
-        for (int row = 0; row < LABEL_ROWS && end < Plot.WIDTH; row++) {
+        for (int row = 0; row < LABEL_ROWS && end < TimePlot.WIDTH; row++) {
             if (rowEnds[row] < x) {
                 rowEnds[row] = end;
                 svg.element("text", name, "class", "fault", "x", x, "y", top - 5 - row * ROW_HEIGHT);

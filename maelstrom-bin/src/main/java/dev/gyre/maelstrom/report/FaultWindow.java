@@ -28,7 +28,7 @@ public record FaultWindow(String name, long fromNanos, long toNanos) {
 
     /** The window's tooltip. */
     String details() {
-        return Text.cut(name) + "\nfrom " + Numbers.seconds(fromNanos, 3)
-                + (toNanos == Long.MAX_VALUE ? " s, never healed" : " to " + Numbers.seconds(toNanos, 3) + " s");
+        return TextSanitizer.cut(name) + "\nfrom " + NumberFormats.seconds(fromNanos, 3)
+                + (toNanos == Long.MAX_VALUE ? " s, never healed" : " to " + NumberFormats.seconds(toNanos, 3) + " s");
     }
 }

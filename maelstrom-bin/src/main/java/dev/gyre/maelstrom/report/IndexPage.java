@@ -48,10 +48,10 @@ public final class IndexPage {
 
     private static final String PLAIN_IN_LINKS = "/-._~0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
-    private final Markup html;
+    private final MarkupWriter html;
 
     private IndexPage(String title) {
-        html = Markup.html(title, STYLE);
+        html = MarkupWriter.html(title, STYLE);
     }
 
     /** The page as HTML. It shows the pictures that lie beside it under the names that {@link RunReport} gives them. */
@@ -88,17 +88,17 @@ public final class IndexPage {
     private void drawVerdict(RunView run, List<OperationView> operations, List<FaultWindow> faults) {
         html.open("section", "class", "verdict " + name(run.validity()));
         html.element("h1", run.title()).element("strong", verdict(run.validity()));
-        run.sentences().forEach(sentence -> html.element("p", Text.cut(sentence)));
-        String ended = operations.isEmpty() ? "" : ": " + ByFunction.tally(operations);
-        String tally = Numbers.count(operations.size(), "operation") + ended + ". "
-                + (faults.isEmpty() ? "No faults." : Numbers.count(faults.size(), "fault") + ".");
+        run.sentences().forEach(sentence -> html.element("p", TextSanitizer.cut(sentence)));
+        String ended = operations.isEmpty() ? "" : ": " + OperationsByFunction.tally(operations);
+        String tally = NumberFormats.count(operations.size(), "operation") + ended + ". "
+                + (faults.isEmpty() ? "No faults." : NumberFormats.count(faults.size(), "fault") + ".");
         html.element("p", tally, "class", "tally");
         if (!run.facts().isEmpty()) {
             html.open("dl");
             run.facts()
                     .forEach((name, value) -> html.element("dt", name)
                             .open("dd")
-                            .element("code", Text.cut(value))
+                            .element("code", TextSanitizer.cut(value))
                             .close());
             html.close();
         }

@@ -25,20 +25,20 @@ public final class LatencyQuantilesChart {
         List<OperationView> served = operations.stream()
                 .filter(operation -> operation.kind() == Kind.OK)
                 .toList();
-        SequencedMap<String, List<OperationView>> groups = ByFunction.group(served);
-        long endNanos = ByFunction.endNanos(operations);
+        SequencedMap<String, List<OperationView>> groups = OperationsByFunction.group(served);
+        long endNanos = OperationsByFunction.endNanos(operations);
         var buckets = new TimeBuckets(endNanos, served.size() / Math.max(1, groups.size()));
         var latencies = served.stream().mapToLong(OperationView::latencyNanos).summaryStatistics();
-        var scale = Scale.LogNanos.around(latencies.getMin(), latencies.getMax());
-        var panels = new ArrayList<Panel>();
-        groups.forEach((f, group) -> panels.add(new Panel(f, ByFunction.tally(group), scale)));
+        var scale = AxisScale.LogNanos.around(latencies.getMin(), latencies.getMax());
+        var panels = new ArrayList<ChartPanel>();
+        groups.forEach((f, group) -> panels.add(new ChartPanel(f, OperationsByFunction.tally(group), scale)));
         var heading = new PlotHeading(
                 "Quantiles of latency",
                 "Operations that were served, by the time of invocation, in windows of "
-                        + Numbers.duration(buckets.widthNanos()) + ".",
+                        + NumberFormats.duration(buckets.widthNanos()) + ".",
                 "latency",
                 LINES.stream().map(Line::key).toList());
-        var plot = new Plot(heading, endNanos, panels, faults);
+        var plot = new TimePlot(heading, endNanos, panels, faults);
         int panel = 0;
         for (List<OperationView> group : groups.sequencedValues()) {
             drawPanel(plot, panel++, buckets, windows(group, buckets));
@@ -46,7 +46,7 @@ public final class LatencyQuantilesChart {
         return plot.svg().finish();
     }
 
-    private static void drawPanel(Plot plot, int panel, TimeBuckets buckets, List<long[]> windows) {
+    private static void drawPanel(TimePlot plot, int panel, TimeBuckets buckets, List<long[]> windows) {
         for (Line line : LINES) {
             var path = new PlotLine();
             for (int i = 0; i < windows.size(); i++) {

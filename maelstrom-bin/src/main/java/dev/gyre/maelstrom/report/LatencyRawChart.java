@@ -16,26 +16,27 @@ public final class LatencyRawChart {
      */
     static final int POINTS_WITH_DETAILS_MAX = 1_000;
 
-    private final Plot plot;
+    private final TimePlot plot;
 
-    private LatencyRawChart(Plot plot) {
+    private LatencyRawChart(TimePlot plot) {
         this.plot = plot;
     }
 
     /** The chart as an SVG document. */
     public static String render(List<OperationView> operations, List<FaultWindow> faults) {
-        SequencedMap<String, List<OperationView>> groups = ByFunction.group(operations);
+        SequencedMap<String, List<OperationView>> groups = OperationsByFunction.group(operations);
         var latencies =
                 operations.stream().mapToLong(OperationView::latencyNanos).summaryStatistics();
-        var scale = Scale.LogNanos.around(latencies.getMin(), latencies.getMax());
-        var panels = new ArrayList<Panel>();
-        groups.forEach((f, group) -> panels.add(new Panel(f, ByFunction.tally(group), scale)));
+        var scale = AxisScale.LogNanos.around(latencies.getMin(), latencies.getMax());
+        var panels = new ArrayList<ChartPanel>();
+        groups.forEach((f, group) -> panels.add(new ChartPanel(f, OperationsByFunction.tally(group), scale)));
         var heading = new PlotHeading(
                 "Latency of each operation",
                 "By the time of invocation. Of an unknown operation: how long its client waited.",
                 "latency",
                 Stream.of(Kind.values()).map(PlotHeading.Key::point).toList());
-        var chart = new LatencyRawChart(new Plot(heading, ByFunction.endNanos(operations), panels, faults));
+        var chart =
+                new LatencyRawChart(new TimePlot(heading, OperationsByFunction.endNanos(operations), panels, faults));
         int panel = 0;
         int details = POINTS_WITH_DETAILS_MAX / Math.max(1, groups.size());
         for (List<OperationView> group : groups.sequencedValues()) {
@@ -50,7 +51,7 @@ public final class LatencyRawChart {
                 .toList();
         int detailed = Math.min(details, slowestFirst.size());
         for (Kind kind : Kind.values()) {
-            Mark mark = Mark.of(kind);
+            PointMarker mark = PointMarker.of(kind);
             plot.svg().open("g", "class", kind.label(), "stroke", Palette.of(kind), "stroke-width", mark.width());
             drawPlain(panel, only(kind, slowestFirst.subList(detailed, slowestFirst.size())));
             drawDetailed(panel, only(kind, slowestFirst.subList(0, detailed)));
@@ -63,7 +64,7 @@ public final class LatencyRawChart {
         for (OperationView operation : operations) {
             double x = Math.rint(plot.x(operation.invokedNanos()));
             double y = Math.rint(plot.y(panel, (double) operation.latencyNanos()));
-            marks.add(Mark.of(operation.kind()).path(x, y));
+            marks.add(PointMarker.of(operation.kind()).path(x, y));
         }
         if (!marks.isEmpty()) {
             plot.svg().leaf("path", "d", String.join("", marks));
@@ -74,7 +75,7 @@ public final class LatencyRawChart {
         for (OperationView operation : operations) {
             double x = plot.x(operation.invokedNanos());
             double y = plot.y(panel, (double) operation.latencyNanos());
-            String mark = Mark.of(operation.kind()).path(x, y);
+            String mark = PointMarker.of(operation.kind()).path(x, y);
             plot.svg().open("path", "class", "point", "d", mark);
             plot.svg().element("title", operation.details()).close();
         }

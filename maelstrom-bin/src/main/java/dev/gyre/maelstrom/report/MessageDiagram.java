@@ -41,9 +41,10 @@ public final class MessageDiagram {
         if (left == 0) {
             return events.isEmpty()
                     ? "No messages were sent."
-                    : "All " + Numbers.count(events.size(), "event") + " of the run.";
+                    : "All " + NumberFormats.count(events.size(), "event") + " of the run.";
         }
-        return "Cut: shows the first " + Numbers.count(events.size()) + " of " + Numbers.count(events.size() + left)
-                + " events; " + Numbers.count(left) + " are not drawn.";
+        return "Cut: shows the first " + NumberFormats.count(events.size()) + " of "
+                + NumberFormats.count(events.size() + left) + " events; " + NumberFormats.count(left)
+                + " are not drawn.";
     }
 }

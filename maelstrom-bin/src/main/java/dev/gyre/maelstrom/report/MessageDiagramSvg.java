@@ -28,14 +28,14 @@ final class MessageDiagramSvg {
     private final String extent;
     private final DiagramColumns columns;
     private final double width;
-    private final Markup svg;
+    private final MarkupWriter svg;
 
     MessageDiagramSvg(List<DiagramEvent> events, String extent) {
         this.events = events;
         this.extent = extent;
         columns = new DiagramColumns(events);
         width = Math.max(WIDTH_MIN, columns.end() + RIGHT_MARGIN);
-        svg = Markup.fixedSvg(width, bottom() + 60, STYLE, "Messages");
+        svg = MarkupWriter.fixedSvg(width, bottom() + 60, STYLE, "Messages");
     }
 
     String render(List<FaultWindow> faults) {
@@ -44,7 +44,7 @@ final class MessageDiagramSvg {
         drawLines();
         drawTimes();
         var painter = new ArrowPainter(svg, columns, this::y);
-        List<Arrow> arrows = Arrow.of(events);
+        List<MessageArrow> arrows = MessageArrow.of(events);
         arrows.forEach(painter::draw);
         arrows.forEach(painter::drawReason);
         drawNames();
@@ -74,7 +74,7 @@ final class MessageDiagramSvg {
         double x = 20;
         for (ArrowPainter.Look look : ArrowPainter.Look.values()) {
             svg.open("g", "class", "message " + look.label(), "color", look.colour());
-            svg.leaf("path", "class", look.line(), "d", "M" + Numbers.coordinate(x) + " 70h26");
+            svg.leaf("path", "class", look.line(), "d", "M" + NumberFormats.coordinate(x) + " 70h26");
             svg.close();
             svg.element("text", look.meaning(), "x", x + 34, "y", 74);
             x += 34 + look.meaning().length() * 6.4 + 24;
@@ -92,7 +92,7 @@ final class MessageDiagramSvg {
         svg.open("g").element("title", fault.details());
         svg.leaf("rect", "y", top, "width", width, "height", height, "fill", Palette.FAULT_FILL);
         for (int row = first; row < end; row = (row / ROWS_BETWEEN_NAMES + 1) * ROWS_BETWEEN_NAMES) {
-            String name = Text.ellipsis(fault.name(), FAULT_MAX_CHARS);
+            String name = TextSanitizer.ellipsis(fault.name(), FAULT_MAX_CHARS);
             svg.element("text", name, "class", "fault", "x", columns.end(), "y", y(row) + 4);
         }
         svg.close();
@@ -109,8 +109,8 @@ final class MessageDiagramSvg {
 
     private void drawLines() {
         for (Column column : columns.all()) {
-            String line = "M" + Numbers.coordinate(column.x()) + " " + Numbers.coordinate(TOP - 12) + "V"
-                    + Numbers.coordinate(bottom());
+            String line = "M" + NumberFormats.coordinate(column.x()) + " " + NumberFormats.coordinate(TOP - 12) + "V"
+                    + NumberFormats.coordinate(bottom());
             svg.leaf("path", "class", "lifeline", "d", line, "stroke", "#c3cbd4");
         }
     }
@@ -121,7 +121,8 @@ final class MessageDiagramSvg {
         for (int row = 0; row < events.size(); row++) {
             long nanos = events.get(row).atNanos();
             if (row - lastRow >= TIME_ROWS || nanos - last >= TIME_GAP_NANOS) {
-                svg.element("text", Numbers.seconds(nanos, 4) + " s", "class", "time", "x", 78, "y", y(row) + 3.5);
+                svg.element(
+                        "text", NumberFormats.seconds(nanos, 4) + " s", "class", "time", "x", 78, "y", y(row) + 3.5);
                 last = nanos;
                 lastRow = row;
             }
@@ -130,7 +131,7 @@ final class MessageDiagramSvg {
 
     /** Names over everything, at the top and again further down. */
     private void drawNames() {
-        for (Role role : Role.values()) {
+        for (ParticipantKind role : ParticipantKind.values()) {
             double[] x = columns.all().stream()
                     .filter(column -> column.role() == role)
                     .mapToDouble(Column::x)
@@ -142,7 +143,7 @@ final class MessageDiagramSvg {
         }
         for (int row = 0; row == 0 || row < events.size(); row += ROWS_BETWEEN_NAMES) {
             for (Column column : columns.all()) {
-                String name = Text.ellipsis(column.name(), 12);
+                String name = TextSanitizer.ellipsis(column.name(), 12);
                 svg.element("text", name, "class", "name middle halo", "x", column.x(), "y", y(row) - 18);
             }
         }

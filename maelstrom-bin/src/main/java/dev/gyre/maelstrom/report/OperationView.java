@@ -63,10 +63,11 @@ public record OperationView(
     /** The lines of the operation's tooltip. */
     String details() {
         String arrow = kind() == Kind.OK ? "→ " : kind().label() + ": ";
-        return f + (input.isEmpty() ? "" : " " + Text.cut(input, DETAILS_MAX_CHARS)) + "\n" + arrow
-                + Text.cut(result.text(), DETAILS_MAX_CHARS)
+        return f + (input.isEmpty() ? "" : " " + TextSanitizer.cut(input, DETAILS_MAX_CHARS)) + "\n" + arrow
+                + TextSanitizer.cut(result.text(), DETAILS_MAX_CHARS)
                 + "\nprocess "
-                + process + ", " + Numbers.seconds(invokedNanos, 4) + " to " + Numbers.seconds(completedNanos, 4)
-                + " s, took " + Numbers.duration(latencyNanos());
+                + process + ", " + NumberFormats.seconds(invokedNanos, 4) + " to "
+                + NumberFormats.seconds(completedNanos, 4)
+                + " s, took " + NumberFormats.duration(latencyNanos());
     }
 }

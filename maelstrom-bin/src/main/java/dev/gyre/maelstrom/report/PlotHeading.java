@@ -17,9 +17,9 @@ record PlotHeading(String title, String subtitle, String axis, List<Key> keys) {
     private static final double CHAR_WIDTH = 6.6;
 
     /** A colour and what it means: the colour of a mark or, when there is none, of a line. */
-    record Key(String colour, String label, Optional<Mark> mark, String dashes) {
+    record Key(String colour, String label, Optional<PointMarker> mark, String dashes) {
         static Key point(OperationView.Kind kind) {
-            return new Key(Palette.of(kind), kind.label(), Optional.of(Mark.of(kind)), "none");
+            return new Key(Palette.of(kind), kind.label(), Optional.of(PointMarker.of(kind)), "none");
         }
 
         static Key line(String colour, String label, String dashes) {
@@ -27,7 +27,7 @@ record PlotHeading(String title, String subtitle, String axis, List<Key> keys) {
         }
     }
 
-    void draw(Markup svg) {
+    void draw(MarkupWriter svg) {
         svg.element("text", title, "class", "title", "x", LEFT, "y", 30);
         svg.element("text", subtitle, "class", "muted", "x", LEFT, "y", 50);
         double x = LEFT;
@@ -35,7 +35,7 @@ record PlotHeading(String title, String subtitle, String axis, List<Key> keys) {
             double markX = x + 4;
             boolean point = key.mark().isPresent();
             String path = key.mark().map(mark -> mark.path(markX, KEYS_Y)).orElse(line(x));
-            double width = key.mark().map(Mark::width).orElse(2.0);
+            double width = key.mark().map(PointMarker::width).orElse(2.0);
             svg.leaf(
                     "path", "d", path, "stroke", key.colour(), "stroke-width", width, "stroke-dasharray", key.dashes());
             double labelX = x + (point ? 14 : 30);
@@ -45,6 +45,6 @@ record PlotHeading(String title, String subtitle, String axis, List<Key> keys) {
     }
 
     private static String line(double x) {
-        return "M" + Numbers.coordinate(x) + " " + Numbers.coordinate(KEYS_Y) + "h22";
+        return "M" + NumberFormats.coordinate(x) + " " + NumberFormats.coordinate(KEYS_Y) + "h22";
     }
 }

@@ -7,14 +7,14 @@ final class PlotLine {
 
     void to(double x, double y) {
         path.append(points == 0 ? "M" : "L")
-                .append(Numbers.coordinate(x))
+                .append(NumberFormats.coordinate(x))
                 .append(' ')
-                .append(Numbers.coordinate(y));
+                .append(NumberFormats.coordinate(y));
         points++;
     }
 
     /** Draws the line, if it has a point. */
-    void draw(Markup svg, PlotHeading.Key key) {
+    void draw(MarkupWriter svg, PlotHeading.Key key) {
         if (points == 0) {
             return;
         }

@@ -21,20 +21,20 @@ public final class RateChart {
 
     /** The chart as an SVG document. */
     public static String render(List<OperationView> operations, List<FaultWindow> faults) {
-        SequencedMap<String, List<OperationView>> groups = ByFunction.group(operations);
-        long endNanos = ByFunction.endNanos(operations);
+        SequencedMap<String, List<OperationView>> groups = OperationsByFunction.group(operations);
+        long endNanos = OperationsByFunction.endNanos(operations);
         var chart = new RateChart(new TimeBuckets(endNanos, operations.size() / Math.max(1, groups.size())));
         var rates = new LinkedHashMap<String, Map<Kind, double[]>>();
         groups.forEach((f, group) -> rates.put(f, chart.rates(group)));
-        var panels = new ArrayList<Panel>();
-        rates.forEach((f, group) ->
-                panels.add(new Panel(f, ByFunction.tally(groups.getOrDefault(f, List.of())), scale(group))));
+        var panels = new ArrayList<ChartPanel>();
+        rates.forEach((f, group) -> panels.add(
+                new ChartPanel(f, OperationsByFunction.tally(groups.getOrDefault(f, List.of())), scale(group))));
         var heading = new PlotHeading(
                 "Rate of operations",
-                "Completions a second, in windows of " + Numbers.duration(chart.buckets.widthNanos()) + ".",
+                "Completions a second, in windows of " + NumberFormats.duration(chart.buckets.widthNanos()) + ".",
                 "operations/s",
                 Stream.of(Kind.values()).map(RateChart::key).toList());
-        var plot = new Plot(heading, endNanos, panels, faults);
+        var plot = new TimePlot(heading, endNanos, panels, faults);
         int panel = 0;
         for (Map<Kind, double[]> group : rates.sequencedValues()) {
             chart.drawPanel(plot, panel++, group);
@@ -42,7 +42,7 @@ public final class RateChart {
         return plot.svg().finish();
     }
 
-    private void drawPanel(Plot plot, int panel, Map<Kind, double[]> rates) {
+    private void drawPanel(TimePlot plot, int panel, Map<Kind, double[]> rates) {
         rates.forEach((kind, series) -> {
             var line = new PlotLine();
             for (int i = 0; i < series.length; i++) {
@@ -72,11 +72,11 @@ public final class RateChart {
         return rates;
     }
 
-    private static Scale scale(Map<Kind, double[]> rates) {
+    private static AxisScale scale(Map<Kind, double[]> rates) {
         double largest = rates.values().stream()
                 .flatMapToDouble(java.util.Arrays::stream)
                 .max()
                 .orElse(1);
-        return Scale.Linear.upTo(largest, VERTICAL_MARKS).endingAtMark();
+        return AxisScale.Linear.upTo(largest, VERTICAL_MARKS).endingAtMark();
     }
 }

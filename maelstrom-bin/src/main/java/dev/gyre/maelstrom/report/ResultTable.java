@@ -11,9 +11,9 @@ final class ResultTable {
     /** Maps within maps: those of checkers are four deep. */
     private static final int DEPTH_MAX = 12;
 
-    private final Markup html;
+    private final MarkupWriter html;
 
-    ResultTable(Markup html) {
+    ResultTable(MarkupWriter html) {
         this.html = html;
     }
 
@@ -29,7 +29,7 @@ final class ResultTable {
                 drawRest(map.size());
                 break;
             }
-            html.open("tr").element("th", Text.cut(String.valueOf(entry.getKey())), "scope", "row");
+            html.open("tr").element("th", TextSanitizer.cut(String.valueOf(entry.getKey())), "scope", "row");
             html.open("td");
             drawValue(entry.getValue(), depth);
             html.close().close();
@@ -39,7 +39,8 @@ final class ResultTable {
 
     private void drawRest(int all) {
         html.open("tr");
-        html.element("td", "… and " + Numbers.count(all - ELEMENTS_MAX) + " more", "colspan", 2, "class", "muted");
+        html.element(
+                "td", "… and " + NumberFormats.count(all - ELEMENTS_MAX) + " more", "colspan", 2, "class", "muted");
         html.close();
     }
 
@@ -51,7 +52,9 @@ final class ResultTable {
         } else if (value instanceof Collection<?> list && list.stream().anyMatch(ResultTable::isNested)) {
             drawElements(list, depth);
         } else {
-            html.open("span", "class", look(value)).text(Text.cut(words(value))).close();
+            html.open("span", "class", look(value))
+                    .text(TextSanitizer.cut(words(value)))
+                    .close();
         }
     }
 
@@ -61,7 +64,7 @@ final class ResultTable {
         int number = 0;
         for (Object element : list.stream().limit(ELEMENTS_MAX).toList()) {
             html.open("tr")
-                    .element("th", Numbers.count(++number), "scope", "row")
+                    .element("th", NumberFormats.count(++number), "scope", "row")
                     .open("td");
             drawValue(element, depth + 1);
             html.close().close();
@@ -91,14 +94,15 @@ final class ResultTable {
                 var shown = new ArrayList<String>();
                 list.stream().limit(ELEMENTS_MAX).forEach(element -> shown.add(words(element)));
                 String rest = list.size() > ELEMENTS_MAX
-                        ? ", … and " + Numbers.count(list.size() - ELEMENTS_MAX) + " more"
+                        ? ", … and " + NumberFormats.count(list.size() - ELEMENTS_MAX) + " more"
                         : "";
                 yield String.join(", ", shown) + rest;
             }
             case Map<?, ?> map -> map.isEmpty() ? "none" : map.toString();
-            case Double number -> Double.isFinite(number) ? Numbers.plain(Numbers.rounded(number)) : number.toString();
-            case Integer number -> Numbers.count(number);
-            case Long number -> Numbers.count(number);
+            case Double number ->
+                Double.isFinite(number) ? NumberFormats.plain(NumberFormats.rounded(number)) : number.toString();
+            case Integer number -> NumberFormats.count(number);
+            case Long number -> NumberFormats.count(number);
             default -> String.valueOf(value);
         };
     }

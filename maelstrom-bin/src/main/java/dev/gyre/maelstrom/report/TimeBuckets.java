@@ -19,7 +19,7 @@ final class TimeBuckets {
     TimeBuckets(long endNanos, int operations) {
         endSeconds = endNanos / NANOS_PER_SECOND;
         int wanted = Math.clamp(operations / OPERATIONS_WANTED, 10, COUNT_MAX);
-        widthSeconds = Scale.Linear.roundUp(endSeconds / wanted);
+        widthSeconds = AxisScale.Linear.roundUp(endSeconds / wanted);
         count = (int) Math.max(1, Math.round(endSeconds / widthSeconds));
     }
 

@@ -54,7 +54,7 @@ public final class TimelinePage {
             .replace("OKFILL", Palette.GREEN_FILL)
             .replace("OKLINE", Palette.GREEN);
 
-    private final Markup html = Markup.html("Timeline", STYLE);
+    private final MarkupWriter html = MarkupWriter.html("Timeline", STYLE);
     private final TimelineLayout layout;
 
     private TimelinePage(TimelineLayout layout) {
@@ -83,11 +83,12 @@ public final class TimelinePage {
         html.open("header").element("h1", "Timeline of operations");
         html.element("p", "A column for each client; time flows down, long lulls are shortened.", "class", "muted");
         if (shown < all) {
-            String cut = "Cut: shows the first " + Numbers.count(shown) + " of " + Numbers.count(all) + " operations; "
-                    + Numbers.count(all - shown) + " are not drawn.";
+            String cut = "Cut: shows the first " + NumberFormats.count(shown) + " of " + NumberFormats.count(all)
+                    + " operations; " + NumberFormats.count(all - shown) + " are not drawn.";
             html.element("p", cut, "class", "cut");
         } else {
-            html.element("p", all == 0 ? "No operations to show." : "All " + Numbers.count(all, "operation") + ".");
+            html.element(
+                    "p", all == 0 ? "No operations to show." : "All " + NumberFormats.count(all, "operation") + ".");
         }
         for (Kind kind : Kind.values()) {
             String style = "background:" + Palette.fillOf(kind) + ";border:1px solid " + Palette.of(kind)
@@ -119,7 +120,8 @@ public final class TimelinePage {
             double height = Math.max(2, layout.y(fault.toNanos()) - top);
             String style = "width:" + width + px("px;top:", top) + px("px;height:", height) + "px";
             html.open("div", "class", "fault", "title", fault.details(), "style", style);
-            html.element("span", Text.ellipsis(fault.name(), LABEL_MAX_CHARS)).close();
+            html.element("span", TextSanitizer.ellipsis(fault.name(), LABEL_MAX_CHARS))
+                    .close();
         }
     }
 
@@ -129,7 +131,7 @@ public final class TimelinePage {
             if (moment.y() - last >= TIME_DISTANCE) {
                 last = moment.y();
                 html.leaf("hr", "class", "rule", "style", "margin:0;border-bottom:0" + px(";top:", last) + "px");
-                String time = Numbers.seconds(moment.nanos(), 3) + " s";
+                String time = NumberFormats.seconds(moment.nanos(), 3) + " s";
                 html.element("div", time, "class", "time", "style", px("top:", last - 8) + "px");
             }
         }
@@ -154,7 +156,7 @@ public final class TimelinePage {
         String result = operation.result().text().isEmpty()
                 ? ""
                 : " → " + operation.result().text();
-        return Text.ellipsis(input + result, LABEL_MAX_CHARS);
+        return TextSanitizer.ellipsis(input + result, LABEL_MAX_CHARS);
     }
 
     private static int left(int column) {
@@ -162,6 +164,6 @@ public final class TimelinePage {
     }
 
     private static String px(String before, double pixels) {
-        return before + Numbers.coordinate(pixels);
+        return before + NumberFormats.coordinate(pixels);
     }
 }

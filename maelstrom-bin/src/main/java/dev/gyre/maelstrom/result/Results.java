@@ -44,14 +44,14 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
     }
 
     private static <I, O> Results of(RunResult<I, O> run, Optional<Availability> required, boolean mustServe) {
-        var stats = Stats.of(run.workload(), run.history());
+        var stats = OperationStats.of(run.workload(), run.history());
         var wrong = new ArrayList<String>();
         run.failure().ifPresent(failure -> wrong.addAll(sentences(failure)));
         CheckResult check =
                 run.failure().isPresent() ? brokeOff() : run.workload().check(run.history());
         if (run.failure().isEmpty() && check.validity() != Validity.VALID) {
             wrong.add(check.sentence());
-            wrong.addAll(Surroundings.faults(run, check.sentence()));
+            wrong.addAll(FailureContext.faults(run, check.sentence()));
         }
         if (mustServe) {
             addNeverServed(stats, run.hadMajority(), wrong);
@@ -64,9 +64,9 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         if (!run.hadMajority()) {
             available.put(MAJORITY, false);
         }
-        var errors = Surroundings.errors(run.history());
+        var errors = FailureContext.errors(run.history());
         if (!wrong.isEmpty()) {
-            wrong.addAll(Surroundings.errorSentence(errors));
+            wrong.addAll(FailureContext.errorSentence(errors));
         }
 
         var map = figures();
@@ -79,7 +79,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         if (!errors.isEmpty()) {
             map.put("errors", errors);
         }
-        var rescales = Rescales.of(run.events());
+        var rescales = RescaleStats.of(run.events());
         if (!rescales.isEmpty()) {
             map.put("rescales", rescales);
         }
@@ -103,7 +103,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
             List<Operation<I, O>> history,
             Optional<Availability> required,
             SequencedMap<String, Object> stored) {
-        var stats = Stats.of(workload, history);
+        var stats = OperationStats.of(workload, history);
         var wrong = new ArrayList<String>();
         var failure = stored.get("failure");
         if (failure instanceof Map<?, ?> told) {
@@ -123,7 +123,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
             }
         }
         if (!wrong.isEmpty()) {
-            wrong.addAll(Surroundings.errorSentence(Surroundings.errors(history)));
+            wrong.addAll(FailureContext.errorSentence(FailureContext.errors(history)));
         }
         var map = new LinkedHashMap<>(stored);
         map.put("stats", stats.toMap());
@@ -137,7 +137,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         return new Results(validity, wrong.isEmpty() ? List.of(check.sentence()) : wrong, map);
     }
 
-    private static void addNeverServed(Stats stats, boolean hadMajority, List<String> wrong) {
+    private static void addNeverServed(OperationStats stats, boolean hadMajority, List<String> wrong) {
         if (!hadMajority && !stats.neverServed().isEmpty()) {
             wrong.addFirst(NO_MAJORITY);
         }
@@ -145,7 +145,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
     }
 
     /** That something was never served is no fault of nodes that never had a majority. */
-    private static Validity served(Stats stats, boolean hadMajority) {
+    private static Validity served(OperationStats stats, boolean hadMajority) {
         return hadMajority || stats.neverServed().isEmpty() ? stats.validity() : Validity.UNKNOWN;
     }
 
@@ -174,7 +174,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
     }
 
     private static SequencedMap<String, Object> availability(
-            Stats stats, Optional<Availability> required, List<String> wrong) {
+            OperationStats stats, Optional<Availability> required, List<String> wrong) {
         double fraction = stats.okFraction();
         boolean enough = required.isEmpty() || fraction >= required.get().okFractionMin();
         if (!enough) {

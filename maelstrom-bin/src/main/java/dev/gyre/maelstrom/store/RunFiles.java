@@ -77,7 +77,7 @@ public final class RunFiles implements AutoCloseable {
         settings.forEach((name, value) ->
                 facts.put(name, value instanceof List<?> list ? words(list) : value.toString()));
         var view = new RunView(title, results.validity(), results.sentences(), facts, results.map(), logs());
-        RunReport.write(folder.path(), view, Views.operations(run), Views.faults(run.events()));
+        RunReport.write(folder.path(), view, RunViewBuilder.operations(run), RunViewBuilder.faults(run.events()));
     }
 
     private static String words(List<?> list) {

@@ -50,16 +50,17 @@ final class CounterWorkload implements Workload<CounterInput, CounterOutput> {
 
     @Override
     public Optional<Generator<CounterInput>> finalGenerator() {
-        return Optional.of(new OnceEach<>(new CounterInput.Read(true)));
+        return Optional.of(new OncePerWorkerGenerator<>(new CounterInput.Read(true)));
     }
 
     @Override
     public Session<CounterInput, CounterOutput> session() {
-        return new Exchange<>(input -> switch (input) {
+        return new RequestReplySession<>(input -> switch (input) {
             case CounterInput.Add(long delta) ->
-                new Exchange.Call<>(Json.body("add").put("delta", delta), ADD_OK, reply -> new CounterOutput.Added());
+                new RequestReplySession.Call<>(
+                        Json.body("add").put("delta", delta), ADD_OK, reply -> new CounterOutput.Added());
             case CounterInput.Read read ->
-                new Exchange.Call<>(
+                new RequestReplySession.Call<>(
                         Json.body("read"),
                         READ_OK,
                         reply -> new CounterOutput.Value(reply.required("value").longValue()));

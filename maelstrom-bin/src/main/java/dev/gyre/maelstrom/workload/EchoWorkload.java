@@ -30,8 +30,8 @@ final class EchoWorkload implements Workload<JsonNode, JsonNode> {
 
     @Override
     public Session<JsonNode, JsonNode> session() {
-        return new Exchange<>(text ->
-                new Exchange.Call<>(Json.body("echo").set("echo", text), ECHO_OK, reply -> reply.required("echo")));
+        return new RequestReplySession<>(text -> new RequestReplySession.Call<>(
+                Json.body("echo").set("echo", text), ECHO_OK, reply -> reply.required("echo")));
     }
 
     @Override

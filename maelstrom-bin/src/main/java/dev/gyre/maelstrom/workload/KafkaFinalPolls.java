@@ -17,7 +17,7 @@ final class KafkaFinalPolls implements Generator<KafkaAction> {
     /** A node that shows a message at a time takes many; one that makes offsets up as it goes must not go on for ever. */
     private static final int POLLS_MAX = 10_000;
 
-    private final KafkaLogs logs;
+    private final KafkaOffsetTracker logs;
     private final SortedMap<Integer, Reader> readers = new TreeMap<>();
 
     /** The progress of a worker. */
@@ -47,9 +47,9 @@ final class KafkaFinalPolls implements Generator<KafkaAction> {
             return Optional.of(action);
         }
 
-        void ended(Outcome<KafkaAnswer> outcome) {
+        void ended(Outcome<KafkaRequestReply> outcome) {
             boolean fruit = false;
-            if (outcome instanceof Outcome.Ok<KafkaAnswer>(var answer)
+            if (outcome instanceof Outcome.Ok<KafkaRequestReply>(var answer)
                     && answer.reply() instanceof KafkaReply.Polled(var entries)) {
                 for (var log : entries.entrySet()) {
                     for (var entry : log.getValue()) {
@@ -73,7 +73,7 @@ final class KafkaFinalPolls implements Generator<KafkaAction> {
         }
     }
 
-    KafkaFinalPolls(KafkaLogs logs) {
+    KafkaFinalPolls(KafkaOffsetTracker logs) {
         this.logs = logs;
     }
 
@@ -83,7 +83,7 @@ final class KafkaFinalPolls implements Generator<KafkaAction> {
     }
 
     /** Called with the outcome of each operation of a worker. Ignored until the final polls. */
-    void ended(int worker, Outcome<KafkaAnswer> outcome) {
+    void ended(int worker, Outcome<KafkaRequestReply> outcome) {
         var reader = readers.get(worker);
         if (reader != null) {
             reader.ended(outcome);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It advances only when an operation has succeeded, so after a failure it requests the same again.
  */
-final class KafkaSession implements Session<KafkaAction, KafkaAnswer> {
+final class KafkaSession implements Session<KafkaAction, KafkaRequestReply> {
     private static final ReplySchema SEND_OK = ReplySchema.of("send_ok", "offset", ReplySchema.Kind.INTEGER);
     private static final ReplySchema POLL_OK = ReplySchema.of("poll_ok", "msgs", ReplySchema.Kind.MESSAGES);
     private static final ReplySchema COMMIT_OK = ReplySchema.of("commit_offsets_ok");
@@ -45,11 +45,11 @@ final class KafkaSession implements Session<KafkaAction, KafkaAnswer> {
 
         record Polling(Poll poll) implements Stage {}
 
-        record Committing(KafkaAnswer poll, SortedMap<String, Long> highest) implements Stage {}
+        record Committing(KafkaRequestReply poll, SortedMap<String, Long> highest) implements Stage {}
     }
 
     @Override
-    public Step<KafkaAnswer> begin(KafkaAction action) {
+    public Step<KafkaRequestReply> begin(KafkaAction action) {
         return switch (action.request()) {
             case Send send ->
                 ask(
@@ -69,7 +69,7 @@ final class KafkaSession implements Session<KafkaAction, KafkaAnswer> {
         };
     }
 
-    private Step<KafkaAnswer> ask(Stage next, ObjectNode request) {
+    private Step<KafkaRequestReply> ask(Stage next, ObjectNode request) {
         stage = next;
         return new Step.Ask<>(request);
     }
@@ -82,7 +82,7 @@ final class KafkaSession implements Session<KafkaAction, KafkaAnswer> {
     }
 
     @Override
-    public Step<KafkaAnswer> next(ObjectNode reply) throws MalformedReply {
+    public Step<KafkaRequestReply> next(ObjectNode reply) throws MalformedReply {
         return switch (Objects.requireNonNull(stage)) {
             case Stage.Sending(var send) -> {
                 SEND_OK.check(reply);
@@ -105,8 +105,8 @@ final class KafkaSession implements Session<KafkaAction, KafkaAnswer> {
         };
     }
 
-    private static Step<KafkaAnswer> done(KafkaRequest asked, KafkaReply reply) {
-        return new Step.Done<>(new KafkaAnswer(asked, reply));
+    private static Step<KafkaRequestReply> done(KafkaRequest asked, KafkaReply reply) {
+        return new Step.Done<>(new KafkaRequestReply(asked, reply));
     }
 
     private SortedMap<String, Long> places(List<String> keys, ObjectNode committed) {
@@ -135,13 +135,13 @@ final class KafkaSession implements Session<KafkaAction, KafkaAnswer> {
         return entries;
     }
 
-    private Step<KafkaAnswer> polled(Poll poll, SortedMap<String, List<LogEntry>> entries) {
+    private Step<KafkaRequestReply> polled(Poll poll, SortedMap<String, List<LogEntry>> entries) {
         if (entries.isEmpty()) {
             return done(poll, new KafkaReply.Polled(entries));
         }
         var highest = new TreeMap<String, Long>();
         entries.forEach((key, list) -> list.forEach(entry -> highest.merge(key, entry.offset(), Math::max)));
-        var answer = new KafkaAnswer(poll, new KafkaReply.Polled(entries));
+        var answer = new KafkaRequestReply(poll, new KafkaReply.Polled(entries));
         return ask(new Stage.Committing(answer, highest), offsets("commit_offsets", highest));
     }
 

@@ -20,14 +20,14 @@ import java.util.random.RandomGenerator;
  * {@code kafka}: logs that clients send to and poll. {@link KafkaGenerator} chooses the operations, {@link KafkaSession} is a client, and
  * {@link KafkaFinalPolls} ends the run. On the wire, keys are strings and messages are integers.
  */
-final class KafkaWorkload implements Workload<KafkaAction, KafkaAnswer> {
+final class KafkaWorkload implements Workload<KafkaAction, KafkaRequestReply> {
     /** From where a poll reads. */
     static final String OFFSETS = "offsets";
     /** Whether polls may begin anywhere after an assignment. */
     static final String SEEK_TO_BEGINNING = "seek-to-beginning?";
 
     private final Workloads.Settings settings;
-    private final KafkaLogs logs = new KafkaLogs();
+    private final KafkaOffsetTracker logs = new KafkaOffsetTracker();
     private final BitSet assigned = new BitSet();
     private final KafkaFinalPolls finalPolls = new KafkaFinalPolls(logs);
 
@@ -46,7 +46,7 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaAnswer> {
     }
 
     @Override
-    public Session<KafkaAction, KafkaAnswer> session() {
+    public Session<KafkaAction, KafkaRequestReply> session() {
         return new KafkaSession();
     }
 
@@ -56,14 +56,14 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaAnswer> {
     }
 
     @Override
-    public void ended(int worker, KafkaAction action, Outcome<KafkaAnswer> outcome) {
+    public void ended(int worker, KafkaAction action, Outcome<KafkaRequestReply> outcome) {
         boolean served = outcome instanceof Outcome.Ok;
         if (outcome instanceof Outcome.Unknown || (action.newClient() && !served)) {
             assigned.clear(worker);
         } else if (served && action.request() instanceof KafkaRequest.Assign) {
             assigned.set(worker);
         }
-        if (outcome instanceof Outcome.Ok<KafkaAnswer>(var answer)) {
+        if (outcome instanceof Outcome.Ok<KafkaRequestReply>(var answer)) {
             logs.note(answer);
         }
         finalPolls.ended(worker, outcome);
@@ -102,7 +102,7 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaAnswer> {
 
     /** As in Maelstrom: {@code [["send", k, [offset, m]]]}, or {@code [["poll", {k: [[offset, m], …]}]]}. */
     @Override
-    public JsonNode outputValue(KafkaAction action, KafkaAnswer answer) {
+    public JsonNode outputValue(KafkaAction action, KafkaRequestReply answer) {
         if (answer.asked() instanceof KafkaRequest.Send(var key, long message)
                 && answer.reply() instanceof KafkaReply.Sent(long offset)) {
             return nested(array().add("send").add(key).add(array().add(offset).add(message)));
@@ -139,29 +139,29 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaAnswer> {
 
     /** The offsets from which a client has polled. They are known to the client alone. */
     @Override
-    public ObjectNode outputDetails(KafkaAnswer answer) {
+    public ObjectNode outputDetails(KafkaRequestReply answer) {
         return inputDetails(new KafkaAction(answer.asked(), false));
     }
 
     @Override
     public KafkaAction readInput(StoredEvent invocation) throws MalformedReply {
-        return new KafkaAction(KafkaHistory.request(invocation), false);
+        return new KafkaAction(KafkaHistoryParser.request(invocation), false);
     }
 
     @Override
-    public KafkaAnswer readOutput(KafkaAction action, StoredEvent answer) throws MalformedReply {
-        return KafkaHistory.answer(action.request(), answer);
+    public KafkaRequestReply readOutput(KafkaAction action, StoredEvent answer) throws MalformedReply {
+        return KafkaHistoryParser.answer(action.request(), answer);
     }
 
     @Override
-    public CheckResult check(List<Operation<KafkaAction, KafkaAnswer>> history) {
+    public CheckResult check(List<Operation<KafkaAction, KafkaRequestReply>> history) {
         return new KafkaChecker()
                 .check(history.stream().map(KafkaWorkload::judged).toList());
     }
 
     /** The operation for the checker: a successful poll includes the offsets from which it read. */
-    private static Operation<KafkaRequest, KafkaReply> judged(Operation<KafkaAction, KafkaAnswer> operation) {
-        var asked = operation.outcome() instanceof Outcome.Ok<KafkaAnswer>(var answer)
+    private static Operation<KafkaRequest, KafkaReply> judged(Operation<KafkaAction, KafkaRequestReply> operation) {
+        var asked = operation.outcome() instanceof Outcome.Ok<KafkaRequestReply>(var answer)
                 ? answer.asked()
                 : operation.input().request();
         return new Operation<>(
@@ -169,7 +169,7 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaAnswer> {
                 operation.process(),
                 asked,
                 operation.invokedNanos(),
-                operation.outcome().map(KafkaAnswer::reply),
+                operation.outcome().map(KafkaRequestReply::reply),
                 operation.completedNanos());
     }
 }

@@ -34,11 +34,11 @@ final class KeyedTotalsWorkload implements Workload<Keyed<String, CounterInput>,
 
     private final Workloads.Settings settings;
     private final TreeSet<Long> used = new TreeSet<>();
-    private final FinalTotals finalTotals;
+    private final FinalTotalReads finalTotals;
 
     KeyedTotalsWorkload(Workloads.Settings settings) {
         this.settings = settings;
-        this.finalTotals = new FinalTotals(used, settings.nodes().size());
+        this.finalTotals = new FinalTotalReads(used, settings.nodes().size());
     }
 
     @Override
@@ -70,14 +70,14 @@ final class KeyedTotalsWorkload implements Workload<Keyed<String, CounterInput>,
 
     @Override
     public Session<Keyed<String, CounterInput>, CounterOutput> session() {
-        return new Exchange<>(keyed -> switch (keyed.input()) {
+        return new RequestReplySession<>(keyed -> switch (keyed.input()) {
             case CounterInput.Add(long value) ->
-                new Exchange.Call<>(
+                new RequestReplySession.Call<>(
                         Json.body("add").put("key", keyed.key()).put("value", value),
                         ADD_OK,
                         reply -> new CounterOutput.Added());
             case CounterInput.Read read ->
-                new Exchange.Call<>(
+                new RequestReplySession.Call<>(
                         Json.body("total").put("key", keyed.key()),
                         TOTAL_OK,
                         reply -> new CounterOutput.Value(reply.required("value").longValue()));

@@ -81,16 +81,17 @@ final class LinKvWorkload implements Workload<Keyed<Long, Input<JsonNode>>, Outp
 
     @Override
     public Session<Keyed<Long, Input<JsonNode>>, Output<JsonNode>> session() {
-        return new Exchange<>(keyed -> switch (keyed.input()) {
-            case Read<JsonNode>() -> new Exchange.Call<>(request("read", keyed), READ_OK, LinKvWorkload::found);
+        return new RequestReplySession<>(keyed -> switch (keyed.input()) {
+            case Read<JsonNode>() ->
+                new RequestReplySession.Call<>(request("read", keyed), READ_OK, LinKvWorkload::found);
             case Write<JsonNode>(var value) ->
-                new Exchange.Call<>(
+                new RequestReplySession.Call<>(
                         request("write", keyed).set("value", value), WRITE_OK, reply -> new RegisterModel.Done<>());
             case Cas<JsonNode>(var from, var to) -> {
                 var request = request("cas", keyed);
                 request.set("from", from);
                 request.set("to", to);
-                yield new Exchange.Call<>(request, CAS_OK, reply -> new RegisterModel.Done<>());
+                yield new RequestReplySession.Call<>(request, CAS_OK, reply -> new RegisterModel.Done<>());
             }
         });
     }

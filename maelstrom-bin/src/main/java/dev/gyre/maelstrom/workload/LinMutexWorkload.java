@@ -54,11 +54,11 @@ final class LinMutexWorkload implements Workload<Input, Done> {
 
     @Override
     public Session<Input, Done> session() {
-        return new Exchange<>(input -> switch (input) {
+        return new RequestReplySession<>(input -> switch (input) {
             case Acquire(long holder) ->
-                new Exchange.Call<>(request("acquire", holder), ACQUIRE_OK, reply -> new Done());
+                new RequestReplySession.Call<>(request("acquire", holder), ACQUIRE_OK, reply -> new Done());
             case Release(long holder) ->
-                new Exchange.Call<>(request("release", holder), RELEASE_OK, reply -> new Done());
+                new RequestReplySession.Call<>(request("release", holder), RELEASE_OK, reply -> new Done());
         });
     }
 

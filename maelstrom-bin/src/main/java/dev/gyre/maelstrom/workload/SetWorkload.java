@@ -56,7 +56,7 @@ final class SetWorkload implements Workload<SetInput, SetOutput> {
 
     @Override
     public Optional<Generator<SetInput>> finalGenerator() {
-        return Optional.of(new OnceEach<>(new SetInput.Read()));
+        return Optional.of(new OncePerWorkerGenerator<>(new SetInput.Read()));
     }
 
     @Override
@@ -73,11 +73,11 @@ final class SetWorkload implements Workload<SetInput, SetOutput> {
     public Session<SetInput, SetOutput> session() {
         var added = ReplySchema.of(words.add + "_ok");
         var read = ReplySchema.of("read_ok", words.elements, ReplySchema.Kind.INTEGERS);
-        return new Exchange<>(input -> switch (input) {
+        return new RequestReplySession<>(input -> switch (input) {
             case SetInput.Add(long element) ->
-                new Exchange.Call<>(
+                new RequestReplySession.Call<>(
                         Json.body(words.add).put(words.element, element), added, reply -> new SetOutput.Added());
-            case SetInput.Read() -> new Exchange.Call<>(Json.body("read"), read, this::elements);
+            case SetInput.Read() -> new RequestReplySession.Call<>(Json.body("read"), read, this::elements);
         });
     }
 

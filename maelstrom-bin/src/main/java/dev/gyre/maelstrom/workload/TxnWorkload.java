@@ -50,8 +50,8 @@ final class TxnWorkload<M> implements Workload<List<M>, List<M>> {
 
     @Override
     public Session<List<M>, List<M>> session() {
-        return new Exchange<>(
-                parts -> new Exchange.Call<>(Json.body("txn").set("txn", inputValue(parts)), TXN_OK, this::answer));
+        return new RequestReplySession<>(parts ->
+                new RequestReplySession.Call<>(Json.body("txn").set("txn", inputValue(parts)), TXN_OK, this::answer));
     }
 
     /** The checker decides whether the reply is right. */

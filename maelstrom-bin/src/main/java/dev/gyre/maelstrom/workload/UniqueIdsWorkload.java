@@ -24,8 +24,8 @@ final class UniqueIdsWorkload implements Workload<UniqueIdsWorkload.Generate, Js
 
     @Override
     public Session<Generate, JsonNode> session() {
-        return new Exchange<>(
-                input -> new Exchange.Call<>(Json.body("generate"), GENERATE_OK, reply -> reply.required("id")));
+        return new RequestReplySession<>(input ->
+                new RequestReplySession.Call<>(Json.body("generate"), GENERATE_OK, reply -> reply.required("id")));
     }
 
     @Override

@@ -33,11 +33,11 @@ final class WindowedTotalsWorkload implements Workload<Keyed<String, WindowInput
 
     private final Workloads.Settings settings;
     private final SortedMap<Long, Long> lastWindows = new TreeMap<>();
-    private final FinalWindows finalWindows;
+    private final FinalWindowReads finalWindows;
 
     WindowedTotalsWorkload(Workloads.Settings settings) {
         this.settings = settings;
-        this.finalWindows = new FinalWindows(lastWindows, settings.nodes().size());
+        this.finalWindows = new FinalWindowReads(lastWindows, settings.nodes().size());
     }
 
     @Override
@@ -73,14 +73,14 @@ final class WindowedTotalsWorkload implements Workload<Keyed<String, WindowInput
 
     @Override
     public Session<Keyed<String, WindowInput>, WindowOutput> session() {
-        return new Exchange<>(keyed -> switch (keyed.input()) {
+        return new RequestReplySession<>(keyed -> switch (keyed.input()) {
             case WindowInput.Add(long value) ->
-                new Exchange.Call<>(
+                new RequestReplySession.Call<>(
                         Json.body("add_timed").put("key", keyed.key()).put("value", value),
                         ADDED,
                         reply -> new WindowOutput.Added(reply.required("window").longValue()));
             case WindowInput.Read read ->
-                new Exchange.Call<>(
+                new RequestReplySession.Call<>(
                         Json.body("windows").put("key", keyed.key()),
                         WINDOWS,
                         reply -> new WindowOutput.Windows(totals(reply.required("windows"))));

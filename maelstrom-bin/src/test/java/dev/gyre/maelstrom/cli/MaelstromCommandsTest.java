@@ -37,9 +37,9 @@ class MaelstromCommandsTest extends CommandLineTest {
         var byName = Files.createSymbolicLink(folder().resolve("bin/echo"), name);
         var direct = Files.createSymbolicLink(folder().resolve("bin/node"), Path.of("../app/launch"));
 
-        assertThat(FlagValues.executable("--bin", byName)).isEqualTo(name);
-        assertThat(FlagValues.executable("--bin", direct)).isEqualTo(target);
-        assertThat(FlagValues.executable("--bin", target)).isEqualTo(target);
+        assertThat(FlagParsers.executable("--bin", byName)).isEqualTo(name);
+        assertThat(FlagParsers.executable("--bin", direct)).isEqualTo(target);
+        assertThat(FlagParsers.executable("--bin", target)).isEqualTo(target);
     }
 
     private static TestSettings settings(String... flags) {

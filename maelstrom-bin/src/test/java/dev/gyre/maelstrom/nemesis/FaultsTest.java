@@ -160,7 +160,7 @@ class FaultsTest implements FaultTarget, SimulatedNetwork.Observer {
         while (timeline.runNext(1_000 * interval)) {
             var struck = List.of(
                     new Strike("kill", List.copyOf(down), 0, 0), new Strike("pause", List.copyOf(paused), 0, 0));
-            if (Majority.isLeft(this, struck)) {
+            if (MajorityCheck.isLeft(this, struck)) {
                 lostAt = -1;
             } else {
                 lostAt = lostAt < 0 ? timeline.nowNanos() : lostAt;

@@ -100,9 +100,9 @@ class ChartsTest {
         List<Element> bands = svg.named("rect").stream()
                 .filter(rect -> rect.getAttribute("fill").equals(Palette.FAULT_FILL))
                 .toList();
-        double perSecond = (Plot.RIGHT - Plot.LEFT) / 10;
+        double perSecond = (TimePlot.RIGHT - TimePlot.LEFT) / 10;
         assertThat(bands).hasSize(2);
-        assertThat(Xml.number(bands.get(0), "x")).isEqualTo(Plot.LEFT + 2 * perSecond, within(0.1));
+        assertThat(Xml.number(bands.get(0), "x")).isEqualTo(TimePlot.LEFT + 2 * perSecond, within(0.1));
         assertThat(Xml.number(bands.get(0), "width")).isEqualTo(2 * perSecond, within(0.1));
         assertThat(Xml.number(bands.get(1), "width")).isEqualTo(2 * perSecond, within(0.1));
         assertThat(svg.texts("text")).contains("partition", "pause n1");
@@ -117,7 +117,7 @@ class ChartsTest {
         }
         assertThat(raw().ofClass("panel"))
                 .extracting(Element::getTextContent)
-                .hasSize(ByFunction.GROUPS_MAX)
+                .hasSize(OperationsByFunction.GROUPS_MAX)
                 .endsWith("f6", "others");
     }
 

@@ -105,7 +105,7 @@ class TimelineTest {
         Xml page = Xml.parse(
                 TimelinePage.render(operations, List.of(new FaultWindow("partition", 2 * SECOND, 3 * SECOND))));
         assertThat(page.ofClass("fault").getFirst().getAttribute("style"))
-                .contains("top:" + Numbers.coordinate(layout.y(2 * SECOND)) + "px");
+                .contains("top:" + NumberFormats.coordinate(layout.y(2 * SECOND)) + "px");
         assertThat(page.ofClass("fault").getFirst().getTextContent().strip()).isEqualTo("partition");
     }
 

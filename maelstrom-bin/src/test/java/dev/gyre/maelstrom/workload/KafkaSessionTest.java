@@ -27,16 +27,16 @@ class KafkaSessionTest {
         return asked(session.next(reply(reply)));
     }
 
-    private KafkaAnswer end(String reply) throws Exception {
-        return ((Step.Done<KafkaAnswer>) session.next(reply(reply))).output();
+    private KafkaRequestReply end(String reply) throws Exception {
+        return ((Step.Done<KafkaRequestReply>) session.next(reply(reply))).output();
     }
 
     private static ObjectNode reply(String text) throws Exception {
         return ((ObjectNode) Json.parse(text)).put("in_reply_to", 1);
     }
 
-    private static String asked(Step<KafkaAnswer> step) {
-        return ((Step.Ask<KafkaAnswer>) step).body().toString();
+    private static String asked(Step<KafkaRequestReply> step) {
+        return ((Step.Ask<KafkaRequestReply>) step).body().toString();
     }
 
     private void assign(String committed, String... keys) throws Exception {
@@ -50,7 +50,7 @@ class KafkaSessionTest {
 
         assertThat(begin(send)).isEqualTo("{\"type\":\"send\",\"key\":\"7\",\"msg\":12}");
         assertThat(end("{\"type\":\"send_ok\",\"offset\":1000}"))
-                .isEqualTo(new KafkaAnswer(send, new KafkaReply.Sent(1000)));
+                .isEqualTo(new KafkaRequestReply(send, new KafkaReply.Sent(1000)));
     }
 
     @Test

@@ -150,7 +150,8 @@ class ProportionsTest {
         var kafka = new KafkaRun(settings(1, 1_000));
         for (int key = 100; key < 120; key++) {
             var send = new KafkaAction(new KafkaRequest.Send(Integer.toString(key), 1), false);
-            kafka.workload.ended(0, send, new Outcome.Ok<>(new KafkaAnswer(send.request(), new KafkaReply.Sent(key))));
+            kafka.workload.ended(
+                    0, send, new Outcome.Ok<>(new KafkaRequestReply(send.request(), new KafkaReply.Sent(key))));
         }
         int all = 0;
         for (int i = 0; i < 3_000; i++) { // no assignment is ever granted
@@ -179,7 +180,9 @@ class ProportionsTest {
         void done(int worker, KafkaAction action) {
             if (action.request() instanceof KafkaRequest.Assign) {
                 workload.ended(
-                        worker, action, new Outcome.Ok<>(new KafkaAnswer(action.request(), new KafkaReply.Done())));
+                        worker,
+                        action,
+                        new Outcome.Ok<>(new KafkaRequestReply(action.request(), new KafkaReply.Done())));
             }
         }
     }

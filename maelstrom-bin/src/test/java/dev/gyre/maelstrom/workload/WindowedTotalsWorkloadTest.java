@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class WindowedTotalsWorkloadTest {
     private final TreeMap<Long, Long> lastWindows = new TreeMap<>();
-    private final FinalWindows end = new FinalWindows(lastWindows, 2);
+    private final FinalWindowReads end = new FinalWindowReads(lastWindows, 2);
 
     private static Outcome<WindowOutput> windows(Long... starts) {
         var totals = new TreeMap<Long, Long>();

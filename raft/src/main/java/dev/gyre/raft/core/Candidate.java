@@ -13,7 +13,7 @@ final class Candidate<E> extends Role<E> {
     private long askedNanos;
 
     /** @param isTransfer the last leader asked for it, and voters need not wait for that leader to fall silent */
-    Candidate(Node<E> node, boolean isTransfer) {
+    Candidate(RoleContext<E> node, boolean isTransfer) {
         super(node);
         this.isTransfer = isTransfer;
         this.deadlineNanos = node.now() + node.electionTimeoutNanos();

@@ -17,7 +17,7 @@ final class Follower<E> extends Role<E> {
     private boolean isFed;
 
     /** @param leader empty while it is not known */
-    Follower(Node<E> node, String leader) {
+    Follower(RoleContext<E> node, String leader) {
         super(node);
         this.leader = leader;
         this.leaderIfKnown = leader.isEmpty() ? Optional.empty() : Optional.of(leader);

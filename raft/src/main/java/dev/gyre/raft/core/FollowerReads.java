@@ -10,14 +10,14 @@ import java.util.List;
 final class FollowerReads<E> {
     private record Confirmed(long ticket, long index) {}
 
-    private final Node<E> node;
+    private final RoleContext<E> node;
     private List<Long> waiting = new ArrayList<>();
     private List<Long> asked = new ArrayList<>();
     private final List<Confirmed> confirmed = new ArrayList<>();
     private long id;
     private long answerDueNanos;
 
-    FollowerReads(Node<E> node) {
+    FollowerReads(RoleContext<E> node) {
         this.node = node;
         // An answer that was meant for an earlier follower role of this node must not fit a question of this one.
         this.id = node.nextReadId();

@@ -9,10 +9,10 @@ final class Leader<E> extends Role<E> {
     /** Votes that took longer were held up, and say nothing of the links. */
     private static final int FIRST_CHECK_TIMEOUTS_MAX = 4;
 
-    private final Peers peers = new Peers();
+    private final ProgressTracker peers = new ProgressTracker();
     private final Replicator<E> replicator;
     private final LeaderReads<E> reads;
-    private final Transfer<E> transfer;
+    private final LeadershipTransfer<E> transfer;
     private final MembershipChange<E> change;
     private final Optional<String> self;
     private final long firstIndex;
@@ -24,13 +24,13 @@ final class Leader<E> extends Role<E> {
     private boolean wasLate;
 
     /** @param electionNanos how long its votes took to come: the first answers to it will take as long */
-    Leader(Node<E> node, long electionNanos) {
+    Leader(RoleContext<E> node, long electionNanos) {
         super(node);
         long timeout = node.settings().timing().electionTimeoutMaxNanos();
         this.quorumCheckNanos = node.now() + Math.clamp(2 * electionNanos, timeout, FIRST_CHECK_TIMEOUTS_MAX * timeout);
         this.replicator = new Replicator<>(node, peers);
         this.reads = new LeaderReads<>(node, peers);
-        this.transfer = new Transfer<>(node, peers);
+        this.transfer = new LeadershipTransfer<>(node, peers);
         this.change = new MembershipChange<>(node, this, peers);
         this.leavers = new RemovedPeers<>(node, peers);
         this.self = Optional.of(node.id());
@@ -47,7 +47,7 @@ final class Leader<E> extends Role<E> {
         return self;
     }
 
-    Peers peers() {
+    ProgressTracker peers() {
         return peers;
     }
 

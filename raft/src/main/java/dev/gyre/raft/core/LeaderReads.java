@@ -18,8 +18,8 @@ final class LeaderReads<E> {
     /** How many rounds are remembered with the time they were sent, for leases; older ones are over anyway. */
     private static final int ROUNDS_REMEMBERED = 64;
 
-    private final Node<E> node;
-    private final Peers peers;
+    private final RoleContext<E> node;
+    private final ProgressTracker peers;
     private final long[] sentNanos = new long[ROUNDS_REMEMBERED];
     private List<PendingRead> waiting = new ArrayList<>();
     private List<PendingRead> asked = new ArrayList<>();
@@ -28,7 +28,7 @@ final class LeaderReads<E> {
     private long lastRound;
     private boolean isLeaseAllowed;
 
-    LeaderReads(Node<E> node, Peers peers) {
+    LeaderReads(RoleContext<E> node, ProgressTracker peers) {
         this.node = node;
         this.peers = peers;
         this.isLeaseAllowed = node.settings().leaseDrift().isPresent();

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * No step is taken while the last one is uncommitted. Only the first can be given up: then the learners go again.
  */
 final class MembershipChange<E> {
-    private final Node<E> node;
+    private final RoleContext<E> node;
     private final Leader<E> leader;
-    private final Peers peers;
+    private final ProgressTracker peers;
     /** Wanted, and not yet in the log. */
     private @Nullable Membership target;
 
@@ -30,7 +30,7 @@ final class MembershipChange<E> {
     private long roundStartNanos;
     private long roundEndIndex;
 
-    MembershipChange(Node<E> node, Leader<E> leader, Peers peers) {
+    MembershipChange(RoleContext<E> node, Leader<E> leader, ProgressTracker peers) {
         this.node = node;
         this.leader = leader;
         this.peers = peers;

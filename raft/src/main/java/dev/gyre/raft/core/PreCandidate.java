@@ -13,7 +13,7 @@ final class PreCandidate<E> extends Role<E> {
     /** Has timed out here; over far links its votes may still be on their way. */
     private final Optional<Candidate<E>> election;
 
-    PreCandidate(Node<E> node, Optional<Candidate<E>> election) {
+    PreCandidate(RoleContext<E> node, Optional<Candidate<E>> election) {
         super(node);
         this.election = election;
         this.deadlineNanos = node.now() + node.electionTimeoutNanos();
@@ -44,7 +44,7 @@ final class PreCandidate<E> extends Role<E> {
     }
 
     /** Asks all who vote whether they would vote for this node. */
-    static <E> void ask(Node<E> node) {
+    static <E> void ask(RoleContext<E> node) {
         var last = node.replica().log().last();
         for (var member : node.replica().membership().electorate()) {
             if (!member.equals(node.id())) {

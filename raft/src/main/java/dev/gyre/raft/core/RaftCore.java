@@ -22,8 +22,8 @@ public final class RaftCore<E> {
     /** Of a small entry, besides what it counts: some five objects, each with its header. */
     private static final int ENTRY_OBJECTS_BYTES = 136;
 
-    private final Node<E> node;
-    private final Elections<E> elections;
+    private final RoleContext<E> node;
+    private final VoteHandler<E> elections;
 
     /**
      * A node as it starts, or starts again, from what its storage holds.
@@ -43,8 +43,8 @@ public final class RaftCore<E> {
         if (id.isEmpty()) {
             throw new IllegalArgumentException("a node needs a name");
         }
-        node = new Node<>(id, settings, sizeOf, random, state, nowNanos);
-        elections = new Elections<>(node);
+        node = new RoleContext<>(id, settings, sizeOf, random, state, nowNanos);
+        elections = new VoteHandler<>(node);
     }
 
     /**
@@ -132,7 +132,7 @@ public final class RaftCore<E> {
     }
 
     /** For tests of this package. */
-    Node<E> node() {
+    RoleContext<E> node() {
         return node;
     }
 

@@ -9,14 +9,14 @@ import java.util.TreeMap;
  * <p>Who misses that, as one that does not run, asks for votes later, and is taken up again.
  */
 final class RemovedPeers<E> {
-    private final Node<E> node;
-    private final Peers peers;
+    private final RoleContext<E> node;
+    private final ProgressTracker peers;
     private final TreeMap<String, Leaving> all = new TreeMap<>();
 
     /** @param toldRound the first heartbeat that has told it; 0 before there was one */
     private record Leaving(long untilNanos, long toldRound) {}
 
-    RemovedPeers(Node<E> node, Peers peers) {
+    RemovedPeers(RoleContext<E> node, ProgressTracker peers) {
         this.node = node;
         this.peers = peers;
     }

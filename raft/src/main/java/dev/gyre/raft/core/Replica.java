@@ -11,7 +11,7 @@ final class Replica<E> {
     private long retainedBytes;
     private final Log<E> log;
     private final MembershipHistory memberships;
-    private final Durability durability;
+    private final DurabilityTracker durability;
     private final UnresolvedProposals tenures = new UnresolvedProposals();
     private final PendingWrite<E> draft = new PendingWrite<>();
 
@@ -30,7 +30,7 @@ final class Replica<E> {
     /** Where the log ended before storage lost its end; {@link Position#START} once it has got past that. */
     private Position lacksUpTo = Position.START;
 
-    private final Witnesses witnesses = new Witnesses();
+    private final LostEntryWitnesses witnesses = new LostEntryWitnesses();
 
     /** How much of it another snapshot was wanted for last; 0 when none was since the latest. */
     private long wantedForBytes;
@@ -44,7 +44,7 @@ final class Replica<E> {
         this.log = new Log<>(snapshot.last());
         this.memberships = new MembershipHistory(snapshot);
         state.entries().forEach(this::enter);
-        this.durability = new Durability(log.lastIndex());
+        this.durability = new DurabilityTracker(log.lastIndex());
         this.commitIndex = snapshot.last().index();
         this.emittedIndex = commitIndex;
     }
@@ -61,7 +61,7 @@ final class Replica<E> {
         return tenures;
     }
 
-    Durability durability() {
+    DurabilityTracker durability() {
         return durability;
     }
 
@@ -89,7 +89,7 @@ final class Replica<E> {
     }
 
     /** Who tells what others have of it. */
-    Witnesses witnesses() {
+    LostEntryWitnesses witnesses() {
         return witnesses;
     }
 

@@ -4,10 +4,10 @@ import java.util.List;
 
 /** Sends a leader's log to its members, as fast as their windows allow (thesis §3.5, §10.2.1). */
 final class Replicator<E> {
-    private final Node<E> node;
-    private final Peers peers;
+    private final RoleContext<E> node;
+    private final ProgressTracker peers;
 
-    Replicator(Node<E> node, Peers peers) {
+    Replicator(RoleContext<E> node, ProgressTracker peers) {
         this.node = node;
         this.peers = peers;
     }

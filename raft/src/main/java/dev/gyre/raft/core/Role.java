@@ -8,9 +8,9 @@ import java.util.Optional;
  * change nothing.
  */
 abstract sealed class Role<E> permits Follower, PreCandidate, Candidate, Leader {
-    final Node<E> node;
+    final RoleContext<E> node;
 
-    Role(Node<E> node) {
+    Role(RoleContext<E> node) {
         this.node = node;
     }
 

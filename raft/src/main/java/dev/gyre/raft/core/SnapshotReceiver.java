@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
  * chunk costs only itself. The bytes go to storage chunk by chunk; nothing of them stays here but a running checksum.
  */
 final class SnapshotReceiver<E> {
-    private final Node<E> node;
+    private final RoleContext<E> node;
     private final CRC32C checksum = new CRC32C();
     private @Nullable Snapshot incoming;
     private long received;
 
-    SnapshotReceiver(Node<E> node) {
+    SnapshotReceiver(RoleContext<E> node) {
         this.node = node;
     }
 

@@ -30,7 +30,7 @@ public record Status(
      */
     public record Member(String id, String mode, long matchIndex, long inFlightBytes, long snapshotOffset) {}
 
-    static Status of(Node<?> node) {
+    static Status of(RoleContext<?> node) {
         var replica = node.replica();
         List<Member> members = node.role() instanceof Leader<?> leader
                 ? leader.peers().all().stream().map(Status::member).toList()

@@ -20,7 +20,10 @@ final class SessionFormat {
 
     /** All that there is to store. */
     record Stored(
-            SessionSettings settings, long timeNanos, long lastRegistered, SequencedMap<Long, Session> sessions) {}
+            SessionSettings settings,
+            long timeNanos,
+            long lastRegistered,
+            SequencedMap<Long, ClientSession> sessions) {}
 
     private SessionFormat() {}
 
@@ -84,7 +87,7 @@ final class SessionFormat {
         long timeNanos = from.getLong();
         long lastRegistered = from.getLong();
         int count = from.getInt();
-        var sessions = new LinkedHashMap<Long, Session>();
+        var sessions = new LinkedHashMap<Long, ClientSession>();
         long lastUsedNanos = 0;
         for (int i = 0; i < count; i++) {
             long id = from.getLong();
@@ -104,8 +107,8 @@ final class SessionFormat {
         return new Stored(settings, timeNanos, lastRegistered, sessions);
     }
 
-    private static Session session(ByteBuffer from, long id, long usedNanos) {
-        var session = new Session(usedNanos, from.getLong());
+    private static ClientSession session(ByteBuffer from, long id, long usedNanos) {
+        var session = new ClientSession(usedNanos, from.getLong());
         int count = from.getInt();
         long last = session.acknowledged();
         for (int i = 0; i < count; i++) {

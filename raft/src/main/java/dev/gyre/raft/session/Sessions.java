@@ -53,7 +53,7 @@ public final class Sessions<A> {
     private long lastRegistered;
 
     /** The least recently used first; so the longest idle first, too. */
-    private final SequencedMap<Long, Session> sessions;
+    private final SequencedMap<Long, ClientSession> sessions;
 
     /** No sessions yet: what a state machine starts with, at all replicas with the same settings. */
     public Sessions(SessionSettings settings, AnswerCodec<A> codec) {
@@ -65,7 +65,7 @@ public final class Sessions<A> {
             AnswerCodec<A> codec,
             long timeNanos,
             long lastRegistered,
-            SequencedMap<Long, Session> sessions) {
+            SequencedMap<Long, ClientSession> sessions) {
         this.settings = settings;
         this.codec = codec;
         this.timeNanos = timeNanos;
@@ -128,7 +128,7 @@ public final class Sessions<A> {
         if (sessions.size() >= settings.maxSessions()) {
             return List.of(index);
         }
-        sessions.putLast(index, new Session(timeNanos, 0));
+        sessions.putLast(index, new ClientSession(timeNanos, 0));
         return List.of();
     }
 
@@ -193,7 +193,7 @@ public final class Sessions<A> {
         return expire();
     }
 
-    private void use(long id, Session session) {
+    private void use(long id, ClientSession session) {
         session.use(timeNanos);
         sessions.putLast(id, session);
     }

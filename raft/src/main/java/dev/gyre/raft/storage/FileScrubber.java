@@ -6,7 +6,7 @@ import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
 import dev.gyre.raft.core.Snapshot;
-import dev.gyre.raft.storage.Recovery.Segment;
+import dev.gyre.raft.storage.LogRecovery.Segment;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.NavigableMap;

@@ -112,7 +112,7 @@ final class JournalFrame {
         }
         long synced = from.getLong();
         while (from.hasRemaining()) {
-            var name = Records.text(from);
+            var name = LogRecords.text(from);
             long position = from.getLong();
             int length = from.getInt();
             if (position == CREATED) {

@@ -9,7 +9,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of the journal. The last is written on; those before it wait for the {@link Checkpointer}, and are then written on again: a file that grows costs new pages, new blocks, and
+ * The files of the journal. The last is written on; those before it wait for the {@link JournalCheckpointer}, and are then written on again: a file that grows costs new pages, new blocks, and
  * writes to the file system's own log.
  */
 final class JournalVolumes {

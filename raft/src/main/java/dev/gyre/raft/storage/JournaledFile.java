@@ -16,7 +16,7 @@ final class JournaledFile implements StorageFile {
     /** The file on the disk, open as long as it lacks nothing. */
     private @Nullable StorageFile direct;
 
-    private @Nullable DeferredFile deferred;
+    private @Nullable WriteBackLag deferred;
 
     /** All that it has is durable or in the journal, and what it gets goes there. */
     private boolean isJournaled;
@@ -37,7 +37,7 @@ final class JournaledFile implements StorageFile {
     }
 
     /** A new file, which only the journal has. */
-    JournaledFile(Journal journal, DeferredFile created) {
+    JournaledFile(Journal journal, WriteBackLag created) {
         this.journal = journal;
         this.name = created.name();
         this.deferred = created;
@@ -78,7 +78,7 @@ final class JournaledFile implements StorageFile {
         return true;
     }
 
-    private DeferredFile deferred() {
+    private WriteBackLag deferred() {
         if (deferred == null) {
             deferred = journal.defer(name);
         }

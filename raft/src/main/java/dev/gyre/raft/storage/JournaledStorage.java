@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * journal's.
  */
 record JournaledStorage(Journal journal, Storage all, String prefix) implements Storage {
-    private static final String FIRST_SEGMENT = SegmentWalk.nameOf(1);
+    private static final String FIRST_SEGMENT = SegmentScanner.nameOf(1);
 
     /** Whether a log's files are the journal's by now: these may not be written on again, since the journal puts back what each place got first. */
     static boolean isShared(Storage files) {
@@ -46,7 +46,7 @@ record JournaledStorage(Journal journal, Storage all, String prefix) implements 
     @Override
     public StorageFile open(String name) {
         boolean isPledge = name.equals(PledgeFile.NAME); // nobody relies on what it has not told yet
-        boolean isSegment = SegmentWalk.isSegment(name);
+        boolean isSegment = SegmentScanner.isSegment(name);
         boolean isNew = journal.isOn() && !exists(this, name);
         // A log that was deleted begins anew under the name of its first segment: that one must not find what is left
         // of the old one.

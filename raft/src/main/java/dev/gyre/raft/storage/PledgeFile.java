@@ -65,7 +65,7 @@ final class PledgeFile {
             }
             long number = from.getLong();
             long batch = from.getLong();
-            var hardState = Records.hardState(from);
+            var hardState = LogRecords.hardState(from);
             var last = new Position(from.getLong(), from.getLong());
             var lacksUpTo = new Position(from.getLong(), from.getLong());
             if (!isSound(from)) {
@@ -101,7 +101,7 @@ final class PledgeFile {
         bytes.putInt(MAGIC);
         bytes.putLong(latest.number());
         bytes.putLong(latest.batch());
-        Records.put(bytes, latest.hardState());
+        LogRecords.put(bytes, latest.hardState());
         put(latest.last());
         put(latest.lacksUpTo());
         bytes.putInt(Frame.crc(bytes.view()));

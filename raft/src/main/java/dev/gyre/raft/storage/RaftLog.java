@@ -45,12 +45,12 @@ public final class RaftLog<E> implements LogStorage<E> {
     private final FileScrubber inspection;
     private final Promise<PersistedState<E>> recovered = new Promise<>();
     private final BatchPool pool;
-    private final Recovery.Findings findings;
+    private final LogRecovery.Findings findings;
     private @Nullable PledgeFile pledges;
     private Position lacksUpTo;
     private boolean isAtRest = true;
     private LogPosition mark;
-    private Batch batch;
+    private WriteBatch batch;
     private long durableToken;
     private Snapshot durableSnapshot;
     private boolean isBusy;
@@ -58,7 +58,7 @@ public final class RaftLog<E> implements LogStorage<E> {
     private boolean isClosing;
     private @Nullable Promise<Long> next;
 
-    private RaftLog(Storage storage, RaftLogSettings settings, EntryCodec<E> codec, Recovery<E> found) {
+    private RaftLog(Storage storage, RaftLogSettings settings, EntryCodec<E> codec, LogRecovery<E> found) {
         this.storage = storage;
         this.settings = settings;
         this.codec = codec;
@@ -70,7 +70,7 @@ public final class RaftLog<E> implements LogStorage<E> {
         lacksUpTo = found.lacksUpTo();
         findings = found.findings();
         durableSnapshot = mark.snapshot();
-        batch = new Batch(pool, mark, 0);
+        batch = new WriteBatch(pool, mark, 0);
     }
 
     /**
@@ -79,14 +79,14 @@ public final class RaftLog<E> implements LogStorage<E> {
      * @throws StorageException when it is damaged, incomplete, another's, or of an unknown version; the message names file and offset
      */
     public static <E> RaftLog<E> open(Storage storage, RaftLogSettings settings, EntryCodec<E> codec) {
-        var found = new Recovery<>(storage, settings, codec);
+        var found = new LogRecovery<>(storage, settings, codec);
         found.run();
         var log = new RaftLog<>(storage, settings, codec, found);
         log.start(found);
         return log;
     }
 
-    private void start(Recovery<E> found) {
+    private void start(LogRecovery<E> found) {
         isBusy = true;
         var pledged = new PledgeFile(storage, found.pledge());
         pledges = pledged;
@@ -99,12 +99,12 @@ public final class RaftLog<E> implements LogStorage<E> {
         }
     }
 
-    private void open(Recovery<E> found) {
+    private void open(LogRecovery<E> found) {
         found.leftovers().forEach(storage::delete);
         whenSynced(segments.open(found.syncedBytes(), found.soundBytes(), mark.lastIndex()), () -> {
             var opening = batch;
             found.putMended(opening.bytes().sink());
-            batch = new Batch(pool, mark, 0);
+            batch = new WriteBatch(pool, mark, 0);
             writeAndForce(opening, () -> {
                 // Not before: what vouches for the snapshot may have been in the cache alone.
                 snapshots.passing().deleteAll();
@@ -142,7 +142,7 @@ public final class RaftLog<E> implements LogStorage<E> {
     @Override
     public void identify(GroupIdentity identity) {
         checkUsable();
-        Records.putIdentity(batch.bytes().sink(), identity);
+        LogRecords.putIdentity(batch.bytes().sink(), identity);
         mark = mark.with(identity);
     }
 
@@ -169,13 +169,13 @@ public final class RaftLog<E> implements LogStorage<E> {
         checkUsable();
         hasEnded = true;
         write.hardState().ifPresent(state -> {
-            Records.putHardState(batch.bytes().sink(), state);
+            LogRecords.putHardState(batch.bytes().sink(), state);
             mark = mark.with(state);
         });
         write.chunk().ifPresent(snapshots.incoming()::receive);
         write.installed().ifPresent(this::install);
         if (write.truncateFrom() != 0 && write.truncateFrom() <= mark.lastIndex()) {
-            Records.putTruncate(batch.bytes().sink(), write.truncateFrom());
+            LogRecords.putTruncate(batch.bytes().sink(), write.truncateFrom());
             mark = mark.cutTo(write.truncateFrom() - 1);
         }
         mark = batch.append(write.entries(), mark, codec, Objects.requireNonNull(pledges));
@@ -189,7 +189,7 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void install(Snapshot snapshot) {
         batch.arrived.add(snapshots.incoming().finish(snapshot));
-        Records.putSnapshot(batch.bytes().sink(), Records.SNAPSHOT_INSTALLED, snapshot);
+        LogRecords.putSnapshot(batch.bytes().sink(), LogRecords.SNAPSHOT_INSTALLED, snapshot);
         mark = mark.with(snapshot).endingAt(snapshot.last());
         Objects.requireNonNull(pledges).membersChangeAt(snapshot.last().index());
     }
@@ -236,7 +236,7 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void keep(SnapshotFiles.Arrived arrived) {
         batch.arrived.add(arrived);
-        Records.putSnapshot(batch.bytes().sink(), Records.SNAPSHOT_KEPT, arrived.snapshot());
+        LogRecords.putSnapshot(batch.bytes().sink(), LogRecords.SNAPSHOT_KEPT, arrived.snapshot());
         mark = mark.with(arrived.snapshot());
     }
 
@@ -307,7 +307,7 @@ public final class RaftLog<E> implements LogStorage<E> {
             return;
         }
         isBusy = true;
-        batch = new Batch(pool, mark, sending.token);
+        batch = new WriteBatch(pool, mark, sending.token);
         whenSynced(
                 List.of(chunks, snapshots.publish(sending.arrived)),
                 () -> writeAndForce(sending, () -> {
@@ -324,7 +324,7 @@ public final class RaftLog<E> implements LogStorage<E> {
         done.complete(new Outcome.Ok<>(durableToken));
     }
 
-    private void writeAndForce(Batch sending, Runnable done) {
+    private void writeAndForce(WriteBatch sending, Runnable done) {
         hasEnded = true;
         var synced = segments.write(sending.bytes(), sending.before, !sending.arrived.isEmpty());
         sending.release();

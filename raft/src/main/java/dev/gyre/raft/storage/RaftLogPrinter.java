@@ -98,17 +98,17 @@ public final class RaftLogPrinter {
     private void print(LogSummary summary) {
         var mark = summary.mark();
         field("owner", summary.owners().isEmpty() ? "unknown" : String.join(", ", summary.owners()));
-        field("term", BatchLines.text(mark.hardState()).substring("term ".length()));
+        field("term", BatchDump.text(mark.hardState()).substring("term ".length()));
         long first = summary.firstIndex();
         field("entries", first > mark.lastIndex() ? "none" : first + " to " + mark.lastIndex() + terms(summary));
         var snapshot = mark.snapshot();
         field(
                 "snapshot",
                 snapshot.last().index() == 0
-                        ? "none; at first " + EntryLines.of(snapshot.membership())
+                        ? "none; at first " + EntryDump.of(snapshot.membership())
                         : "up to entry " + snapshot.last().index() + " of term "
                                 + snapshot.last().term() + ", " + bytes(snapshot.sizeBytes()) + ", "
-                                + EntryLines.of(snapshot.membership()));
+                                + EntryDump.of(snapshot.membership()));
         field("segments", String.valueOf(summary.segments().size()));
         lines(summary.segments());
         field("contents", summary.contents().isEmpty() ? "no file of a snapshot" : "of snapshots");
@@ -143,7 +143,7 @@ public final class RaftLogPrinter {
         long to = Math.min(last, selection.to().orElse(last));
         long from = Math.max(1, selection.from().orElse(to - DEFAULT_LINES + 1));
         long shownTo = Math.min(to, from + MAX_LINES - 1);
-        var entries = new EntryLines(from, shownTo);
+        var entries = new EntryDump(from, shownTo);
         reader.read(entries);
         out.accept("");
         if (entries.lines().isEmpty()) {
@@ -165,7 +165,7 @@ public final class RaftLogPrinter {
     }
 
     private void printBatches(RaftLogReader reader, Selection selection) {
-        var batches = new BatchLines(
+        var batches = new BatchDump(
                 selection.from().orElse(0),
                 selection.to().orElse(Long.MAX_VALUE),
                 selection.isRange() ? MAX_LINES : DEFAULT_LINES);

@@ -48,7 +48,7 @@ public final class RaftLogReader {
      */
     public RaftLogReader(Storage storage, String group) {
         prefix = group.isEmpty() ? "" : group + ".";
-        files = new GroupFiles(JournalView.of(storage), prefix);
+        files = new ReadOnlyGroupFiles(JournalView.of(storage), prefix);
     }
 
     /** The groups of which there are logs, in order; an empty name is that of files without a group. */
@@ -81,9 +81,9 @@ public final class RaftLogReader {
      * @throws StorageException when a file cannot be read at all
      */
     public void read(Consumer<? super Finding> finder) {
-        new SegmentWalk(files, new Teller(finder)).run();
+        new SegmentScanner(files, new Teller(finder)).run();
         for (var name : files.list()) {
-            if (!SegmentWalk.isSegment(name) && FILE.matcher(name).matches() && !name.contains(".")) {
+            if (!SegmentScanner.isSegment(name) && FILE.matcher(name).matches() && !name.contains(".")) {
                 try (var file = files.open(name)) {
                     finder.accept(new Finding.Content(prefix + name, file.size()));
                 }
@@ -148,17 +148,17 @@ public final class RaftLogReader {
         return new Repair(found.damages(), end.index() == 0 ? Optional.empty() : Optional.of(lack));
     }
 
-    private Recovery<byte[]> recovered() {
+    private LogRecovery<byte[]> recovered() {
         // with no sound header any name will do, for no owner is compared
         var settings =
                 RaftLogSettings.of(owner().filter(name -> !name.isEmpty()).orElse("?"), Membership.NONE);
-        var recovery = new Recovery<>(files, settings, BYTES);
+        var recovery = new LogRecovery<>(files, settings, BYTES);
         recovery.run();
         return recovery;
     }
 
     /** Tells what a walk comes by. */
-    private final class Teller implements SegmentWalk.Visitor {
+    private final class Teller implements SegmentScanner.Visitor {
         private final Consumer<? super Finding> finder;
         private boolean isFirst = true;
 
@@ -167,7 +167,7 @@ public final class RaftLogReader {
         }
 
         private String name(long first) {
-            return prefix + SegmentWalk.nameOf(first);
+            return prefix + SegmentScanner.nameOf(first);
         }
 
         @Override
@@ -188,8 +188,8 @@ public final class RaftLogReader {
             List<LogRecord<byte[]>> records = new ArrayList<>();
             var payload = frame.payload().duplicate();
             while (payload.hasRemaining()) {
-                if (Records.identity(payload).isEmpty()) {
-                    records.add(Records.next(payload, BYTES));
+                if (LogRecords.identity(payload).isEmpty()) {
+                    records.add(LogRecords.next(payload, BYTES));
                 }
             }
             finder.accept(new Finding.Batch(

@@ -6,7 +6,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
-import dev.gyre.raft.storage.Recovery.Segment;
+import dev.gyre.raft.storage.LogRecovery.Segment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ final class SegmentFiles {
 
     private long sequence;
 
-    SegmentFiles(Storage storage, RaftLogSettings settings, Recovery<?> found) {
+    SegmentFiles(Storage storage, RaftLogSettings settings, LogRecovery<?> found) {
         this.storage = storage;
         this.settings = settings;
         segments = new ArrayList<>(found.segments());
@@ -93,7 +93,7 @@ final class SegmentFiles {
 
     private ByteBuffer firstOfSegment(BatchBytes batch, LogPosition before) {
         var frame = new BatchBytes();
-        Records.putStart(frame.sink(), before);
+        LogRecords.putStart(frame.sink(), before);
         frame.sink().putAll(batch.records());
         var bytes = new ByteSink();
         SegmentHeader.put(bytes, settings.owner());

@@ -66,7 +66,7 @@ final class SnapshotFiles {
      * @param described all but its content
      */
     Promise<Arrived> write(Snapshot described, SnapshotWriter writer) {
-        if (writer instanceof SnapshotBytes(var content) && isJournaled(content)) {
+        if (writer instanceof InMemorySnapshot(var content) && isJournaled(content)) {
             var snapshot = described.withContent(content.length, Frame.crc(ByteBuffer.wrap(content)));
             return Promise.of(new Outcome.Ok<>(keep(snapshot, content)));
         }
@@ -173,7 +173,7 @@ final class SnapshotFiles {
         }
         var name = nameOf(snapshot);
         if (!storage.list().contains(name)) {
-            throw Recovery.corrupt(storage, name, 0, "the snapshot is missing");
+            throw LogRecovery.corrupt(storage, name, 0, "the snapshot is missing");
         }
         try (var file = storage.open(name)) {
             if (!isContent(new SnapshotInput(file).finish(), snapshot)) {
@@ -183,7 +183,7 @@ final class SnapshotFiles {
     }
 
     private StorageException damaged(String name, long size, Snapshot snapshot) {
-        return Recovery.corrupt(
+        return LogRecovery.corrupt(
                 storage,
                 name,
                 0,

@@ -9,21 +9,25 @@ public final class CoreMutants {
     public static final List<Mutant> ALL = List.of(
             new Mutant(
                     "vote is not written",
-                    "core/Node",
+                    "core/RoleContext",
                     "votedFor = candidate;\n            replica.draft().hardState();",
                     "votedFor = candidate;"),
             new Mutant(
                     "term is not written",
-                    "core/Node",
+                    "core/RoleContext",
                     "votedFor = newVote;\n            replica.draft().hardState();",
                     "votedFor = newVote;"),
-            new Mutant("two votes in a term", "core/Node", "return votedFor.equals(candidate) || ", "return true || "),
+            new Mutant(
+                    "two votes in a term",
+                    "core/RoleContext",
+                    "return votedFor.equals(candidate) || ",
+                    "return true || "),
             new Mutant(
                     "vote for a worse log",
-                    "core/Elections",
+                    "core/VoteHandler",
                     "node.canVoteFor(request.from())\n                && request.last()",
                     "node.canVoteFor(request.from())\n                || request.last()"),
-            new Mutant("vote said before it is durable", "core/Elections", "node.sendWhenDurable(", "node.sendNow("),
+            new Mutant("vote said before it is durable", "core/VoteHandler", "node.sendWhenDurable(", "node.sendNow("),
             new Mutant(
                     "own vote counts before it is durable",
                     "core/Candidate",
@@ -46,12 +50,12 @@ public final class CoreMutants {
                     ""),
             new Mutant(
                     "commit quorum off by one",
-                    "core/Peers",
+                    "core/ProgressTracker",
                     "sorted[(size - 1) / 2]",
                     "sorted[Math.min(size - 1, (size + 1) / 2)]"),
             new Mutant(
                     "joint commit by the new side alone",
-                    "core/Peers",
+                    "core/ProgressTracker",
                     "outgoing.isEmpty() ? reached : Math.min(reached, reachedByMajority(outgoing, value))",
                     "reached"),
             new Mutant(
@@ -101,7 +105,7 @@ public final class CoreMutants {
                     "node.replica().commitIndex();\n        progress.told"),
             new Mutant(
                     "writes that were cut off vouch",
-                    "core/Durability",
+                    "core/DurabilityTracker",
                     "write.logEnd = index - 1;",
                     "write.logEnd += 0;"),
             new Mutant("read without a round", "core/LeaderReads", "confirmed >= askedRound", "true"),
@@ -113,7 +117,7 @@ public final class CoreMutants {
             new Mutant("lease without end", "core/LeaderReads", "(1 - drift)", "100"),
             new Mutant(
                     "votes in spite of a live leader",
-                    "core/Node",
+                    "core/RoleContext",
                     "return role instanceof Leader || withholdVotesUntilNanos - now > 0;",
                     "return false;"),
             new Mutant(
@@ -153,12 +157,15 @@ public final class CoreMutants {
                     "return log.last();"),
             new Mutant(
                     "gives up entries that others may have",
-                    "core/Witnesses",
+                    "core/LostEntryWitnesses",
                     "if (members.isQuorum(node -> !ends.containsKey(node))) {",
                     "if (ends.isEmpty()) {"),
             new Mutant(
-                    "gives up entries on an early word", "core/Witnesses", "if (term > lossTerm) {", "if (term > 0) {"),
-            new Mutant("leads though it lacks entries", "core/Node", "&& !replica.isLacking()", ""),
+                    "gives up entries on an early word",
+                    "core/LostEntryWitnesses",
+                    "if (term > lossTerm) {",
+                    "if (term > 0) {"),
+            new Mutant("leads though it lacks entries", "core/RoleContext", "&& !replica.isLacking()", ""),
             new Mutant(
                     "forgets that it lacks entries with the first that comes",
                     "core/Replica",
@@ -186,7 +193,7 @@ public final class CoreMutants {
                     "progress.heard();"),
             new Mutant(
                     "who may be removed does not campaign",
-                    "core/Node",
+                    "core/RoleContext",
                     "replica.mayBeVoter(id)",
                     "replica.membership().isVoter(id)"));
 

@@ -96,7 +96,7 @@ class LogTest {
 
     @Test
     void writesThatWereCutOffVouchForNothing() {
-        var durability = new Durability(2);
+        var durability = new DurabilityTracker(2);
         durability.begin(4, false);
         durability.begin(6, true);
         durability.truncateFrom(4);

@@ -49,7 +49,7 @@ final class Oracle {
     }
 
     /** Election safety; and leader completeness, for who has just been elected. */
-    void leads(Node<Long> node) {
+    void leads(RoleContext<Long> node) {
         var other = leaders.putIfAbsent(node.term(), node.id());
         require(
                 other == null || other.equals(node.id()),
@@ -77,7 +77,7 @@ final class Oracle {
     }
 
     /** The membership in force is the latest of the log. */
-    void membership(Node<Long> node) {
+    void membership(RoleContext<Long> node) {
         var log = node.replica().log();
         var expected = node.replica().snapshot().membership();
         for (long i = log.lastIndex(); i > log.base().index(); i--) {
@@ -91,7 +91,7 @@ final class Oracle {
     }
 
     /** Log matching: whoever appends this entry appends it after the same one. */
-    void appended(Node<Long> node, Entry<Long> entry) {
+    void appended(RoleContext<Long> node, Entry<Long> entry) {
         long previousTerm = node.replica().log().termAt(entry.index() - 1);
         var first = made.computeIfAbsent(entry.term(), term -> new TreeMap<>())
                 .putIfAbsent(entry.index(), new Made(entry, previousTerm));

@@ -57,7 +57,7 @@ class SessionMutantsTest {
     /** Else any failure of the harness would pass for a mistake that was found. */
     @Test
     void nothingIsFoundWhereThereIsNoMistake() throws Exception {
-        assertThat(hunt("Session", "seen.clear();", "seen.clear(); // as it is"))
+        assertThat(hunt("ClientSession", "seen.clear();", "seen.clear(); // as it is"))
                 .isEmpty();
     }
 }

@@ -3,9 +3,6 @@ package dev.gyre.raft.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.MemoryStorage;
-import dev.gyre.core.Promise;
-import dev.gyre.core.Storage;
-import dev.gyre.core.StorageFile;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.PersistedState;
@@ -38,81 +35,13 @@ class JournalTest {
     /** Syncs of the folder, deletions, and what becomes of spares. */
     private final List<String> names = new ArrayList<>();
 
-    /** Notes what is synced. */
-    private record Counted(Storage files, List<String> syncs, List<String> names) implements Storage {
-        @Override
-        public List<String> list() {
-            return files.list();
-        }
-
-        @Override
-        public StorageFile open(String name) {
-            return new CountedFile(files.open(name), syncs);
-        }
-
-        @Override
-        public void rename(String from, String to) {
-            names.add(to.contains("spare") ? "kept" : "used");
-            files.rename(from, to);
-        }
-
-        @Override
-        public void delete(String name) {
-            names.add("deleted");
-            files.delete(name);
-        }
-
-        @Override
-        public Promise<Synced> sync() {
-            names.add("synced");
-            return files.sync();
-        }
-    }
-
-    private record CountedFile(StorageFile file, List<String> syncs) implements StorageFile {
-        @Override
-        public String name() {
-            return file.name();
-        }
-
-        @Override
-        public long size() {
-            return file.size();
-        }
-
-        @Override
-        public void write(long position, ByteBuffer bytes) {
-            file.write(position, bytes);
-        }
-
-        @Override
-        public int read(long position, ByteBuffer into) {
-            return file.read(position, into);
-        }
-
-        @Override
-        public void truncate(long size) {
-            file.truncate(size);
-        }
-
-        @Override
-        public Promise<Storage.Synced> sync() {
-            syncs.add(file.name());
-            return file.sync();
-        }
-
-        @Override
-        public void close() {
-            file.close();
-        }
-    }
-
     private Journal journal() {
         return journal(32 << 20);
     }
 
     private Journal journal(int volumeBytes) {
-        return new Journal(new Counted(disk, syncs, names), () -> true, () -> {}, () -> BEFORE_FIRST << 2, volumeBytes);
+        return new Journal(
+                new RecordingStorage(disk, syncs, names), () -> true, () -> {}, () -> BEFORE_FIRST << 2, volumeBytes);
     }
 
     private static List<RaftLog<String>> open(Journal journal) {
@@ -294,14 +223,14 @@ class JournalTest {
     @Test
     void fileOutlivesTheVolumeThatMadeItAndHasNoneOfItsBytes() {
         var journal = journal(1);
-        var file = journal.of("g").open(SegmentWalk.nameOf(2));
+        var file = journal.of("g").open(SegmentScanner.nameOf(2));
         file.sync();
         journal.endTurn();
         file.append(ByteBuffer.wrap(STATE));
         file.sync();
         turns(journal, 10);
 
-        assertThat(journal().of("g").open(SegmentWalk.nameOf(2)).size()).isEqualTo(STATE.length);
+        assertThat(journal().of("g").open(SegmentScanner.nameOf(2)).size()).isEqualTo(STATE.length);
     }
 
     @Test
@@ -309,26 +238,26 @@ class JournalTest {
         var journal = journal(1);
         journal.retain(Long.MAX_VALUE);
         for (int first = 1; first <= 2; first++) {
-            var file = journal.of("g").open(SegmentWalk.nameOf(first));
+            var file = journal.of("g").open(SegmentScanner.nameOf(first));
             file.append(ByteBuffer.wrap(STATE));
             file.sync();
             journal.endTurn();
         }
-        assertThat(journal.of("g").open(SegmentWalk.nameOf(1)).size()).isEqualTo(STATE.length);
+        assertThat(journal.of("g").open(SegmentScanner.nameOf(1)).size()).isEqualTo(STATE.length);
         names.clear();
         journal.retain(0);
         turns(journal, 10);
 
-        assertThat(syncs).contains("g." + SegmentWalk.nameOf(1));
+        assertThat(syncs).contains("g." + SegmentScanner.nameOf(1));
         assertThat(names).containsExactly("synced", "kept");
     }
 
     /** Writes a file in a volume of its own, which it needs no more afterwards. */
     private static void writeAndDelete(Journal journal, int number, byte[] content) {
-        var file = journal.of("g").open(SegmentWalk.nameOf(number));
+        var file = journal.of("g").open(SegmentScanner.nameOf(number));
         file.append(ByteBuffer.wrap(content));
         file.close();
-        journal.of("g").delete(SegmentWalk.nameOf(number));
+        journal.of("g").delete(SegmentScanner.nameOf(number));
         journal.sync();
         turns(journal, 3);
     }
@@ -367,7 +296,7 @@ class JournalTest {
     @Test
     void olderFrameRightBehindTheLastOneIsNotPutBack() {
         var journal = journal();
-        var file = journal.of("g").open(SegmentWalk.nameOf(2));
+        var file = journal.of("g").open(SegmentScanner.nameOf(2));
         file.append(ByteBuffer.wrap(STATE));
         journal.endTurn();
         var volume = disk.open(JournalFile.list(disk).getFirst());
@@ -377,7 +306,7 @@ class JournalTest {
         older.addDeletion(file.name());
         volume.write(Frame.at(bytes.flip(), 0).orElseThrow().end(), older.sealed(BEFORE_FIRST - 5, 0));
 
-        assertThat(journal().of("g").list()).containsExactly(SegmentWalk.nameOf(2));
+        assertThat(journal().of("g").list()).containsExactly(SegmentScanner.nameOf(2));
     }
 
     @Test

@@ -275,7 +275,7 @@ class RaftLogDamageTest {
         filled(400).close();
         assertThat(disk.list().stream().filter(name -> name.startsWith("log-")).count())
                 .isLessThan(20);
-        assertThat(disk.list()).doesNotContain(SegmentWalk.nameOf(1));
+        assertThat(disk.list()).doesNotContain(SegmentScanner.nameOf(1));
     }
 
     /** Linux marks pages clean when their sync fails: they can be read until the power goes, and no later sync writes them. */

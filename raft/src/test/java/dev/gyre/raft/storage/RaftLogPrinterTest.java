@@ -192,15 +192,15 @@ class RaftLogPrinterTest {
             000102030405060708090a0b0c0d0e0f10 | 17 bytes: 000102030405060708090a0b0c0d0e0f…
             """)
     void valueIsTextIfItCanBePrinted(String hex, String shown) {
-        assertThat(ValueText.of(HexFormat.of().parseHex(hex))).isEqualTo(shown);
+        assertThat(OpaqueValueText.of(HexFormat.of().parseHex(hex))).isEqualTo(shown);
     }
 
     @Test
     void longTextIsCut() {
         var text = new byte[81];
         Arrays.fill(text, (byte) 'a');
-        assertThat(ValueText.of(text)).isEqualTo("a".repeat(80) + "…");
-        assertThat(ValueText.of(Arrays.copyOf(text, 80))).isEqualTo("a".repeat(80));
-        assertThat(ValueText.of(new byte[0])).isEqualTo("(empty)");
+        assertThat(OpaqueValueText.of(text)).isEqualTo("a".repeat(80) + "…");
+        assertThat(OpaqueValueText.of(Arrays.copyOf(text, 80))).isEqualTo("a".repeat(80));
+        assertThat(OpaqueValueText.of(new byte[0])).isEqualTo("(empty)");
     }
 }

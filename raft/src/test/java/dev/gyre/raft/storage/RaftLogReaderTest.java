@@ -91,7 +91,7 @@ class RaftLogReaderTest {
             assertThat(reader.refusal()).isEmpty();
             assertThat(reader.owner()).contains("test/n0");
 
-            var lines = new EntryLines(1, Long.MAX_VALUE);
+            var lines = new EntryDump(1, Long.MAX_VALUE);
             reader.read(lines);
             for (var entry : expected.entries()) {
                 assertThat(String.valueOf(lines.lines().get(entry.index())))
@@ -184,7 +184,7 @@ class RaftLogReaderTest {
     void missingSegmentIsAGap() {
         var disk = new MemoryStorage();
         fill(disk, 40, true);
-        var names = disk.list().stream().filter(SegmentWalk::isSegment).toList();
+        var names = disk.list().stream().filter(SegmentScanner::isSegment).toList();
         disk.delete(names.get(1));
         var gaps = only(Finding.Gap.class, findings(disk, ""));
         assertThat(gaps).singleElement().satisfies(gap -> {
@@ -223,7 +223,7 @@ class RaftLogReaderTest {
         new RaftLogReader(disk, "").refusal();
         assertThat(files(disk)).usingRecursiveComparison().isEqualTo(before);
 
-        var group = new GroupFiles(disk, "");
+        var group = new ReadOnlyGroupFiles(disk, "");
         var file = group.open(before.firstKey());
         assertThatThrownBy(() -> group.delete("log-1")).isInstanceOf(UnsupportedOperationException.class);
         assertThatThrownBy(() -> group.rename("log-1", "x")).isInstanceOf(UnsupportedOperationException.class);

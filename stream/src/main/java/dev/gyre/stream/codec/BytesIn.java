@@ -210,7 +210,7 @@ public final class BytesIn {
     public String readString() {
         int length = readCount(1);
         int from = take(length, "a text");
-        var text = Utf8.decode(bytes, from, length);
+        var text = LosslessUtf8.decode(bytes, from, length);
         if (text == null) {
             throw malformed(from - start, "a text that is not UTF-8");
         }

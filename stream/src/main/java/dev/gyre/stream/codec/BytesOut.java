@@ -146,10 +146,10 @@ public final class BytesOut {
         int before = size;
         if (!writeAscii(text)) {
             size = before;
-            long length = Utf8.length(text);
+            long length = LosslessUtf8.length(text);
             writeVarint(length);
             reserve(length);
-            Utf8.encode(text, bytes, size);
+            LosslessUtf8.encode(text, bytes, size);
             size += (int) length;
         }
     }

@@ -46,7 +46,7 @@ final class CalendarTimes {
     }
 
     static void write(Object time, BytesOut out) {
-        out.writeByte(Tags.CALENDAR_TIME);
+        out.writeByte(TypeTags.CALENDAR_TIME);
         out.writeVarint(kind(time.getClass()));
         out.writeString(time.toString());
     }

@@ -20,24 +20,24 @@ record ComponentReader(RegisteredRecord form, int index) {
     }
 
     long readLong(ValueReader values) {
-        return values.bytes().skip(Tags.LONG)
+        return values.bytes().skip(TypeTags.LONG)
                 ? values.bytes().readZigzag()
                 : (long) Objects.requireNonNull(read(values));
     }
 
     int readInt(ValueReader values) {
-        return values.bytes().skip(Tags.INTEGER)
+        return values.bytes().skip(TypeTags.INTEGER)
                 ? (int) values.bytes().readZigzag(Integer.MIN_VALUE, Integer.MAX_VALUE, "an int")
                 : (int) Objects.requireNonNull(read(values));
     }
 
     double readDouble(ValueReader values) {
-        return values.bytes().skip(Tags.DOUBLE)
+        return values.bytes().skip(TypeTags.DOUBLE)
                 ? values.bytes().readDouble()
                 : (double) Objects.requireNonNull(read(values));
     }
 
     @Nullable String readText(ValueReader values) {
-        return values.bytes().skip(Tags.STRING) ? values.bytes().readString() : (String) read(values);
+        return values.bytes().skip(TypeTags.STRING) ? values.bytes().readString() : (String) read(values);
     }
 }

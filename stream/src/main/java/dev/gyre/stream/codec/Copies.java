@@ -76,7 +76,7 @@ public final class Copies {
     }
 
     private static boolean isBuiltIn(Class<?> type) {
-        return BuiltIns.has(type);
+        return BuiltInTypes.has(type);
     }
 
     /** Copies of all; absent when there is none of one. */

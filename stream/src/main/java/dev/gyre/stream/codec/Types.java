@@ -49,7 +49,7 @@ public final class Types {
      * @throws IllegalArgumentException when one is of another kind, a record holds what cannot be written, or two have one name: says what to do
      */
     public Types with(Class<?>... types) {
-        var registry = new Registry(byClass, byName);
+        var registry = new TypeRegistryBuilder(byClass, byName);
         for (var type : types) {
             registry.add(type, null);
         }
@@ -63,7 +63,7 @@ public final class Types {
      * @throws IllegalArgumentException as {@link #with(Class...)}
      */
     public Types with(String name, Class<?> type) {
-        var registry = new Registry(byClass, byName);
+        var registry = new TypeRegistryBuilder(byClass, byName);
         registry.add(type, name);
         return registry.types();
     }
@@ -85,7 +85,7 @@ public final class Types {
      */
     @SuppressWarnings("unchecked") // it is used for values of this class alone
     public <T> Types with(String name, Class<T> type, Codec<T> codec) {
-        var registry = new Registry(byClass, byName);
+        var registry = new TypeRegistryBuilder(byClass, byName);
         registry.add(type, name, (Codec<Object>) codec);
         return registry.types();
     }
@@ -109,7 +109,7 @@ public final class Types {
 
     /** Whether values of exactly this class can be written. What a collection holds is not looked at. */
     public boolean has(Class<?> type) {
-        return byClass.containsKey(type) || BuiltIns.has(type);
+        return byClass.containsKey(type) || BuiltInTypes.has(type);
     }
 
     /**
@@ -127,7 +127,7 @@ public final class Types {
             case Map<?, ?> map when has(value.getClass()) -> "Map";
             case Map.Entry<?, ?> entry when has(value.getClass()) -> "Entry";
             default ->
-                BuiltIns.has(value.getClass())
+                BuiltInTypes.has(value.getClass())
                         ? value.getClass().getSimpleName()
                         : value.getClass().getName();
         };

@@ -62,28 +62,28 @@ public final class ValueReader {
         int at = in.offset();
         byte tag = in.readByte();
         return switch (tag) {
-            case Tags.NULL -> null;
-            case Tags.FALSE -> false;
-            case Tags.TRUE -> true;
-            case Tags.BYTE -> (byte) in.readZigzag(Byte.MIN_VALUE, Byte.MAX_VALUE, "a byte");
-            case Tags.SHORT -> (short) in.readZigzag(Short.MIN_VALUE, Short.MAX_VALUE, "a short");
-            case Tags.INTEGER -> (int) in.readZigzag(Integer.MIN_VALUE, Integer.MAX_VALUE, "an int");
-            case Tags.LONG -> in.readZigzag();
-            case Tags.FLOAT -> Float.intBitsToFloat(in.readInt());
-            case Tags.DOUBLE -> in.readDouble();
-            case Tags.CHARACTER -> (char) in.readVarint(0, Character.MAX_VALUE, "a character");
-            case Tags.STRING -> in.readString();
-            case Tags.BYTES -> in.readBytes();
-            case Tags.LONGS -> longs();
-            case Tags.BIG_INTEGER -> bigInteger();
-            case Tags.BIG_DECIMAL -> {
+            case TypeTags.NULL -> null;
+            case TypeTags.FALSE -> false;
+            case TypeTags.TRUE -> true;
+            case TypeTags.BYTE -> (byte) in.readZigzag(Byte.MIN_VALUE, Byte.MAX_VALUE, "a byte");
+            case TypeTags.SHORT -> (short) in.readZigzag(Short.MIN_VALUE, Short.MAX_VALUE, "a short");
+            case TypeTags.INTEGER -> (int) in.readZigzag(Integer.MIN_VALUE, Integer.MAX_VALUE, "an int");
+            case TypeTags.LONG -> in.readZigzag();
+            case TypeTags.FLOAT -> Float.intBitsToFloat(in.readInt());
+            case TypeTags.DOUBLE -> in.readDouble();
+            case TypeTags.CHARACTER -> (char) in.readVarint(0, Character.MAX_VALUE, "a character");
+            case TypeTags.STRING -> in.readString();
+            case TypeTags.BYTES -> in.readBytes();
+            case TypeTags.LONGS -> longs();
+            case TypeTags.BIG_INTEGER -> bigInteger();
+            case TypeTags.BIG_DECIMAL -> {
                 int scale = (int) in.readZigzag(Integer.MIN_VALUE, Integer.MAX_VALUE, "a scale");
                 yield new BigDecimal(bigInteger(), scale);
             }
-            case Tags.UUID -> new UUID(in.readLong(), in.readLong());
-            case Tags.INSTANT, Tags.DURATION, Tags.LOCAL_DATE -> time(tag, at);
-            case Tags.CALENDAR_TIME -> calendarTime(at);
-            case Tags.EMPTY -> Optional.empty();
+            case TypeTags.UUID -> new UUID(in.readLong(), in.readLong());
+            case TypeTags.INSTANT, TypeTags.DURATION, TypeTags.LOCAL_DATE -> time(tag, at);
+            case TypeTags.CALENDAR_TIME -> calendarTime(at);
+            case TypeTags.EMPTY -> Optional.empty();
             default -> nested(tag, at);
         };
     }
@@ -126,8 +126,8 @@ public final class ValueReader {
         long first = in.readZigzag();
         try {
             return switch (tag) {
-                case Tags.INSTANT -> Instant.ofEpochSecond(first, in.readVarint(0, MAX_NANO, "a nanosecond"));
-                case Tags.DURATION -> Duration.ofSeconds(first, in.readVarint(0, MAX_NANO, "a nanosecond"));
+                case TypeTags.INSTANT -> Instant.ofEpochSecond(first, in.readVarint(0, MAX_NANO, "a nanosecond"));
+                case TypeTags.DURATION -> Duration.ofSeconds(first, in.readVarint(0, MAX_NANO, "a nanosecond"));
                 default -> LocalDate.ofEpochDay(first);
             };
         } catch (DateTimeException | ArithmeticException e) {
@@ -136,26 +136,27 @@ public final class ValueReader {
     }
 
     private Object nested(byte tag, int at) {
-        if (++depth > Tags.MAX_DEPTH) {
-            throw in.malformed(at, "values lie more than " + Tags.MAX_DEPTH + " deep in each other");
+        if (++depth > TypeTags.MAX_DEPTH) {
+            throw in.malformed(at, "values lie more than " + TypeTags.MAX_DEPTH + " deep in each other");
         }
         Object value = switch (tag) {
-            case Tags.PRESENT -> {
+            case TypeTags.PRESENT -> {
                 var present = read();
                 if (present == null) {
                     throw in.malformed(at, "an optional that holds null");
                 }
                 yield Optional.of(present);
             }
-            case Tags.LIST -> list();
-            case Tags.FIXED_LIST -> list().stream().toList(); // which may have null in it
-            case Tags.MAP -> map(new LinkedHashMap<>(), at);
-            case Tags.SORTED_MAP -> map(new TreeMap<>(), at);
-            case Tags.SET -> set(new LinkedHashSet<>(), at);
-            case Tags.SORTED_SET -> set(new TreeSet<>(), at);
-            case Tags.ENTRY -> new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(read(), read());
-            case Tags.DEFINE -> registered(define(), at);
-            case Tags.USE -> registered(used(at), at);
+            case TypeTags.LIST -> list();
+            case TypeTags.FIXED_LIST -> list().stream().toList(); // which may have null in it
+            case TypeTags.MAP -> map(new LinkedHashMap<>(), at);
+            case TypeTags.SORTED_MAP -> map(new TreeMap<>(), at);
+            case TypeTags.SET -> set(new LinkedHashSet<>(), at);
+            case TypeTags.SORTED_SET -> set(new TreeSet<>(), at);
+            case TypeTags.ENTRY ->
+                new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(read(), read());
+            case TypeTags.DEFINE -> registered(define(), at);
+            case TypeTags.USE -> registered(used(at), at);
             default -> throw in.malformed(at, "no type has the tag " + (tag & 0xff));
         };
         depth--;
@@ -225,9 +226,9 @@ public final class ValueReader {
                         "\"" + name + "\" is not among the types of this job (" + types.names()
                                 + "): add it, or give it the name that it had"));
         var written = switch (shape) {
-            case Tags.RECORD -> record(form, names(), at);
-            case Tags.ENUM -> constants(form, names(), at);
-            case Tags.CODED -> coded(form, at);
+            case TypeTags.RECORD -> record(form, names(), at);
+            case TypeTags.ENUM -> constants(form, names(), at);
+            case TypeTags.CODED -> coded(form, at);
             default -> throw in.malformed(at, "no shape of types is " + shape);
         };
         defined.add(written);

@@ -66,7 +66,7 @@ public final class ValueWriter {
         } else if (value instanceof String text) {
             writeText(text);
         } else if (value == null) {
-            out.writeByte(Tags.NULL);
+            out.writeByte(TypeTags.NULL);
         } else {
             var type = value.getClass();
             if (type != lastClass) {
@@ -86,33 +86,33 @@ public final class ValueWriter {
 
     /** Appends a number as {@link #write(Object)} does a {@link Long}. */
     public void writeLong(long number) {
-        out.writeByte(Tags.LONG);
+        out.writeByte(TypeTags.LONG);
         out.writeZigzag(number);
     }
 
     void writeInt(int number) {
-        writeNumber(Tags.INTEGER, number);
+        writeNumber(TypeTags.INTEGER, number);
     }
 
     void writeDouble(double number) {
-        out.writeByte(Tags.DOUBLE);
+        out.writeByte(TypeTags.DOUBLE);
         out.writeDouble(number);
     }
 
     void writeText(@Nullable String text) {
         if (text == null) {
-            out.writeByte(Tags.NULL);
+            out.writeByte(TypeTags.NULL);
         } else {
-            out.writeByte(Tags.STRING);
+            out.writeByte(TypeTags.STRING);
             out.writeString(text);
         }
     }
 
     private void enter(Class<?> type) {
-        if (++depth > Tags.MAX_DEPTH) {
+        if (++depth > TypeTags.MAX_DEPTH) {
             throw new IllegalArgumentException(
                     where + ": a " + type.getName() + " lies " + depth + " values deep in others, where "
-                            + Tags.MAX_DEPTH + " is the most: make it flatter, and look for a loop");
+                            + TypeTags.MAX_DEPTH + " is the most: make it flatter, and look for a loop");
         }
     }
 
@@ -121,11 +121,11 @@ public final class ValueWriter {
         int number = numbers[form.id()];
         if (number == 0) {
             numbers[form.id()] = ++defined;
-            out.writeByte(Tags.DEFINE);
+            out.writeByte(TypeTags.DEFINE);
             out.writeString(form.name());
             writeShape(form);
         } else {
-            out.writeByte(Tags.USE);
+            out.writeByte(TypeTags.USE);
             out.writeVarint(number - 1);
         }
         switch (form) {
@@ -143,14 +143,14 @@ public final class ValueWriter {
     private void writeShape(RegisteredType form) {
         switch (form) {
             case RegisteredRecord record -> {
-                out.writeByte(Tags.RECORD);
+                out.writeByte(TypeTags.RECORD);
                 writeNames(record.names());
             }
             case RegisteredType.Constants constants -> {
-                out.writeByte(Tags.ENUM);
+                out.writeByte(TypeTags.ENUM);
                 writeNames(Arrays.stream(constants.all()).map(Enum::name).toList());
             }
-            case RegisteredType.Coded coded -> out.writeByte(Tags.CODED);
+            case RegisteredType.Coded coded -> out.writeByte(TypeTags.CODED);
         }
     }
 
@@ -162,31 +162,31 @@ public final class ValueWriter {
     private void writeBuiltIn(Object value) {
         switch (value) {
             case Integer number -> writeInt(number);
-            case Boolean flag -> out.writeByte(flag ? Tags.TRUE : Tags.FALSE);
+            case Boolean flag -> out.writeByte(flag ? TypeTags.TRUE : TypeTags.FALSE);
             case Double number -> writeDouble(number);
-            case Byte number -> writeNumber(Tags.BYTE, number);
-            case Short number -> writeNumber(Tags.SHORT, number);
+            case Byte number -> writeNumber(TypeTags.BYTE, number);
+            case Short number -> writeNumber(TypeTags.SHORT, number);
             case Float number -> {
-                out.writeByte(Tags.FLOAT);
+                out.writeByte(TypeTags.FLOAT);
                 out.writeInt(Float.floatToRawIntBits(number));
             }
             case Character character -> {
-                out.writeByte(Tags.CHARACTER);
+                out.writeByte(TypeTags.CHARACTER);
                 out.writeVarint(character);
             }
             case byte[] bytes -> {
-                out.writeByte(Tags.BYTES);
+                out.writeByte(TypeTags.BYTES);
                 out.writeBytes(bytes);
             }
             case long[] numbers -> {
-                out.writeByte(Tags.LONGS);
+                out.writeByte(TypeTags.LONGS);
                 out.writeVarint(numbers.length);
                 for (long number : numbers) {
                     out.writeLong(number);
                 }
             }
             default -> {
-                if (!BuiltIns.has(value.getClass())) {
+                if (!BuiltInTypes.has(value.getClass())) {
                     throw Types.unknown(value.getClass(), where);
                 }
                 enter(value.getClass());
@@ -206,27 +206,27 @@ public final class ValueWriter {
     private boolean writeScalar(Object value) {
         switch (value) {
             case BigInteger number -> {
-                out.writeByte(Tags.BIG_INTEGER);
+                out.writeByte(TypeTags.BIG_INTEGER);
                 out.writeBytes(number.toByteArray());
             }
             case BigDecimal number -> {
-                writeNumber(Tags.BIG_DECIMAL, number.scale());
+                writeNumber(TypeTags.BIG_DECIMAL, number.scale());
                 out.writeBytes(number.unscaledValue().toByteArray());
             }
             case UUID id -> {
-                out.writeByte(Tags.UUID);
+                out.writeByte(TypeTags.UUID);
                 out.writeLong(id.getMostSignificantBits());
                 out.writeLong(id.getLeastSignificantBits());
             }
             case Instant instant -> {
-                writeNumber(Tags.INSTANT, instant.getEpochSecond());
+                writeNumber(TypeTags.INSTANT, instant.getEpochSecond());
                 out.writeVarint(instant.getNano());
             }
             case Duration duration -> {
-                writeNumber(Tags.DURATION, duration.getSeconds());
+                writeNumber(TypeTags.DURATION, duration.getSeconds());
                 out.writeVarint(duration.getNano());
             }
-            case LocalDate date -> writeNumber(Tags.LOCAL_DATE, date.toEpochDay());
+            case LocalDate date -> writeNumber(TypeTags.LOCAL_DATE, date.toEpochDay());
             case Object time when CalendarTimes.has(time.getClass()) -> CalendarTimes.write(time, out);
             default -> {
                 return false;
@@ -237,20 +237,20 @@ public final class ValueWriter {
 
     private void writeCollection(Object value) {
         switch (value) {
-            case Optional<?> optional when optional.isEmpty() -> out.writeByte(Tags.EMPTY);
+            case Optional<?> optional when optional.isEmpty() -> out.writeByte(TypeTags.EMPTY);
             case Optional<?> optional -> {
-                out.writeByte(Tags.PRESENT);
+                out.writeByte(TypeTags.PRESENT);
                 write(optional.get());
             }
-            case List<?> list -> writeAll(Unchanging.isFixed(list) ? Tags.FIXED_LIST : Tags.LIST, list);
-            case SortedMap<?, ?> map when map.comparator() == null -> writeMap(Tags.SORTED_MAP, map);
-            case SortedSet<?> set when set.comparator() == null -> writeAll(Tags.SORTED_SET, set);
+            case List<?> list -> writeAll(Unchanging.isFixed(list) ? TypeTags.FIXED_LIST : TypeTags.LIST, list);
+            case SortedMap<?, ?> map when map.comparator() == null -> writeMap(TypeTags.SORTED_MAP, map);
+            case SortedSet<?> set when set.comparator() == null -> writeAll(TypeTags.SORTED_SET, set);
             case SortedMap<?, ?> map -> throw ordered(map);
             case SortedSet<?> set -> throw ordered(set);
-            case Map<?, ?> map -> writeMap(Tags.MAP, map);
-            case Set<?> set -> writeAll(Tags.SET, set);
+            case Map<?, ?> map -> writeMap(TypeTags.MAP, map);
+            case Set<?> set -> writeAll(TypeTags.SET, set);
             case Map.Entry<?, ?> entry -> {
-                out.writeByte(Tags.ENTRY);
+                out.writeByte(TypeTags.ENTRY);
                 write(entry.getKey());
                 write(entry.getValue());
             }

@@ -22,10 +22,10 @@ public final class ControlState {
     private static final JsonRecords<ControlImage> JSON = JsonRecords.of(ControlImage.class);
 
     private final JobState job;
-    private final GenerationEntries generations;
-    private final SnapshotEntries snapshots;
-    private final RescaleEntries rescales;
-    private final PartitionEntries partitions;
+    private final GenerationTransitions generations;
+    private final SnapshotTransitions snapshots;
+    private final RescaleTransitions rescales;
+    private final PartitionTransitions partitions;
 
     /**
      * A job that never ran.
@@ -36,10 +36,10 @@ public final class ControlState {
     public ControlState(int groups) {
         Assignment.of(0, groups, List.of(0)); // checks the number before anything is decided
         job = new JobState(groups);
-        generations = new GenerationEntries(job);
-        snapshots = new SnapshotEntries(job);
-        rescales = new RescaleEntries(job);
-        partitions = new PartitionEntries(job);
+        generations = new GenerationTransitions(job);
+        snapshots = new SnapshotTransitions(job);
+        rescales = new RescaleTransitions(job);
+        partitions = new PartitionTransitions(job);
     }
 
     /**
@@ -123,7 +123,7 @@ public final class ControlState {
 
     /** The latest life of a worker; none when it never registered. */
     public Optional<Long> incarnation(int worker) {
-        return job.workers.life(worker).map(Workers.Life::incarnation);
+        return job.workers.life(worker).map(WorkerRegistry.Life::incarnation);
     }
 
     /** Whether a worker is registered and not lost. */

@@ -24,9 +24,9 @@ public final class Coordinator {
     private final ControlSettings settings;
     private final WorkerReports heard;
     private final PendingRequests desk;
-    private final NextDecision plan;
+    private final DecisionPolicy plan;
     private final ColdStart opening;
-    private final TroubleLog troubles = new TroubleLog();
+    private final SnapshotFailureReporter troubles = new SnapshotFailureReporter();
 
     private boolean isLeading;
     private boolean isCaughtUp;
@@ -63,7 +63,7 @@ public final class Coordinator {
         this.desk = new PendingRequests(state);
         this.opening =
                 new ColdStart(state, together, settings.heartbeatTimeout().toNanos());
-        this.plan = new NextDecision(state, settings, heard, desk, opening);
+        this.plan = new DecisionPolicy(state, settings, heard, desk, opening);
     }
 
     /** Has the job begin with a savepoint, if it never ran. To be called before the first step. */

@@ -22,9 +22,9 @@ final class JobState {
     Optional<Assignment> assignment = Optional.empty();
     Optional<Operation> operation = Optional.empty();
     final List<CommittedSnapshot> committed = new ArrayList<>();
-    final Workers workers = new Workers();
-    final Partitions partitions = new Partitions();
-    final RequestTable requests = new RequestTable();
+    final WorkerRegistry workers = new WorkerRegistry();
+    final PartitionTable partitions = new PartitionTable();
+    final RequestOutcomes requests = new RequestOutcomes();
     Optional<SnapshotTrouble> trouble = Optional.empty();
     Optional<String> stoppedBy = Optional.empty();
     Optional<Savepoint> savepoint = Optional.empty();

@@ -6,17 +6,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Barriers of several inputs: one goes on when each input has sent it, or sends nothing any more; an input that has sent it waits. */
 final class BarrierAlignment {
-    private final List<Input> inputs;
+    private final List<InputChannel> inputs;
     private Item.@Nullable Barrier aligning;
     private long lastSnapshot = -1;
 
     /** No barrier of these inputs, which may come and go, is under way. */
-    BarrierAlignment(List<Input> inputs) {
+    BarrierAlignment(List<InputChannel> inputs) {
         this.inputs = inputs;
     }
 
     /** An input has sent a barrier. The barrier, if it goes on now. */
-    Optional<Item> arrive(Input input, Item.Barrier barrier) {
+    Optional<Item> arrive(InputChannel input, Item.Barrier barrier) {
         if (barrier.snapshot() <= lastSnapshot || (aligning != null && barrier.snapshot() < aligning.snapshot())) {
             return Optional.empty(); // of a snapshot that these inputs are through with
         }

@@ -27,7 +27,7 @@ public final class Intake {
     private final int edges;
     private final IntakeKind kind;
     private final Grants grants;
-    private final List<Input> inputs = new ArrayList<>();
+    private final List<InputChannel> inputs = new ArrayList<>();
     private final WatermarkMerger times = new WatermarkMerger(inputs);
     private final ArrayDeque<Item> due = new ArrayDeque<>();
     private @Nullable RescaleBuffer hold;
@@ -38,12 +38,12 @@ public final class Intake {
     private long joined;
 
     private List<Integer> leavers = List.of();
-    private long frontier = Input.NONE;
-    private long frontierBeforeEnd = Input.NONE;
+    private long frontier = InputChannel.NONE;
+    private long frontierBeforeEnd = InputChannel.NONE;
     private boolean toldIdle;
     private boolean toldEnd;
     private int turn;
-    private @Nullable Input last;
+    private @Nullable InputChannel last;
 
     /**
      * An intake.
@@ -59,7 +59,7 @@ public final class Intake {
         this.grants = grants;
         for (int edge = 0; edge < edges; edge++) {
             for (int sender : senders) {
-                inputs.add(new Input(edge, sender));
+                inputs.add(new InputChannel(edge, sender));
             }
         }
     }
@@ -99,7 +99,7 @@ public final class Intake {
         input(edge, sender, item).queue.add(item);
     }
 
-    private Input input(int edge, int sender, Item item) {
+    private InputChannel input(int edge, int sender, Item item) {
         for (var input : inputs) {
             if (input.edge == edge && input.sender == sender) {
                 return input;
@@ -172,7 +172,7 @@ public final class Intake {
         }
     }
 
-    private @Nullable Input nextOpen() {
+    private @Nullable InputChannel nextOpen() {
         for (int i = 0; i < inputs.size(); i++) {
             turn = turn + 1 < inputs.size() ? turn + 1 : 0;
             var input = inputs.get(turn);
@@ -183,19 +183,19 @@ public final class Intake {
         return null;
     }
 
-    private boolean isBlocked(Input input) {
+    private boolean isBlocked(InputChannel input) {
         return input.isAtBarrier
                 || (input.isMarked && kind == IntakeKind.FROM_KEYED && hold != null && !hold.isAligned());
     }
 
-    private Records deliver(Input input, Records batch) {
+    private Records deliver(InputChannel input, Records batch) {
         last = input;
         grants.consumed(input.edge, input.sender, batch.size());
         return batch;
     }
 
     /** Takes one item of an input: a batch is to be delivered, anything else has its effect. */
-    private @Nullable Records take(Input input) {
+    private @Nullable Records take(InputChannel input) {
         var item = Objects.requireNonNull(input.queue.poll());
         if (item instanceof Records batch) {
             wake(input);
@@ -212,7 +212,7 @@ public final class Intake {
         return null;
     }
 
-    private void follow(Input input, Item.Control control) {
+    private void follow(InputChannel input, Item.Control control) {
         switch (control) {
             case Item.Epoch(var time) -> {
                 wake(input);
@@ -243,7 +243,7 @@ public final class Intake {
         }
     }
 
-    private void wake(Input input) {
+    private void wake(InputChannel input) {
         input.isIdle = false;
         toldIdle = false;
     }
@@ -252,7 +252,7 @@ public final class Intake {
     private void closed() {
         barriers.closed().ifPresent(due::add);
         advance();
-        if (suspending != null && inputs.stream().allMatch(Input::isClosed)) {
+        if (suspending != null && inputs.stream().allMatch(InputChannel::isClosed)) {
             due.add(suspending);
             suspending = null;
         }
@@ -276,7 +276,7 @@ public final class Intake {
         for (int edge = 0; edge < edges; edge++) {
             for (int worker : rescale.to().workers()) {
                 if (!has(edge, worker) && !rescale.from().workers().contains(worker)) {
-                    var joiner = new Input(edge, worker);
+                    var joiner = new InputChannel(edge, worker);
                     joiner.isJoining = true;
                     inputs.add(joiner);
                 }
@@ -289,7 +289,7 @@ public final class Intake {
         return inputs.stream().anyMatch(input -> input.edge == edge && input.sender == sender);
     }
 
-    private void arrive(Input input, Item.Marker marker) {
+    private void arrive(InputChannel input, Item.Marker marker) {
         var rescale = marker.rescale();
         if (rescale.version() == lastVersion && !rescale.from().workers().contains(input.sender)) {
             return; // of one who joined: it was not waited for
@@ -303,7 +303,7 @@ public final class Intake {
         if (!under.isAligned() && inputs.stream().allMatch(other -> other.isMarked || !isOld(other, rescale))) {
             under.align();
             if (kind == IntakeKind.LOCAL) { // what follows may be earlier
-                frontier = Input.NONE;
+                frontier = InputChannel.NONE;
                 toldIdle = false;
             } else {
                 advanceTo(times.agreed());
@@ -321,7 +321,7 @@ public final class Intake {
         }
     }
 
-    private boolean isOld(Input input, Rescale rescale) {
+    private boolean isOld(InputChannel input, Rescale rescale) {
         return kind == IntakeKind.LOCAL || rescale.from().workers().contains(input.sender);
     }
 

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class RescaleBuffer {
     /** Records that were kept, in order of arrival; all of one input. */
-    record Kept(Input input, Batch batch) {}
+    record Kept(InputChannel input, Batch batch) {}
 
     /** A control item that was kept. */
-    record KeptControl(Input input, Item.Control control) {}
+    record KeptControl(InputChannel input, Item.Control control) {}
 
     /** Records of one group and input are kept in pieces of this size: most groups have few. */
     private static final int PIECE = 64;
@@ -63,7 +63,7 @@ final class RescaleBuffer {
     }
 
     /** The records of a batch that can be delivered now. The others are kept. */
-    Records admit(Input input, Records records) {
+    Records admit(InputChannel input, Records records) {
         controls.removeIf(
                 control -> control.input.equals(input) && control.control instanceof Item.Idle); // it is not, any more
         if (awaited.isEmpty() && released.isEmpty()) {
@@ -91,7 +91,7 @@ final class RescaleBuffer {
         return copy;
     }
 
-    private void keep(int group, Input input, Batch batch, int i) {
+    private void keep(int group, InputChannel input, Batch batch, int i) {
         var pieces = kept.computeIfAbsent(group, absent -> new ArrayList<>());
         var last = pieces.isEmpty() ? null : pieces.getLast();
         if (last == null || !last.input.equals(input) || last.batch.size() == PIECE) {
@@ -106,7 +106,7 @@ final class RescaleBuffer {
         return !(control instanceof Item.Marker);
     }
 
-    void keep(Input input, Item.Control control) {
+    void keep(InputChannel input, Item.Control control) {
         if (control instanceof Item.Barrier || control instanceof Item.Suspend) {
             throw new InvariantViolation(
                     control + " of " + input + " came during " + rescale + ": one operation at a time");
@@ -118,7 +118,7 @@ final class RescaleBuffer {
     }
 
     /** Of several epochs of an input the last one says it all; there are thousands when many small batches come during a rescale. */
-    private void dropEpoch(Input input) {
+    private void dropEpoch(InputChannel input) {
         for (int i = controls.size() - 1; i >= 0; i--) {
             if (controls.get(i).input.equals(input)) {
                 if (controls.get(i).control instanceof Item.Epoch) {

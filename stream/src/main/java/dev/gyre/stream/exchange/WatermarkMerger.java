@@ -5,12 +5,12 @@ import java.util.List;
 
 /** How far the inputs of an intake are in event time, taken together. */
 final class WatermarkMerger {
-    private final List<Input> inputs;
+    private final List<InputChannel> inputs;
     /** Edges whose senders all hear the same of time. */
     private final BitSet together = new BitSet();
 
     /** The times of inputs, which may come and go. */
-    WatermarkMerger(List<Input> inputs) {
+    WatermarkMerger(List<InputChannel> inputs) {
         this.inputs = inputs;
     }
 
@@ -39,18 +39,18 @@ final class WatermarkMerger {
         return least;
     }
 
-    private boolean isAwaited(Input input) {
+    private boolean isAwaited(InputChannel input) {
         return input.hasTime() || isBehind(input);
     }
 
     /** Whether an idle input has yet to hear what another one of its edge has heard. */
-    private boolean isBehind(Input input) {
+    private boolean isBehind(InputChannel input) {
         return isIdle(input)
                 && together.get(input.edge)
                 && inputs.stream().anyMatch(other -> other.edge == input.edge && (other.hasTime() || other.isAtEnd()));
     }
 
-    private static boolean isIdle(Input input) {
+    private static boolean isIdle(InputChannel input) {
         return input.isIdle && !input.isClosed() && !input.isJoining && !input.isAtEnd();
     }
 
@@ -62,7 +62,7 @@ final class WatermarkMerger {
     /** Whether every input that counts has promised that nothing more comes. */
     boolean areAllAtEnd() {
         return inputs.stream().allMatch(input -> input.isAtEnd() || input.isSuspended || input.isJoining)
-                && inputs.stream().anyMatch(Input::isAtEnd);
+                && inputs.stream().anyMatch(InputChannel::isAtEnd);
     }
 
     /**
@@ -70,7 +70,7 @@ final class WatermarkMerger {
      * hear the same count as far as the last of them is: it has yet to tell what it hears.
      */
     long latest() {
-        long latest = Input.NONE;
+        long latest = InputChannel.NONE;
         for (var input : inputs) {
             if (isIdle(input)) {
                 latest = Math.max(latest, together.get(input.edge) ? leastIdle(input.edge) : input.epoch);
@@ -84,7 +84,7 @@ final class WatermarkMerger {
                 .filter(input -> input.edge == edge && isIdle(input))
                 .mapToLong(input -> input.epoch)
                 .min()
-                .orElse(Input.NONE);
+                .orElse(InputChannel.NONE);
     }
 
     /**
@@ -93,7 +93,7 @@ final class WatermarkMerger {
      */
     long agreed() {
         long least = Long.MAX_VALUE;
-        long most = Input.NONE;
+        long most = InputChannel.NONE;
         for (var input : inputs) {
             if (input.isAtEnd() || input.isJoining) {
                 continue;
@@ -106,7 +106,7 @@ final class WatermarkMerger {
         return least == Long.MAX_VALUE ? most : least;
     }
 
-    private boolean mayBeSkipped(Input input) {
+    private boolean mayBeSkipped(InputChannel input) {
         return together.get(input.edge)
                 ? inputs.stream().allMatch(other -> other.edge != input.edge || other.wasIdle || other.isAtEnd())
                 : input.wasIdle;

@@ -36,12 +36,12 @@ final class CrossSiteGuard {
     }
 
     /** Why a request is not to be served, if it is not. */
-    Optional<Reply> refusal(HttpExchange exchange) {
+    Optional<HttpReply> refusal(HttpExchange exchange) {
         var hosts = all(exchange.getRequestHeaders(), "Host");
         var local = exchange.getLocalAddress();
         if (hosts.size() != 1 || !isOwn(hosts.getFirst(), local.getAddress())) {
-            return Optional.of(Reply.problem(
-                    Reply.FORBIDDEN,
+            return Optional.of(HttpReply.problem(
+                    HttpReply.FORBIDDEN,
                     "the request is for the host " + hosts + ", and this is "
                             + local.getAddress().getHostAddress()
                             + ": ask by that number, or as localhost on the same machine"));
@@ -52,8 +52,8 @@ final class CrossSiteGuard {
         var own = "http://" + hosts.getFirst();
         for (var origin : all(exchange.getRequestHeaders(), "Origin")) {
             if (!origin.equalsIgnoreCase(own)) {
-                return Optional.of(Reply.problem(
-                        Reply.FORBIDDEN,
+                return Optional.of(HttpReply.problem(
+                        HttpReply.FORBIDDEN,
                         "the request comes from a page of " + origin + ", which may not change this job: ask from "
                                 + own + ", or without a browser"));
             }

@@ -50,7 +50,7 @@ final class Routes implements HttpHandler {
     /** What is done about a request. */
     @FunctionalInterface
     private interface Action {
-        Reply reply(Query query) throws BadRequest, InterruptedException;
+        HttpReply reply(QueryParameters query) throws BadRequest, InterruptedException;
     }
 
     private record Route(String method, List<String> parameters, Action action) {}
@@ -72,11 +72,15 @@ final class Routes implements HttpHandler {
         routes.put("/savepoint", new Route("POST", List.of(FOLDER), this::savepoint));
         routes.put(
                 "/graph",
-                new Route("GET", List.of(), query -> Reply.text(running.job().describe())));
+                new Route(
+                        "GET", List.of(), query -> HttpReply.text(running.job().describe())));
         routes.put(
                 "/graph.svg",
-                new Route("GET", List.of(), query -> Reply.drawing(running.job().toSvg())));
-        routes.put("/", new Route("GET", List.of(), query -> Reply.page()));
+                new Route(
+                        "GET",
+                        List.of(),
+                        query -> HttpReply.drawing(running.job().toSvg())));
+        routes.put("/", new Route("GET", List.of(), query -> HttpReply.page()));
     }
 
     @Override
@@ -88,42 +92,44 @@ final class Routes implements HttpHandler {
         exchange.close();
     }
 
-    private Reply reply(HttpExchange exchange) throws IOException {
+    private HttpReply reply(HttpExchange exchange) throws IOException {
         try {
             var refusal = guard.refusal(exchange);
             return refusal.isPresent() ? refusal.get() : routed(exchange);
         } catch (BadRequest e) {
-            return Reply.problem(Reply.BAD_REQUEST, e.problem());
+            return HttpReply.problem(HttpReply.BAD_REQUEST, e.problem());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the server is being closed");
         } catch (RuntimeException e) {
             log.error("{} {} has failed", exchange.getRequestMethod(), exchange.getRequestURI(), e);
-            return Reply.problem(Reply.FAILED, "the server has failed, and its log says where: " + e);
+            return HttpReply.problem(HttpReply.FAILED, "the server has failed, and its log says where: " + e);
         }
     }
 
-    private Reply routed(HttpExchange exchange) throws BadRequest, InterruptedException {
+    private HttpReply routed(HttpExchange exchange) throws BadRequest, InterruptedException {
         var path = exchange.getRequestURI().getPath();
         var route = routes.get(path);
         if (route == null) {
-            return Reply.problem(Reply.NOT_FOUND, "there is nothing at " + Query.shown(path) + "; there are " + list());
+            return HttpReply.problem(
+                    HttpReply.NOT_FOUND,
+                    "there is nothing at " + QueryParameters.shown(path) + "; there are " + list());
         }
         var where = route.method + " " + path;
         var method = exchange.getRequestMethod();
         if (!method.equals(route.method) && !(method.equals("HEAD") && route.method.equals("GET"))) {
-            return Reply.problem(
-                    Reply.WRONG_METHOD,
+            return HttpReply.problem(
+                    HttpReply.WRONG_METHOD,
                     path + " is asked for by " + route.method + ", not by " + method,
                     Map.of("Allow", route.method));
         }
         if (bodyBytes(exchange) != 0) {
-            return Reply.problem(
-                    Reply.TOO_LARGE,
+            return HttpReply.problem(
+                    HttpReply.TOO_LARGE,
                     where + " takes no body: parameters belong behind a question mark, as in /rescale?workers=4",
                     Map.of("Connection", "close"));
         }
-        return route.action.reply(Query.of(exchange.getRequestURI().getRawQuery(), where, route.parameters));
+        return route.action.reply(QueryParameters.of(exchange.getRequestURI().getRawQuery(), where, route.parameters));
     }
 
     /** How long the body is; {@link Long#MAX_VALUE}: the client does not say. */
@@ -143,7 +149,7 @@ final class Routes implements HttpHandler {
         return String.join(", ", all);
     }
 
-    private Reply status() throws InterruptedException {
+    private HttpReply status() throws InterruptedException {
         var within = patience.compareTo(STATUS_PATIENCE) < 0 ? patience : STATUS_PATIENCE;
         return answered(
                 running.status(),
@@ -152,43 +158,43 @@ final class Routes implements HttpHandler {
                         + " first worker; a thread dump shows where");
     }
 
-    private Reply rescale(Query query) throws BadRequest, InterruptedException {
+    private HttpReply rescale(QueryParameters query) throws BadRequest, InterruptedException {
         var workers = query.value(WORKERS);
         var onto = query.value(ONTO);
         if (workers.isPresent() && onto.isPresent()) {
             throw new BadRequest("POST /rescale: workers and onto are both there; leave one out");
         }
         if (workers.isPresent()) {
-            int count = Query.number(
+            int count = QueryParameters.number(
                     workers.get(),
                     1,
-                    "POST /rescale: workers is a whole number of at least 1, not " + Query.shown(workers.get()) + "; "
-                            + RESCALES);
+                    "POST /rescale: workers is a whole number of at least 1, not "
+                            + QueryParameters.shown(workers.get()) + "; " + RESCALES);
             return change(() -> running.rescale(count));
         }
         if (onto.isEmpty()) {
             throw new BadRequest("POST /rescale: neither workers nor onto is there; " + RESCALES);
         }
-        var set = Query.numbers(
+        var set = QueryParameters.numbers(
                 onto.get(),
                 "POST /rescale: onto has the numbers of workers, from 0, each once, with commas between, not "
-                        + Query.shown(onto.get()) + "; " + RESCALES);
+                        + QueryParameters.shown(onto.get()) + "; " + RESCALES);
         return change(() -> running.rescale(set));
     }
 
-    private Reply savepoint(Query query) throws BadRequest, InterruptedException {
+    private HttpReply savepoint(QueryParameters query) throws BadRequest, InterruptedException {
         var folder = query.value(FOLDER).orElse("");
         if (folder.indexOf(0) >= 0 || !new File(folder).isAbsolute()) {
-            throw new BadRequest(
-                    "POST /savepoint: folder is the absolute path of a new folder, not " + Query.shown(folder));
+            throw new BadRequest("POST /savepoint: folder is the absolute path of a new folder, not "
+                    + QueryParameters.shown(folder));
         }
         return change(() -> running.savepoint(Path.of(folder)));
     }
 
-    private Reply change(Supplier<? extends Future<Answer>> request) throws InterruptedException {
+    private HttpReply change(Supplier<? extends Future<Answer>> request) throws InterruptedException {
         if (!places.tryAcquire()) {
-            return Reply.problem(
-                    Reply.UNAVAILABLE,
+            return HttpReply.problem(
+                    HttpReply.UNAVAILABLE,
                     MAX_WAITING + " requests wait for the job already: ask again when some are done");
         }
         try {
@@ -201,14 +207,14 @@ final class Routes implements HttpHandler {
         }
     }
 
-    private Reply answered(Future<Answer> asked, Duration within, String otherwise) throws InterruptedException {
+    private HttpReply answered(Future<Answer> asked, Duration within, String otherwise) throws InterruptedException {
         try {
             var answer = asked.get(within.toNanos(), TimeUnit.NANOSECONDS);
             return answer instanceof Answer.Elsewhere
-                    ? Reply.problem(Reply.NOT_YET, otherwise)
-                    : Reply.of(withFailure(answer));
+                    ? HttpReply.problem(HttpReply.NOT_YET, otherwise)
+                    : HttpReply.of(withFailure(answer));
         } catch (TimeoutException e) {
-            return Reply.problem(Reply.NOT_YET, otherwise);
+            return HttpReply.problem(HttpReply.NOT_YET, otherwise);
         } catch (ExecutionException e) {
             throw new IllegalStateException("the job could not be asked: " + e.getCause(), e.getCause());
         }

@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Appends lines to one file, which is made with the first. Those before a snapshot are durable when it is prepared. */
 final class AppendingWriter implements Sink.Writer<Object> {
-    private final SinkDisk disk;
+    private final SinkFileSystem disk;
     private final Path file;
     private final Utf8LineWriter lines = new Utf8LineWriter();
     private @Nullable FileChannel channel;
 
-    AppendingWriter(SinkDisk disk, Path file) {
+    AppendingWriter(SinkFileSystem disk, Path file) {
         this.disk = disk;
         this.file = file;
     }
@@ -29,7 +29,7 @@ final class AppendingWriter implements Sink.Writer<Object> {
     @Override
     public void flush() {
         if (!lines.isEmpty()) {
-            SinkDisk.on(file, "written", () -> {
+            SinkFileSystem.on(file, "written", () -> {
                 disk.write(channel(), lines.take());
                 return file;
             });
@@ -41,7 +41,7 @@ final class AppendingWriter implements Sink.Writer<Object> {
         flush();
         var open = channel;
         if (open != null) {
-            SinkDisk.on(file, "forced to the disk", () -> {
+            SinkFileSystem.on(file, "forced to the disk", () -> {
                 disk.force(open);
                 return file;
             });
@@ -61,7 +61,7 @@ final class AppendingWriter implements Sink.Writer<Object> {
         var open = channel;
         channel = null;
         if (open != null) {
-            SinkDisk.on(file, "closed", () -> {
+            SinkFileSystem.on(file, "closed", () -> {
                 open.close();
                 return file;
             });

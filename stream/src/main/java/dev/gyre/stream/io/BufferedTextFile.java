@@ -41,7 +41,7 @@ final class BufferedTextFile implements AutoCloseable {
 
     private final Path file;
     private final Optional<Charset> named;
-    private final FileBytes source;
+    private final FileByteReader source;
     private @Nullable TextEncoding form;
     private @Nullable CharsetDecoder decoder;
 
@@ -67,7 +67,7 @@ final class BufferedTextFile implements AutoCloseable {
     BufferedTextFile(Path file, Optional<Charset> named) {
         this.file = file;
         this.named = named;
-        this.source = SinkDisk.on(file, "read", () -> FileBytes.open(file));
+        this.source = SinkFileSystem.on(file, "read", () -> FileByteReader.open(file));
     }
 
     /** Goes on behind a mark. Whether what was read up to there still is in the file; it is another one if not. */
@@ -83,7 +83,7 @@ final class BufferedTextFile implements AutoCloseable {
         }
         base = Math.min(mark.begin(), mark.offset() - printed);
         int known = Math.toIntExact(mark.offset() - base);
-        long left = SinkDisk.on(file, "read", source::size) - mark.offset();
+        long left = SinkFileSystem.on(file, "read", source::size) - mark.offset();
         bytes = new byte[known + Math.clamp(left + 1, TextEncoding.MARK_BYTES, BLOCK)];
         end = read(bytes, 0, known, base);
         next = Math.toIntExact(mark.begin() - base);
@@ -98,7 +98,7 @@ final class BufferedTextFile implements AutoCloseable {
         while (read < count) {
             var room = ByteBuffer.wrap(into, from + read, count - read);
             long at = offset + read;
-            int more = SinkDisk.on(file, "read", () -> source.read(room, at));
+            int more = SinkFileSystem.on(file, "read", () -> source.read(room, at));
             if (more <= 0) {
                 return read;
             }
@@ -233,9 +233,9 @@ final class BufferedTextFile implements AutoCloseable {
             bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, TextEncoding.MARK_BYTES));
         }
         var room = ByteBuffer.wrap(bytes, end, bytes.length - end);
-        int read = SinkDisk.on(file, "read", () -> source.read(room, base + end));
+        int read = SinkFileSystem.on(file, "read", () -> source.read(room, base + end));
         if (read <= 0) {
-            if (SinkDisk.on(file, "read", () -> source.endsBefore(base + end))) {
+            if (SinkFileSystem.on(file, "read", () -> source.endsBefore(base + end))) {
                 throw changed(base + end);
             }
             return false;
@@ -246,8 +246,8 @@ final class BufferedTextFile implements AutoCloseable {
 
     /** What is to be told when the file is not what was read up to an offset. */
     StorageException changed(long offset) {
-        boolean isShorter = SinkDisk.on(file, "read", () -> source.endsBefore(offset));
-        long size = SinkDisk.on(file, "read", source::size);
+        boolean isShorter = SinkFileSystem.on(file, "read", () -> source.endsBefore(offset));
+        long size = SinkFileSystem.on(file, "read", source::size);
         return corrupt("has been read up to offset " + offset + ", and "
                 + (isShorter ? "has " + size + " bytes now" : "has other text there now")
                 + ": files may grow, but not be cut, edited or replaced; put it back, or give the new one"
@@ -371,7 +371,7 @@ final class BufferedTextFile implements AutoCloseable {
 
     @Override
     public void close() {
-        SinkDisk.on(file, "closed", () -> {
+        SinkFileSystem.on(file, "closed", () -> {
             source.close();
             return file;
         });

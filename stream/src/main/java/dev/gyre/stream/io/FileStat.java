@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 record FileStat(long id, long size, long modified) {
     /** Nothing when the file is not there. */
     static Optional<FileStat> at(Path file) {
-        return SinkDisk.on(file, "read", () -> {
+        return SinkFileSystem.on(file, "read", () -> {
             try {
                 return Optional.of(of(Files.readAttributes(file, BasicFileAttributes.class)));
             } catch (NoSuchFileException | NotDirectoryException e) {

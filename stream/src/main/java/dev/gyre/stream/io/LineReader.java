@@ -47,7 +47,7 @@ final class LineReader implements Source.Partition<String> {
      */
     record How(
             boolean isAlone,
-            Folder folder,
+            TextFileFolder folder,
             Optional<Duration> following,
             Optional<Charset> charset,
             boolean hasWholeLines) {}
@@ -156,7 +156,7 @@ final class LineReader implements Source.Partition<String> {
     private Polled away() {
         boolean wasThere = mark.offset() > 0 || mark.id() != 0;
         if (how.isAlone() && (!wasThere || how.following().isEmpty())) {
-            throw SinkDisk.failure(path, "read", new NoSuchFileException(path.toString()));
+            throw SinkFileSystem.failure(path, "read", new NoSuchFileException(path.toString()));
         }
         if (how.following().isEmpty()) {
             log.info(

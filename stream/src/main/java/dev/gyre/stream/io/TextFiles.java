@@ -47,13 +47,14 @@ public final class TextFiles implements Source<String> {
     /** All files of a folder. */
     public static TextFiles in(Path folder) {
         return new TextFiles(
-                folder, new LineReader.How(false, new Folder(folder), Optional.empty(), Optional.empty(), false));
+                folder,
+                new LineReader.How(false, new TextFileFolder(folder), Optional.empty(), Optional.empty(), false));
     }
 
     /** One file. */
     public static TextFiles file(Path file) {
         var parent = file.toAbsolutePath().getParent();
-        var folder = new Folder(parent == null ? file.toAbsolutePath() : parent);
+        var folder = new TextFileFolder(parent == null ? file.toAbsolutePath() : parent);
         return new TextFiles(file, new LineReader.How(true, folder, Optional.empty(), Optional.empty(), false));
     }
 
@@ -132,7 +133,7 @@ public final class TextFiles implements Source<String> {
     public Partition<String> open(String name, Optional<Object> position) {
         var file = how.isAlone() ? path : path.resolve(name);
         if (how.isAlone() && position.isEmpty() && FileStat.at(file).isEmpty()) {
-            throw SinkDisk.failure(file, "read", new NoSuchFileException(file.toString()));
+            throw SinkFileSystem.failure(file, "read", new NoSuchFileException(file.toString()));
         }
         return new LineReader(
                 file, position.map(known -> FilePosition.of(known, file)).orElse(FilePosition.START), how);
@@ -146,9 +147,9 @@ public final class TextFiles implements Source<String> {
      */
     public static Sink<Object> writer(Path folder) {
         return context -> {
-            SinkDisk.makeFolder(folder);
+            SinkFileSystem.makeFolder(folder);
             var name = String.format(Locale.ROOT, "lines-%06d-%05d", context.generation(), context.worker());
-            return new AppendingWriter(new SinkDisk(), folder.resolve(name));
+            return new AppendingWriter(new SinkFileSystem(), folder.resolve(name));
         };
     }
 
@@ -170,18 +171,18 @@ public final class TextFiles implements Source<String> {
      * @param prefix letters, digits and underscores; no other sink in this folder has it
      */
     public static Sink<Object> transactional(Path folder, String prefix) {
-        return transactional(folder, prefix, new SinkDisk());
+        return transactional(folder, prefix, new SinkFileSystem());
     }
 
-    static Sink<Object> transactional(Path folder, String prefix, SinkDisk disk) {
-        return new Parts(folder.toAbsolutePath().normalize(), new PartNames(prefix), disk);
+    static Sink<Object> transactional(Path folder, String prefix, SinkFileSystem disk) {
+        return new Parts(folder.toAbsolutePath().normalize(), new PartFileNames(prefix), disk);
     }
 
-    private record Parts(Path folder, PartNames names, SinkDisk disk) implements Sink<Object> {
+    private record Parts(Path folder, PartFileNames names, SinkFileSystem disk) implements Sink<Object> {
         @Override
         public Writer<Object> open(Context context) {
-            SinkDisk.makeFolder(folder);
-            return new PartWriter(disk, folder, names, context);
+            SinkFileSystem.makeFolder(folder);
+            return new PartFileWriter(disk, folder, names, context);
         }
 
         @Override

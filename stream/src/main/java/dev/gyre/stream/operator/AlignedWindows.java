@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Sums up records in windows that are the same for all keys: tumbling or sliding ones. Of tumbling ones a {@link Combiner} may have summed up some. */
-public final class AlignedWindows extends WindowOperator<WindowGroup> implements WindowGroup.Firing {
+public final class AlignedWindows extends WindowOperator<AlignedWindowState> implements AlignedWindowState.Firing {
     private final WindowAssigner windows;
     private final Aggregate<Object, Object, Object> aggregate;
 
@@ -38,7 +38,7 @@ public final class AlignedWindows extends WindowOperator<WindowGroup> implements
         }
     }
 
-    private void addToEach(WindowGroup.Pane[] cover, Object key, int hash, Object value, long time) {
+    private void addToEach(AlignedWindowState.Pane[] cover, Object key, int hash, Object value, long time) {
         if (cover.length == 0) {
             late(key, hash, value, time);
         }
@@ -54,7 +54,7 @@ public final class AlignedWindows extends WindowOperator<WindowGroup> implements
     }
 
     /** What would throw in one window is to be in none. */
-    private void tryEach(WindowGroup.Pane[] cover, Object key, int hash, Object value) {
+    private void tryEach(AlignedWindowState.Pane[] cover, Object key, int hash, Object value) {
         for (var pane : cover) {
             var before = pane.table.get(key, hash);
             aggregate.add(before == null ? aggregate.create() : before, value);
@@ -62,7 +62,7 @@ public final class AlignedWindows extends WindowOperator<WindowGroup> implements
     }
 
     @SuppressWarnings("ReferenceEquality") // the same object needs not be stored again
-    private Object add(GroupTable table, Object key, int hash, Object value) {
+    private Object add(KeyGroupHashTable table, Object key, int hash, Object value) {
         int place = table.find(key, hash);
         if (place < 0) {
             var first = value instanceof PartialAggregate(var part) ? part : aggregate.add(aggregate.create(), value);
@@ -80,22 +80,22 @@ public final class AlignedWindows extends WindowOperator<WindowGroup> implements
     }
 
     @Override
-    public void fire(WindowGroup.Pane pane, Object key, int hash, Object accumulator) {
+    public void fire(AlignedWindowState.Pane pane, Object key, int hash, Object accumulator) {
         next.record(key, hash, new WindowResult<>(pane.start, pane.end(), aggregate.result(accumulator)), pane.last);
     }
 
     @Override
-    void advance(WindowGroup group, long time) {
+    void advance(AlignedWindowState group, long time) {
         group.advance(time, lateness, this);
     }
 
     @Override
-    protected WindowGroup create() {
-        return new WindowGroup(frontierHere());
+    protected AlignedWindowState create() {
+        return new AlignedWindowState(frontierHere());
     }
 
     @Override
-    protected void show(WindowGroup state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(AlignedWindowState state, ClassSamples ofKeys, ClassSamples ofStates) {
         state.show(ofKeys, ofStates, true);
     }
 
@@ -105,17 +105,17 @@ public final class AlignedWindows extends WindowOperator<WindowGroup> implements
     }
 
     @Override
-    protected boolean isEmpty(WindowGroup state) {
+    protected boolean isEmpty(AlignedWindowState state) {
         return state.isEmpty();
     }
 
     @Override
-    protected void write(WindowGroup state, ValueWriter out) {
+    protected void write(AlignedWindowState state, ValueWriter out) {
         state.write(out, UnaryOperator.identity());
     }
 
     @Override
-    protected WindowGroup read(ValueReader in) {
-        return WindowGroup.read(in, UnaryOperator.identity());
+    protected AlignedWindowState read(ValueReader in) {
+        return AlignedWindowState.read(in, UnaryOperator.identity());
     }
 }

@@ -56,9 +56,9 @@ public final class Combiner extends PreExchangeBuffer {
     private static final class Pane {
         final long from;
         final long last;
-        final GroupTable table = new GroupTable();
+        final KeyGroupHashTable table = new KeyGroupHashTable();
         /** Of keys that are numbers, if the aggregate sums up in numbers: these are in nobody else's hands. */
-        final NumberTable sums = new NumberTable(0);
+        final LongStateTable sums = new LongStateTable(0);
         /** What came to the table last, and where it is: if all is summed up under one key it needs no search. */
         @Nullable Object newest;
 
@@ -160,10 +160,10 @@ public final class Combiner extends PreExchangeBuffer {
     }
 
     /** Goes on to the first record whose key is not known; calls nothing, as in {@link NumberFold}. */
-    private int addKnown(NumberTable sums, int from, int end) {
+    private int addKnown(LongStateTable sums, int from, int end) {
         for (int i = from; i < end; i += WIDTH) {
             int cell = sums.find(gathered[i], (int) gathered[i + HASH]);
-            if (cell == NumberTable.NONE) {
+            if (cell == LongStateTable.NONE) {
                 return i;
             }
             sums.set(cell, sums.get(cell) + gathered[i + NUMBER]);

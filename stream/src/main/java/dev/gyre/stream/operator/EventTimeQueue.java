@@ -71,9 +71,9 @@ final class EventTimeQueue {
     }
 
     void read(ValueReader in) {
-        long count = WindowGroup.number(in);
+        long count = AlignedWindowState.number(in);
         for (long i = 0; i < count; i++) {
-            add(WindowGroup.number(in), Objects.requireNonNull(in.read()));
+            add(AlignedWindowState.number(in), Objects.requireNonNull(in.read()));
         }
     }
 }

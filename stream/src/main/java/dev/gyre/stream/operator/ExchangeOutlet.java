@@ -53,7 +53,7 @@ public final class ExchangeOutlet extends Outlet {
         /** How many it has granted the last time. */
         int granted = FIRST_WINDOW / 4;
 
-        final OutputRatio part = new OutputRatio();
+        final FanOutEstimate part = new FanOutEstimate();
         long sent;
 
         @Nullable Batch open;

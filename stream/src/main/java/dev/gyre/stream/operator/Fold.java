@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /**
  * One value a key, which each record changes, and which goes on.
  *
- * <p>Where keys and values are of {@link Long}, a group has a {@link NumberTable}: the last value as an object would have to be fetched from where it was made, which takes longer
+ * <p>Where keys and values are of {@link Long}, a group has a {@link LongStateTable}: the last value as an object would have to be fetched from where it was made, which takes longer
  * than all else that is done for a record. What is none of these has its group kept as objects from then on.
  */
 public final class Fold extends KeyedStateOperator<StateTable> {
@@ -48,9 +48,9 @@ public final class Fold extends KeyedStateOperator<StateTable> {
     @Override
     public boolean tryRecord(Object key, int hash, Object value, long time) {
         var table = awake(hash);
-        if (table instanceof NumberTable numbers && key instanceof Long number) {
+        if (table instanceof LongStateTable numbers && key instanceof Long number) {
             int cell = numbers.find(number, hash);
-            if (cell == NumberTable.NONE) {
+            if (cell == LongStateTable.NONE) {
                 return false;
             }
             var folded = function.apply(numbers.get(cell), value);
@@ -64,7 +64,7 @@ public final class Fold extends KeyedStateOperator<StateTable> {
             next.record(key, hash, folded, time);
             return true;
         }
-        if (table instanceof GroupTable objects) {
+        if (table instanceof KeyGroupHashTable objects) {
             int place = objects.find(key, hash);
             if (place >= 0) {
                 var folded = function.apply(objects.value(place), value);
@@ -86,7 +86,7 @@ public final class Fold extends KeyedStateOperator<StateTable> {
 
     @Override
     protected StateTable create() {
-        return sample instanceof Long number ? new NumberTable(number) : new GroupTable();
+        return sample instanceof Long number ? new LongStateTable(number) : new KeyGroupHashTable();
     }
 
     @Override

@@ -6,7 +6,7 @@ import dev.gyre.stream.codec.ValueWriter;
 import java.util.function.BiFunction;
 
 /** Pairs each record of the first input with those of the second that have its key and are near it in time, as soon as both are here. */
-public final class IntervalJoin extends JoinOperator<IntervalGroup> {
+public final class IntervalJoin extends JoinOperator<IntervalJoinState> {
     private final long before;
     private final long after;
 
@@ -43,34 +43,34 @@ public final class IntervalJoin extends JoinOperator<IntervalGroup> {
 
     /** At the end of all records nothing is forgotten: a partner may come when the job reads on. */
     @Override
-    void advance(IntervalGroup group, long time) {
+    void advance(IntervalJoinState group, long time) {
         if (time < Long.MAX_VALUE) {
             group.advance(time, after, before);
         }
     }
 
     @Override
-    protected IntervalGroup create() {
-        return new IntervalGroup(frontierHere());
+    protected IntervalJoinState create() {
+        return new IntervalJoinState(frontierHere());
     }
 
     @Override
-    protected void show(IntervalGroup state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(IntervalJoinState state, ClassSamples ofKeys, ClassSamples ofStates) {
         state.show(ofKeys);
     }
 
     @Override
-    protected boolean isEmpty(IntervalGroup state) {
+    protected boolean isEmpty(IntervalJoinState state) {
         return state.isEmpty();
     }
 
     @Override
-    protected void write(IntervalGroup state, ValueWriter out) {
+    protected void write(IntervalJoinState state, ValueWriter out) {
         state.write(out);
     }
 
     @Override
-    protected IntervalGroup read(ValueReader in) {
-        return IntervalGroup.read(in, after, before);
+    protected IntervalJoinState read(ValueReader in) {
+        return IntervalJoinState.read(in, after, before);
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.LongBinaryOperator;
 
 /** {@link Fold} of numbers by keys that are numbers. */
-public final class NumberFold extends KeyedStateOperator<NumberTable> {
+public final class NumberFold extends KeyedStateOperator<LongStateTable> {
     private final long initial;
     private final LongBinaryOperator function;
 
@@ -54,7 +54,7 @@ public final class NumberFold extends KeyedStateOperator<NumberTable> {
                 return record;
             }
             int cell = table.find(cells[i], hash);
-            if (cell == NumberTable.NONE) {
+            if (cell == LongStateTable.NONE) {
                 return record;
             }
             long folded = function.applyAsLong(table.get(cell), cells[i + Numbers.VALUE]);
@@ -79,12 +79,12 @@ public final class NumberFold extends KeyedStateOperator<NumberTable> {
     }
 
     @Override
-    protected NumberTable create() {
-        return new NumberTable(initial);
+    protected LongStateTable create() {
+        return new LongStateTable(initial);
     }
 
     @Override
-    protected void show(NumberTable state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(LongStateTable state, ClassSamples ofKeys, ClassSamples ofStates) {
         state.show(ofKeys, ofStates);
     }
 
@@ -94,23 +94,23 @@ public final class NumberFold extends KeyedStateOperator<NumberTable> {
     }
 
     @Override
-    protected boolean isEmpty(NumberTable state) {
+    protected boolean isEmpty(LongStateTable state) {
         return state.size() == 0;
     }
 
     @Override
-    protected void write(NumberTable state, ValueWriter out) {
+    protected void write(LongStateTable state, ValueWriter out) {
         state.write(out);
     }
 
     @Override
-    protected Optional<NumberTable> freeze(NumberTable state) {
+    protected Optional<LongStateTable> freeze(LongStateTable state) {
         return state.freeze();
     }
 
     @Override
-    protected NumberTable read(ValueReader in) {
-        if (StateTable.read(create(), in) instanceof NumberTable numbers) {
+    protected LongStateTable read(ValueReader in) {
+        if (StateTable.read(create(), in) instanceof LongStateTable numbers) {
             return numbers;
         }
         throw new IllegalArgumentException(

@@ -9,7 +9,7 @@ import dev.gyre.stream.codec.ValueWriter;
 import java.util.Optional;
 
 /** Sums up records in windows that are as long as records of their key come. */
-public final class SessionWindows extends WindowOperator<SessionGroup> implements SessionGroup.Firing {
+public final class SessionWindows extends WindowOperator<SessionWindowState> implements SessionWindowState.Firing {
     private final long reach;
     private final Aggregate<Object, Object, Object> aggregate;
 
@@ -34,7 +34,7 @@ public final class SessionWindows extends WindowOperator<SessionGroup> implement
             session.accumulator = aggregate.add(session.accumulator, value);
             group.stretch(session, time, last, aggregate::merge);
         } else if (group.isOpen(last, lateness)) {
-            session = new SessionGroup.Session(key, hash, time, last, aggregate.add(aggregate.create(), value));
+            session = new SessionWindowState.Session(key, hash, time, last, aggregate.add(aggregate.create(), value));
             session.isFired = group.frontier != NO_TIME && last <= group.frontier;
             group.add(session);
         } else {
@@ -47,7 +47,7 @@ public final class SessionWindows extends WindowOperator<SessionGroup> implement
     }
 
     @Override
-    public void fire(SessionGroup.Session session) {
+    public void fire(SessionWindowState.Session session) {
         next.record(
                 session.key,
                 session.hash,
@@ -56,17 +56,17 @@ public final class SessionWindows extends WindowOperator<SessionGroup> implement
     }
 
     @Override
-    void advance(SessionGroup group, long time) {
+    void advance(SessionWindowState group, long time) {
         group.advance(time, lateness, this);
     }
 
     @Override
-    protected SessionGroup create() {
-        return new SessionGroup(frontierHere());
+    protected SessionWindowState create() {
+        return new SessionWindowState(frontierHere());
     }
 
     @Override
-    protected void show(SessionGroup state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(SessionWindowState state, ClassSamples ofKeys, ClassSamples ofStates) {
         state.show(ofKeys, ofStates);
     }
 
@@ -76,17 +76,17 @@ public final class SessionWindows extends WindowOperator<SessionGroup> implement
     }
 
     @Override
-    protected boolean isEmpty(SessionGroup state) {
+    protected boolean isEmpty(SessionWindowState state) {
         return state.isEmpty();
     }
 
     @Override
-    protected void write(SessionGroup state, ValueWriter out) {
+    protected void write(SessionWindowState state, ValueWriter out) {
         state.write(out);
     }
 
     @Override
-    protected SessionGroup read(ValueReader in) {
-        return SessionGroup.read(in);
+    protected SessionWindowState read(ValueReader in) {
+        return SessionWindowState.read(in);
     }
 }

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The values of one key group's keys, kept in the way that suits them. However they are kept, they are written alike. */
-sealed interface StateTable permits GroupTable, NumberTable {
+sealed interface StateTable permits KeyGroupHashTable, LongStateTable {
     /** Room is made for no more keys before they are read: a count may be damaged. */
     int MAX_RESERVED = 1 << 16;
 
@@ -48,8 +48,8 @@ sealed interface StateTable permits GroupTable, NumberTable {
     }
 
     /** Reads a table of objects, with a value made of each one that is read. */
-    static GroupTable readObjects(ValueReader in, UnaryOperator<Object> made) {
-        return (GroupTable) read(new GroupTable(), in, made);
+    static KeyGroupHashTable readObjects(ValueReader in, UnaryOperator<Object> made) {
+        return (KeyGroupHashTable) read(new KeyGroupHashTable(), in, made);
     }
 
     private static StateTable read(StateTable into, ValueReader in, UnaryOperator<Object> made) {

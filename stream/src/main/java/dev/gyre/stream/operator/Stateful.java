@@ -9,11 +9,11 @@ import dev.gyre.stream.codec.ValueWriter;
 import java.util.Optional;
 
 /** A function of records and of what is known of their keys. It is itself the view of the state at hand: no object is made for a record. */
-public final class Stateful extends KeyedStateOperator<GroupTable> implements State<Object>, Output<Object> {
-    private static final GroupTable NONE = new GroupTable();
+public final class Stateful extends KeyedStateOperator<KeyGroupHashTable> implements State<Object>, Output<Object> {
+    private static final KeyGroupHashTable NONE = new KeyGroupHashTable();
 
     private final KeyedFunction<Object, Object, Object, Object> function;
-    private GroupTable table = NONE;
+    private KeyGroupHashTable table = NONE;
     private int place;
     private Object key = NO_KEY;
     private int hash;
@@ -73,37 +73,37 @@ public final class Stateful extends KeyedStateOperator<GroupTable> implements St
     }
 
     @Override
-    protected GroupTable create() {
-        return new GroupTable();
+    protected KeyGroupHashTable create() {
+        return new KeyGroupHashTable();
     }
 
     @Override
-    protected void show(GroupTable state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(KeyGroupHashTable state, ClassSamples ofKeys, ClassSamples ofStates) {
         state.show(ofKeys, ofStates);
     }
 
     @Override
-    protected boolean isEmpty(GroupTable state) {
+    protected boolean isEmpty(KeyGroupHashTable state) {
         return state.size() == 0;
     }
 
     @Override
-    protected void write(GroupTable state, ValueWriter out) {
+    protected void write(KeyGroupHashTable state, ValueWriter out) {
         state.write(out);
     }
 
     @Override
-    protected Optional<GroupTable> freeze(GroupTable state) {
+    protected Optional<KeyGroupHashTable> freeze(KeyGroupHashTable state) {
         return state.freeze();
     }
 
     @Override
-    protected GroupTable read(ValueReader in) {
+    protected KeyGroupHashTable read(ValueReader in) {
         return StateTable.readObjects(in, state -> state);
     }
 
     @Override
-    protected GroupTable readChanges(GroupTable state, ValueReader in) {
+    protected KeyGroupHashTable readChanges(KeyGroupHashTable state, ValueReader in) {
         StateTable.read(state, in);
         return state;
     }

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A function of records, of what is known of their keys, and of time. It is itself the view of the state at hand. */
-public final class TimedStateOperator extends WindowOperator<TimerGroup>
-        implements TimedState<Object>, Output<Object>, TimerGroup.Ringing {
+public final class TimedStateOperator extends WindowOperator<KeyGroupTimers>
+        implements TimedState<Object>, Output<Object>, KeyGroupTimers.Ringing {
     private final TimedFunction<Object, Object, Object, Object> function;
-    private TimerGroup group = new TimerGroup(NO_TIME);
-    private TimerGroup.Entry entry = new TimerGroup.Entry(NO_KEY, 0);
+    private KeyGroupTimers group = new KeyGroupTimers(NO_TIME);
+    private KeyGroupTimers.Entry entry = new KeyGroupTimers.Entry(NO_KEY, 0);
     /** Of the record or the timer at hand. */
     private long time;
     /** Of what comes of it. */
@@ -41,7 +41,7 @@ public final class TimedStateOperator extends WindowOperator<TimerGroup>
     }
 
     @Override
-    public void ring(TimerGroup ringing, TimerGroup.Entry rung, long goesOnWith) {
+    public void ring(KeyGroupTimers ringing, KeyGroupTimers.Entry rung, long goesOnWith) {
         group = ringing;
         entry = rung;
         time = rung.timer();
@@ -50,7 +50,7 @@ public final class TimedStateOperator extends WindowOperator<TimerGroup>
     }
 
     @Override
-    void advance(TimerGroup advancing, long epoch) {
+    void advance(KeyGroupTimers advancing, long epoch) {
         if (epoch < Long.MAX_VALUE || function.ringsAtEnd()) {
             advancing.advance(epoch, this);
         }
@@ -113,27 +113,27 @@ public final class TimedStateOperator extends WindowOperator<TimerGroup>
     }
 
     @Override
-    protected TimerGroup create() {
-        return new TimerGroup(frontierHere());
+    protected KeyGroupTimers create() {
+        return new KeyGroupTimers(frontierHere());
     }
 
     @Override
-    protected void show(TimerGroup state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(KeyGroupTimers state, ClassSamples ofKeys, ClassSamples ofStates) {
         state.show(ofKeys, ofStates);
     }
 
     @Override
-    protected boolean isEmpty(TimerGroup state) {
+    protected boolean isEmpty(KeyGroupTimers state) {
         return state.isEmpty();
     }
 
     @Override
-    protected void write(TimerGroup state, ValueWriter out) {
+    protected void write(KeyGroupTimers state, ValueWriter out) {
         state.write(out);
     }
 
     @Override
-    protected TimerGroup read(ValueReader in) {
-        return TimerGroup.read(in);
+    protected KeyGroupTimers read(ValueReader in) {
+        return KeyGroupTimers.read(in);
     }
 }

@@ -6,7 +6,7 @@ import dev.gyre.stream.codec.ValueWriter;
 import java.util.function.BiFunction;
 
 /** Pairs the records of two inputs that have one key and are in one window, when it is over. An accumulator is {@link JoinBuffer}. */
-public final class WindowJoin extends JoinOperator<WindowGroup> implements WindowGroup.Firing {
+public final class WindowJoin extends JoinOperator<AlignedWindowState> implements AlignedWindowState.Firing {
     private final Windows.Aligned windows;
 
     /** Makes something of each pair. */
@@ -44,7 +44,7 @@ public final class WindowJoin extends JoinOperator<WindowGroup> implements Windo
     }
 
     @Override
-    public void fire(WindowGroup.Pane pane, Object key, int hash, Object accumulator) {
+    public void fire(AlignedWindowState.Pane pane, Object key, int hash, Object accumulator) {
         var sides = (JoinBuffer) accumulator;
         for (int i = 0; i < sides.lefts(); i++) {
             for (int j = 0; j < sides.rights(); j++) {
@@ -54,32 +54,32 @@ public final class WindowJoin extends JoinOperator<WindowGroup> implements Windo
     }
 
     @Override
-    void advance(WindowGroup group, long time) {
+    void advance(AlignedWindowState group, long time) {
         group.advance(time, 0, this);
     }
 
     @Override
-    protected WindowGroup create() {
-        return new WindowGroup(frontierHere());
+    protected AlignedWindowState create() {
+        return new AlignedWindowState(frontierHere());
     }
 
     @Override
-    protected void show(WindowGroup state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(AlignedWindowState state, ClassSamples ofKeys, ClassSamples ofStates) {
         state.show(ofKeys, ofStates, false);
     }
 
     @Override
-    protected boolean isEmpty(WindowGroup state) {
+    protected boolean isEmpty(AlignedWindowState state) {
         return state.isEmpty();
     }
 
     @Override
-    protected void write(WindowGroup state, ValueWriter out) {
+    protected void write(AlignedWindowState state, ValueWriter out) {
         state.write(out, JoinBuffer.SHOWN);
     }
 
     @Override
-    protected WindowGroup read(ValueReader in) {
-        return WindowGroup.read(in, JoinBuffer.MADE);
+    protected AlignedWindowState read(ValueReader in) {
+        return AlignedWindowState.read(in, JoinBuffer.MADE);
     }
 }

@@ -33,7 +33,7 @@ public final class DirectorySnapshots implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DirectorySnapshots.class);
 
     private final Path folder;
-    private final SnapshotFiles files;
+    private final SnapshotFileSystem files;
     private final SnapshotThread disk;
 
     private final Optional<Shared> shared;
@@ -49,9 +49,9 @@ public final class DirectorySnapshots implements AutoCloseable {
     private record Shared(Path folder, String leftovers) {}
 
     /** The object that was read last, for the next read is probably of the same one. For the thread of the disk. */
-    private Read last = new Read("", new BlockSums(0, new int[0]));
+    private Read last = new Read("", new BlockChecksums(0, new int[0]));
 
-    private record Read(String name, BlockSums sums) {}
+    private record Read(String name, BlockChecksums sums) {}
 
     /**
      * Opens a directory, which is created when it does not exist.
@@ -59,10 +59,10 @@ public final class DirectorySnapshots implements AutoCloseable {
      * @throws StorageException when it cannot be used
      */
     public DirectorySnapshots(Path folder) {
-        this(folder, new SnapshotFiles());
+        this(folder, new SnapshotFileSystem());
     }
 
-    DirectorySnapshots(Path folder, SnapshotFiles files) {
+    DirectorySnapshots(Path folder, SnapshotFileSystem files) {
         this(folder, files, Optional.empty());
         try {
             createFolder();
@@ -73,7 +73,7 @@ public final class DirectorySnapshots implements AutoCloseable {
         }
     }
 
-    private DirectorySnapshots(Path folder, SnapshotFiles files, Optional<Shared> shared) {
+    private DirectorySnapshots(Path folder, SnapshotFileSystem files, Optional<Shared> shared) {
         this.folder = folder;
         this.files = files;
         this.shared = shared;
@@ -89,7 +89,7 @@ public final class DirectorySnapshots implements AutoCloseable {
     static DirectorySnapshots below(Path shared, String job, int worker) {
         var folder = shared.resolve("job-" + encoded(job)); // a name may be ".."
         return new DirectorySnapshots(
-                folder, new SnapshotFiles(), Optional.of(new Shared(shared, "*-of-" + worker + "-*")));
+                folder, new SnapshotFileSystem(), Optional.of(new Shared(shared, "*-of-" + worker + "-*")));
     }
 
     /** A name of a file for any text: what is no letter, digit, {@code .}, {@code _} or {@code -} of ASCII goes as the numbers of its bytes. */
@@ -107,7 +107,7 @@ public final class DirectorySnapshots implements AutoCloseable {
 
     /** The name of an object's file until it is complete. */
     private Path putting(String name) {
-        return folder.resolve(FilePut.PUTTING + name);
+        return folder.resolve(OngoingFileWrite.PUTTING + name);
     }
 
     private void prepare() throws IOException {
@@ -138,9 +138,9 @@ public final class DirectorySnapshots implements AutoCloseable {
     }
 
     private void deleteLeftovers(String names) throws IOException {
-        try (var found = Files.newDirectoryStream(folder, FilePut.PUTTING + names)) {
+        try (var found = Files.newDirectoryStream(folder, OngoingFileWrite.PUTTING + names)) {
             for (var file : found) {
-                LocalPuts.deleteLeftover(file);
+                FilesBeingWritten.deleteLeftover(file);
             }
         }
     }
@@ -152,8 +152,8 @@ public final class DirectorySnapshots implements AutoCloseable {
      */
     public static SnapshotStores shared(Path shared, String job) {
         return home -> home.node()
-                .<SharedFolder.NoFolderMessage, Runnable, SharedFolder>embed(
-                        SharedFolder.NoFolderMessage.class, node -> new SharedFolder(node, shared, job));
+                .<SharedFolderService.NoFolderMessage, Runnable, SharedFolderService>embed(
+                        SharedFolderService.NoFolderMessage.class, node -> new SharedFolderService(node, shared, job));
     }
 
     /**
@@ -181,19 +181,20 @@ public final class DirectorySnapshots implements AutoCloseable {
     /** A read of an object that has been opened. */
     @FunctionalInterface
     private interface Reading {
-        Outcome<byte[]> of(FileChannel channel, BlockSums sums) throws IOException, SnapshotFile.DamagedException;
+        Outcome<byte[]> of(FileChannel channel, BlockChecksums sums)
+                throws IOException, SnapshotFileFormat.DamagedException;
     }
 
     private Outcome<byte[]> reading(String name, Reading reading) throws IOException {
         var file = folder.resolve(name);
-        try (var channel = SnapshotFile.open(file)) {
+        try (var channel = SnapshotFileFormat.open(file)) {
             if (!last.name.equals(name)) {
-                last = new Read(name, SnapshotFile.sums(channel));
+                last = new Read(name, SnapshotFileFormat.sums(channel));
             }
             return reading.of(channel, last.sums);
         } catch (NoSuchFileException e) {
             return StoreOutcomes.missing(file.toString());
-        } catch (SnapshotFile.DamagedException e) {
+        } catch (SnapshotFileFormat.DamagedException e) {
             return StoreOutcomes.damaged(file.toString(), e.offset, String.valueOf(e.getMessage()));
         }
     }
@@ -218,7 +219,7 @@ public final class DirectorySnapshots implements AutoCloseable {
                 name,
                 (channel, sums) -> sums.size() > Integer.MAX_VALUE - 64
                         ? StoreOutcomes.tooLarge(name, sums.size())
-                        : StoreOutcomes.ok(SnapshotFile.read(channel, sums, 0, (int) sums.size())));
+                        : StoreOutcomes.ok(SnapshotFileFormat.read(channel, sums, 0, (int) sums.size())));
     }
 
     private Outcome<byte[]> read(String name, long offset, int length) throws IOException {
@@ -226,12 +227,12 @@ public final class DirectorySnapshots implements AutoCloseable {
                 name,
                 (channel, sums) -> offset > sums.size() - length
                         ? StoreOutcomes.tooShort(name, sums.size(), offset, length)
-                        : StoreOutcomes.ok(SnapshotFile.read(channel, sums, offset, length)));
+                        : StoreOutcomes.ok(SnapshotFileFormat.read(channel, sums, offset, length)));
     }
 
     private Outcome<SnapshotStore.Deleted> delete(String name) throws IOException {
         boolean wasThere = Files.deleteIfExists(folder.resolve(name));
-        last = new Read("", new BlockSums(0, new int[0]));
+        last = new Read("", new BlockChecksums(0, new int[0]));
         try {
             files.forceFolder(folder);
         } catch (IOException e) {
@@ -302,20 +303,20 @@ public final class DirectorySnapshots implements AutoCloseable {
         @Override
         public Promise<Stored> put(String name, List<ByteBuffer> content) {
             Storage.checkName(name);
-            var file = new FilePut(folder, name, files);
+            var file = new OngoingFileWrite(folder, name, files);
             long size = content.stream().mapToLong(ByteBuffer::remaining).sum();
             return later(name, "cannot be written", () -> {
-                LocalPuts.begin(putting(name), file);
+                FilesBeingWritten.begin(putting(name), file);
                 file.write(content);
                 return finish(file, name, size);
             });
         }
 
-        private Outcome<Stored> finish(FilePut file, String name, long size) {
+        private Outcome<Stored> finish(OngoingFileWrite file, String name, long size) {
             try {
                 return file.finish(size);
             } finally {
-                LocalPuts.end(putting(name), file);
+                FilesBeingWritten.end(putting(name), file);
             }
         }
 
@@ -327,12 +328,12 @@ public final class DirectorySnapshots implements AutoCloseable {
         /** Hands bytes over to the thread of the disk. */
         private final class FileWriting implements Writing {
             private final String name;
-            private final FilePut file;
+            private final OngoingFileWrite file;
             private long size;
 
             FileWriting(String name) {
                 this.name = name;
-                this.file = new FilePut(folder, name, files);
+                this.file = new OngoingFileWrite(folder, name, files);
             }
 
             @Override
@@ -340,7 +341,7 @@ public final class DirectorySnapshots implements AutoCloseable {
                 int length = bytes.remaining();
                 size += length;
                 return later(name, "cannot be written", () -> {
-                    LocalPuts.begin(putting(name), file);
+                    FilesBeingWritten.begin(putting(name), file);
                     file.write(List.of(bytes));
                     return StoreOutcomes.ok(length);
                 });
@@ -349,7 +350,7 @@ public final class DirectorySnapshots implements AutoCloseable {
             @Override
             public Promise<Stored> finish() {
                 return later(name, "cannot be written", () -> {
-                    LocalPuts.begin(putting(name), file);
+                    FilesBeingWritten.begin(putting(name), file);
                     return Store.this.finish(file, name, size);
                 });
             }
@@ -358,7 +359,7 @@ public final class DirectorySnapshots implements AutoCloseable {
             public void giveUp() {
                 disk.submit(() -> {
                     file.giveUp();
-                    LocalPuts.end(putting(name), file);
+                    FilesBeingWritten.end(putting(name), file);
                 });
             }
         }

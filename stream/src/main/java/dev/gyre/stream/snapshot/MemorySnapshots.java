@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 public final class MemorySnapshots {
     /** An object and its checksums. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Kept(byte[] bytes, BlockSums sums) {}
+    private record Kept(byte[] bytes, BlockChecksums sums) {}
 
     private final long maxBytes;
     private final TreeMap<String, Kept> objects = new TreeMap<>();
@@ -71,7 +71,7 @@ public final class MemorySnapshots {
         if (objects.containsKey(name)) {
             return StoreOutcomes.exists(name);
         }
-        var sums = BlockSums.of(content);
+        var sums = BlockChecksums.of(content);
         if (sums.size() > maxBytes - size || sums.size() > Integer.MAX_VALUE - 64) {
             return StoreOutcomes.failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
@@ -99,7 +99,7 @@ public final class MemorySnapshots {
         if (offset > kept.bytes.length - length) {
             return StoreOutcomes.tooShort(name, kept.bytes.length, offset, length);
         }
-        int from = (int) BlockSums.alignDown(offset);
+        int from = (int) BlockChecksums.alignDown(offset);
         int to = (int) kept.sums.alignUp(offset + length);
         var damage = kept.sums.damage(ByteBuffer.wrap(kept.bytes, from, Math.max(0, to - from)), from);
         return damage.isPresent()

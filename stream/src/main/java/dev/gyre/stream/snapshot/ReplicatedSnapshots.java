@@ -138,7 +138,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
             this.node = node;
             this.store = new ReplicatedSnapshots(settings, this);
             this.raft = home.groups().in(node).add(options(home, settings), event -> () -> store.follow(event));
-            raft.restoreBy(ObjectImage::read, image -> image.restore(store.table));
+            raft.restoreBy(ObjectTableSnapshot::read, image -> image.restore(store.table));
             node.timers().every(settings.patience().multipliedBy(SILENT_SPANS), store::sweep);
         }
 
@@ -179,9 +179,9 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     @Override
     public Promise<Stored> put(String name, List<ByteBuffer> content) {
         Storage.checkName(name);
-        var put = new OngoingPut(this::propose, settings, name, content, number -> abandon(number, name));
+        var put = new OngoingUpload(this::propose, settings, name, content, number -> abandon(number, name));
         boolean isAtOnce = put.fitsAnEntry() && abandoned.size() < ABANDONED_MAX;
-        return part.node.guarded(isAtOnce ? put.run(new OngoingPut.AtOnce(drawn(), table.fence())) : put.run());
+        return part.node.guarded(isAtOnce ? put.run(new OngoingUpload.AtOnce(drawn(), table.fence())) : put.run());
     }
 
     /** A number of a put that no other has, at any node or in any life, and no index is. */
@@ -258,7 +258,8 @@ public final class ReplicatedSnapshots implements SnapshotStore {
             case RaftEvent.ProposalUnknown<StoreEntry>(var entry, var reason) ->
                 done(entry, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, reason)));
             case RaftEvent.LeaderChanged<StoreEntry>(var role, var term, var leader) -> leads = role == RoleName.LEADER;
-            case RaftEvent.SnapshotRequested<StoreEntry>(var index) -> part.raft.snapshot(index, ObjectImage.of(table));
+            case RaftEvent.SnapshotRequested<StoreEntry>(var index) ->
+                part.raft.snapshot(index, ObjectTableSnapshot.of(table));
             case RaftEvent.RestoreSnapshot<StoreEntry> never ->
                 throw new InvariantViolation("an image of replicated snapshots is read as a stream");
             case RaftEvent.MembershipChanged<StoreEntry> changed -> {}

@@ -39,7 +39,7 @@ public interface SnapshotStore {
      * @throws IllegalArgumentException when it is no name
      */
     default Writing write(String name) {
-        return new BufferedWriting(this, Storage.checkName(name));
+        return new BufferedObjectWriter(this, Storage.checkName(name));
     }
 
     /** An object on its way into the store. Ends with {@link #finish} or {@link #giveUp}. */

@@ -37,7 +37,7 @@ public final class OperatorKit<T, O> {
     private static final int MAX_STEPS = 1_000_000;
 
     private final DistributorKit exchange;
-    private final StageChain chain;
+    private final RestartableStageChain chain;
     private final List<Message> received = new ArrayList<>();
     private Types types;
     private boolean isRenewed;
@@ -46,7 +46,8 @@ public final class OperatorKit<T, O> {
     private OperatorKit(Job job, int stage) {
         this.types = job.types();
         this.exchange = DistributorKit.of(0, List.of(0, 1));
-        this.chain = new StageChain(job.plan().stages().get(stage).root(), 0, exchange.assignment(), new Outbox());
+        this.chain = new RestartableStageChain(
+                job.plan().stages().get(stage).root(), 0, exchange.assignment(), new Outbox());
     }
 
     /** Something that is done with records without keys. */

@@ -21,7 +21,7 @@ final class EdgeRouter implements ItemTransport {
     private final int me;
     private final long generation;
     private final WorkerOutput port;
-    private final TreeMap<Integer, Stage> receivers = new TreeMap<>();
+    private final TreeMap<Integer, ExchangeStage> receivers = new TreeMap<>();
     private final TreeMap<Integer, ExchangeOutlet> outlets = new TreeMap<>();
     /** By edge and sender: how many records that one may have on its way, as far as it knows. */
     private final TreeMap<Integer, TreeMap<Integer, Integer>> windows = new TreeMap<>();
@@ -41,7 +41,7 @@ final class EdgeRouter implements ItemTransport {
     }
 
     /** A stage takes what comes by an edge. */
-    void add(int edge, Stage receiver) {
+    void add(int edge, ExchangeStage receiver) {
         receivers.put(edge, receiver);
     }
 
@@ -57,7 +57,7 @@ final class EdgeRouter implements ItemTransport {
 
     /** The host has rare branches, such as that of two senders at one inbox. Inlined, each would have a whole stage compiled again. */
     private void send(int worker, Frame frame) {
-        NotInlined.run(() -> port.send(worker, frame));
+        InliningBarrier.run(() -> port.send(worker, frame));
     }
 
     /** Something has come by an edge. */
@@ -70,7 +70,7 @@ final class EdgeRouter implements ItemTransport {
         stage.intake().offer(edge - stage.plan().firstEdge(), sender, item);
     }
 
-    private Stage receiver(int edge) {
+    private ExchangeStage receiver(int edge) {
         var stage = receivers.get(edge);
         if (stage == null) {
             throw new InvariantViolation("worker " + me + " knows no edge " + edge);

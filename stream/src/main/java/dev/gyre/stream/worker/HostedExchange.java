@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 /** The operators behind an exchange or a union, at one worker, with the {@link Intake} that makes one stream of what all senders have sent. */
 public final class HostedExchange extends HostedStage {
     private final Intake intake;
-    private final Stage stage;
+    private final ExchangeStage stage;
     private final List<Integer> senders;
 
     /** The operators of a stage that begins with an exchange or a union. */
@@ -29,11 +29,11 @@ public final class HostedExchange extends HostedStage {
                 intake.goTogether(i);
             }
         }
-        stage = new Stage(plan, site.worker(), intake, chain(), new NoEvents());
+        stage = new ExchangeStage(plan, site.worker(), intake, chain(), new NoEvents());
     }
 
     /** What a stage tells its worker is the host's own affair. */
-    private static final class NoEvents implements Stage.Events {
+    private static final class NoEvents implements ExchangeStage.Events {
         @Override
         public void send(int worker, Frame frame) {
             throw new IllegalStateException("another host has no frames: " + frame);
@@ -51,7 +51,7 @@ public final class HostedExchange extends HostedStage {
         public void consumed(int edge, int sender, int records, InFlightLimit inFlight) {}
 
         @Override
-        public void barrier(Stage at, Item.Barrier barrier) {
+        public void barrier(ExchangeStage at, Item.Barrier barrier) {
             throw new IllegalStateException("another host has its own barriers: " + barrier);
         }
     }

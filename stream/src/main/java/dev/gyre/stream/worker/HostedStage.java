@@ -78,7 +78,7 @@ public abstract sealed class HostedStage permits HostedSource, HostedExchange {
                 new Vertex.Site(site.worker, whole.groups()),
                 site.assignment,
                 outlets,
-                (name, sink) -> SinkEnd.open(
+                (name, sink) -> SinkOperator.open(
                         sink,
                         new Sink.Context(site.worker, site.generation, site.prepared.getOrDefault(name, List.of()))));
         this.chain = maker.make(plan.root());

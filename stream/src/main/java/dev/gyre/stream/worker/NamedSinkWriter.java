@@ -16,37 +16,37 @@ record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.
 
     @Override
     public boolean isReady() {
-        return UserCalls.get(sink, writer::isReady);
+        return ConnectorCalls.get(sink, writer::isReady);
     }
 
     @Override
     public boolean hasArrived() {
-        return UserCalls.get(sink, writer::hasArrived);
+        return ConnectorCalls.get(sink, writer::hasArrived);
     }
 
     @Override
     public void flush() {
-        UserCalls.run(sink, writer::flush);
+        ConnectorCalls.run(sink, writer::flush);
     }
 
     @Override
     public Optional<Object> prepare(long snapshot) {
-        return UserCalls.get(sink, () -> writer.prepare(snapshot));
+        return ConnectorCalls.get(sink, () -> writer.prepare(snapshot));
     }
 
     @Override
     public void committed(long snapshot) {
-        UserCalls.run(sink, () -> writer.committed(snapshot));
+        ConnectorCalls.run(sink, () -> writer.committed(snapshot));
     }
 
     @Override
     public void commit(Object prepared) {
-        UserCalls.run(sink, () -> writer.commit(prepared));
+        ConnectorCalls.run(sink, () -> writer.commit(prepared));
     }
 
     @Override
     public boolean hasShown() {
-        return UserCalls.get(sink, writer::hasShown);
+        return ConnectorCalls.get(sink, writer::hasShown);
     }
 
     /** The worker ends, and lets go of all others, too. */

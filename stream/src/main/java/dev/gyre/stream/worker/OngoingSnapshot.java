@@ -33,7 +33,7 @@ final class OngoingSnapshot implements GroupStateWriter {
     private final List<KeyedStateOperator<?>> taken = new ArrayList<>();
     private final WorkerOutput port;
     private final Optional<PartStream> stream;
-    private final ReusableSections references;
+    private final ReusableKeyGroups references;
     private final SortedSet<String> usable;
     private int missingStages;
     /** Whether what is being written are changes of a group. */
@@ -42,7 +42,7 @@ final class OngoingSnapshot implements GroupStateWriter {
     private boolean isFresh;
     private boolean isDone;
 
-    OngoingSnapshot(long snapshot, Worker.Snapshots how, int stages, ReusableSections references, WorkerOutput port) {
+    OngoingSnapshot(long snapshot, Worker.Snapshots how, int stages, ReusableKeyGroups references, WorkerOutput port) {
         this.snapshot = snapshot;
         this.object = how.objects().apply(snapshot);
         this.portionBytes = how.portionBytes();
@@ -123,7 +123,7 @@ final class OngoingSnapshot implements GroupStateWriter {
     @Override
     public Optional<ValueWriter> beginChanges(String operator, int group) {
         var older = references.find(operator, group, usable);
-        if (!ReusableSections.isExtensible(older, snapshot)) {
+        if (!ReusableKeyGroups.isExtensible(older, snapshot)) {
             return Optional.empty();
         }
         writer.refer(older);

@@ -43,7 +43,7 @@ record OperatorChain(
         List<Operator> heads,
         List<KeyedStateOperator<?>> grouped,
         List<ExchangeOutlet> outlets,
-        List<SinkEnd> sinks,
+        List<SinkOperator> sinks,
         List<WatermarkOperator> tellers,
         Map<Operator, String> names,
         List<NoticeProvider> counting) {
@@ -227,16 +227,16 @@ record OperatorChain(
                     yield operator;
                 }
                 case Vertex.Part.Writes(var sink) -> {
-                    var end = new SinkEnd(vertex.name(), made(vertex, () -> opener.open(vertex.name(), sink)));
+                    var end = new SinkOperator(vertex.name(), made(vertex, () -> opener.open(vertex.name(), sink)));
                     chain.sinks.add(end);
                     chain.names.put(end, vertex.name());
                     yield end;
                 }
                 case Vertex.Part.WritesNumbers(var sink) -> {
-                    var end = new SinkEnd(vertex.name(), made(vertex, () -> opener.open(vertex.name(), sink)));
+                    var end = new SinkOperator(vertex.name(), made(vertex, () -> opener.open(vertex.name(), sink)));
                     chain.sinks.add(end);
                     chain.names.put(end, vertex.name());
-                    yield new NumberSinkEnd(end);
+                    yield new NumberSinkOperator(end);
                 }
                 case Vertex.Part.Exchanges exchange -> exchange(consumer, chain);
                 case Vertex.Part.Unites union ->

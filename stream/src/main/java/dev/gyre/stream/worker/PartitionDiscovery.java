@@ -85,7 +85,7 @@ final class PartitionDiscovery {
     }
 
     private List<String> names(String name, Source<?> source) {
-        var listed = UserCalls.get(name, () -> List.copyOf(source.partitions()));
+        var listed = ConnectorCalls.get(name, () -> List.copyOf(source.partitions()));
         if (!source.remembersPartitions()) {
             return listed;
         }

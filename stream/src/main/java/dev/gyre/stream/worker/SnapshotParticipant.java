@@ -17,13 +17,13 @@ final class SnapshotParticipant {
     private final long generation;
     private final Worker.Snapshots how;
     private final List<SourceStage> sources;
-    private final List<Stage> stages;
+    private final List<ExchangeStage> stages;
     private final InheritedCommits legacy;
     private final WorkerOutput port;
     /** What sources had read, by snapshot: until it is committed or given up. */
     private final TreeMap<Long, Map<String, Map<String, Object>>> positions = new TreeMap<>();
 
-    private final ReusableSections references = new ReusableSections();
+    private final ReusableKeyGroups references = new ReusableKeyGroups();
     private final SnapshotableCheck firstStates;
     private @Nullable OngoingSnapshot taking;
     /** The last committed snapshot, as long as sinks have yet to show what they had prepared for it; 0 when they do. */
@@ -35,7 +35,7 @@ final class SnapshotParticipant {
             long generation,
             Worker.Snapshots how,
             List<SourceStage> sources,
-            List<Stage> stages,
+            List<ExchangeStage> stages,
             InheritedCommits legacy,
             WorkerOutput port) {
         this.generation = generation;
@@ -50,7 +50,7 @@ final class SnapshotParticipant {
     }
 
     /** The generation begins with groups that need not be written again until they change. */
-    void restored(RestoredSections origins) {
+    void restored(KeyGroupLocations origins) {
         references.restored(origins);
     }
 
@@ -86,7 +86,7 @@ final class SnapshotParticipant {
     }
 
     /** A barrier has passed a stage: what the stage knows now belongs to the snapshot. */
-    void barrier(Stage stage, long snapshot) {
+    void barrier(ExchangeStage stage, long snapshot) {
         taking(snapshot).ifPresent(begun -> {
             begun.frontier(stage.plan(), stage.intake().frontierBeforeEnd());
             begun.take(stage.chain(), legacy);
@@ -138,7 +138,7 @@ final class SnapshotParticipant {
     private String whose(String message) {
         var all = Stream.concat(
                         sources.stream().map(SourceStage::chain),
-                        stages.stream().map(Stage::chain))
+                        stages.stream().map(ExchangeStage::chain))
                 .flatMap(chain -> chain.grouped().stream())
                 .toList();
         return all.stream()
@@ -241,10 +241,10 @@ final class SnapshotParticipant {
     }
 
     /** Where records leave the job. */
-    Stream<SinkEnd> sinks() {
+    Stream<SinkOperator> sinks() {
         return Stream.concat(
                         sources.stream().map(SourceStage::chain),
-                        stages.stream().map(Stage::chain))
+                        stages.stream().map(ExchangeStage::chain))
                 .flatMap(chain -> chain.sinks().stream());
     }
 }

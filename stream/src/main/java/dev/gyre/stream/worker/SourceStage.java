@@ -28,7 +28,7 @@ final class SourceStage {
     private final String keyed;
 
     private final Operator head;
-    private final Partitions partitions;
+    private final PartitionReaders partitions;
     private final AdaptiveBatchSize pace = new AdaptiveBatchSize();
     /** How many records are read at once, by what comes of them. */
     private int most = ExchangeOutlet.FIRST_WINDOW;
@@ -53,7 +53,7 @@ final class SourceStage {
     /** Something was read, or time has gone on, since what comes of it was handed on last. */
     private boolean hasGathered;
 
-    SourceStage(Plan.StagePlan plan, int me, OperatorChain chain, Partitions partitions) {
+    SourceStage(Plan.StagePlan plan, int me, OperatorChain chain, PartitionReaders partitions) {
         this.plan = plan;
         this.me = me;
         this.chain = chain;
@@ -70,7 +70,7 @@ final class SourceStage {
         return chain;
     }
 
-    Partitions partitions() {
+    PartitionReaders partitions() {
         return partitions;
     }
 
@@ -112,7 +112,7 @@ final class SourceStage {
         boolean hasRead = !isHeld && chain.isReady() && partitions.poll(nowNanos, asked);
         if (hasRead) {
             pace.took(partitions.hadMore() ? asked : 1, clock.getAsLong() - before);
-            NotInlined.run(head::pause);
+            InliningBarrier.run(head::pause);
             most = chain.mostAfter(partitions.hadMore() ? asked : 0);
         }
         hadNoRoom = !chain.isReady();

@@ -14,9 +14,9 @@ final class StageBuilder {
     private final Worker.Setup setup;
     private final EdgeRouter edges;
     private final WorkerOutput port;
-    private final Stage.Events events;
+    private final ExchangeStage.Events events;
 
-    StageBuilder(Worker.Setup setup, EdgeRouter edges, WorkerOutput port, Stage.Events events) {
+    StageBuilder(Worker.Setup setup, EdgeRouter edges, WorkerOutput port, ExchangeStage.Events events) {
         this.setup = setup;
         this.edges = edges;
         this.port = port;
@@ -32,7 +32,7 @@ final class StageBuilder {
             chain.outlets().forEach(edges::add);
             if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
                 var name = stage.root().name();
-                var partitions = new Partitions(
+                var partitions = new PartitionReaders(
                         name, source, output(stage, chain), finished -> port.partitionFinished(name, finished), chain);
                 into.sources.add(new SourceStage(stage, setup.id(), chain, partitions));
             } else {
@@ -46,14 +46,14 @@ final class StageBuilder {
         return (Output<Object>) stage.loops().getFirst().create(chain.heads().getFirst());
     }
 
-    private Stage receiving(Plan.StagePlan plan, OperatorChain chain) {
+    private ExchangeStage receiving(Plan.StagePlan plan, OperatorChain chain) {
         var intake = new Intake(
                 setup.id(),
                 plan.root().inputs().size(),
                 senders(plan),
                 plan.kind(),
                 (edge, sender, records) -> {}); // stages tell what they have worked off, and not what they have taken
-        var stage = new Stage(plan, setup.id(), intake, chain, events);
+        var stage = new ExchangeStage(plan, setup.id(), intake, chain, events);
         if (setup.joining().isEmpty()) {
             setup.restored().openLater(chain.grouped(), setup.assignment(), setup.id());
         }
@@ -79,6 +79,6 @@ final class StageBuilder {
 
     private Sink.Writer<Object> openSink(String name, Sink<?> sink) {
         var prepared = setup.restored().prepared(name);
-        return SinkEnd.open(sink, new Sink.Context(setup.id(), setup.generation(), prepared));
+        return SinkOperator.open(sink, new Sink.Context(setup.id(), setup.generation(), prepared));
     }
 }

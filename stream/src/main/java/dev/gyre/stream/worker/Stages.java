@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 /** All stages of a worker, in the order of the graph: those that read partitions, and those that take in what others send. */
 final class Stages {
     final List<SourceStage> sources = new ArrayList<>();
-    final List<Stage> others = new ArrayList<>();
+    final List<ExchangeStage> others = new ArrayList<>();
 
-    Stage other(int index) {
+    ExchangeStage other(int index) {
         return one(others, stage -> stage.plan().index() == index, "stage " + index);
     }
 
@@ -78,7 +78,7 @@ final class Stages {
 
     /** How long stages have worked at handing over state since this was asked last. */
     long takeHandOverNanos() {
-        return others.stream().mapToLong(Stage::takeHandOverNanos).sum();
+        return others.stream().mapToLong(ExchangeStage::takeHandOverNanos).sum();
     }
 
     /** Whether every stage has ended. */
@@ -113,6 +113,6 @@ final class Stages {
     @Override
     public String toString() {
         return sources.stream().map(SourceStage::toString).collect(Collectors.joining("; ")) + "; "
-                + others.stream().map(Stage::toString).collect(Collectors.joining("; "));
+                + others.stream().map(ExchangeStage::toString).collect(Collectors.joining("; "));
     }
 }

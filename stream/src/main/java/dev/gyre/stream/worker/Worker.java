@@ -44,7 +44,7 @@ public final class Worker {
     private long reportedVersion;
     private long version;
     private final InheritedCommits legacy = new InheritedCommits();
-    private final Rescaling rescaling;
+    private final OngoingRescale rescaling;
     private boolean isReady;
     private boolean leaves;
     private long endedVersion;
@@ -96,7 +96,7 @@ public final class Worker {
         this.generation = setup.generation;
         this.port = port;
         this.edges = new EdgeRouter(me, generation, port);
-        this.rescaling = new Rescaling(me, generation, plan, stages, port);
+        this.rescaling = new OngoingRescale(me, generation, plan, stages, port);
         var assignment = setup.joining.map(rescaling::join).orElse(setup.assignment);
         new StageBuilder(setup, edges, port, new StageEvents()).build(plan, assignment, stages);
         snapshots = new SnapshotParticipant(generation, setup.snapshots, stages.sources, stages.others, legacy, port);
@@ -149,17 +149,17 @@ public final class Worker {
         // Where functions are slow a turn has one round: then one of so many turns reads.
         boolean reads = turns % ROUNDS_A_READ == 0;
         for (int round = 1; goesOn && !isLate && round <= ROUNDS_A_TURN && !snapshots.isFresh(); round++) {
-            goesOn = NotInlined.get(() -> stages.take(clock));
+            goesOn = InliningBarrier.get(() -> stages.take(clock));
             isLate = goesOn && clock.getAsLong() - nowNanos > TURN_NANOS;
             if (!goesOn || round % ROUNDS_A_READ == 0 || (isLate && reads)) {
-                goesOn |= NotInlined.get(() -> stages.read(nowNanos, clock));
+                goesOn |= InliningBarrier.get(() -> stages.read(nowNanos, clock));
                 isLate = clock.getAsLong() - nowNanos > TURN_NANOS;
             }
             any |= goesOn;
         }
         turns++;
         boolean flushes = !goesOn || isLate || turns % TURNS_A_FLUSH == 0;
-        NotInlined.run(() -> stages.endTurn(flushes));
+        InliningBarrier.run(() -> stages.endTurn(flushes));
         any |= snapshots.advance(goesOn, isLate ? TURN_NANOS : 0, clock);
         rescaling.advance();
         hasArrived = stages.haveArrived();
@@ -317,7 +317,7 @@ public final class Worker {
         return "worker " + me + " at version " + version + ": " + stages;
     }
 
-    private final class StageEvents implements Stage.Events {
+    private final class StageEvents implements ExchangeStage.Events {
         @Override
         public void send(int worker, Frame frame) {
             port.send(worker, frame);
@@ -339,7 +339,7 @@ public final class Worker {
         }
 
         @Override
-        public void barrier(Stage stage, Item.Barrier barrier) {
+        public void barrier(ExchangeStage stage, Item.Barrier barrier) {
             snapshots.barrier(stage, barrier.snapshot());
         }
     }

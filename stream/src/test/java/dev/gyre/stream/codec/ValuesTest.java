@@ -110,7 +110,14 @@ class ValuesTest {
     @Test
     void forgedLengthAllocatesNothing() {
         for (byte tag : new byte[] {
-            Tags.STRING, Tags.BYTES, Tags.LONGS, Tags.BIG_INTEGER, Tags.LIST, Tags.MAP, Tags.SET, Tags.SORTED_MAP
+            TypeTags.STRING,
+            TypeTags.BYTES,
+            TypeTags.LONGS,
+            TypeTags.BIG_INTEGER,
+            TypeTags.LIST,
+            TypeTags.MAP,
+            TypeTags.SET,
+            TypeTags.SORTED_MAP
         }) {
             var out = new BytesOut();
             out.writeByte(tag);
@@ -125,7 +132,7 @@ class ValuesTest {
     @Test
     void valuesLieInEachOtherUpToABound() {
         Object deep = 1;
-        for (int i = 0; i < Tags.MAX_DEPTH; i++) {
+        for (int i = 0; i < TypeTags.MAX_DEPTH; i++) {
             deep = List.of(deep);
         }
         assertThat(value(bytes(deep))).isEqualTo(deep);
@@ -146,7 +153,7 @@ class ValuesTest {
     @Test
     void bytesThatClaimToBeDeepAreRefused() {
         var forged = new byte[1 << 20];
-        Arrays.fill(forged, Tags.PRESENT);
+        Arrays.fill(forged, TypeTags.PRESENT);
         assertThatThrownBy(() -> value(forged))
                 .isInstanceOf(CodecException.class)
                 .hasMessage("part-1, offset 256: values lie more than 256 deep in each other");
@@ -154,7 +161,7 @@ class ValuesTest {
 
     @Test
     void whatFollowsAValueIsRefused() {
-        assertThatThrownBy(() -> value(new byte[] {Tags.TRUE, Tags.TRUE}))
+        assertThatThrownBy(() -> value(new byte[] {TypeTags.TRUE, TypeTags.TRUE}))
                 .isInstanceOf(CodecException.class)
                 .hasMessage("part-1, offset 1: 1 bytes are left over");
     }
@@ -196,7 +203,7 @@ class ValuesTest {
 
     @Test
     void optionalOfNothingIsRefused() {
-        assertThatThrownBy(() -> value(new byte[] {Tags.PRESENT, Tags.NULL}))
+        assertThatThrownBy(() -> value(new byte[] {TypeTags.PRESENT, TypeTags.NULL}))
                 .hasMessageContaining("an optional that holds null");
         assertThat(value(bytes(Optional.of(1)))).isEqualTo(Optional.of(1));
     }

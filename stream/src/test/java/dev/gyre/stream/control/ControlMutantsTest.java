@@ -22,20 +22,20 @@ class ControlMutantsTest {
             JobState         ¦ if (operation.isPresent())                                     ¦ if (false)
             JobState         ¦ && snapshot.finishedSources()                                  ¦ || snapshot.finishedSources()
             JobState         ¦ requests.restore(image.requests());                            ¦
-            GenerationEntries¦ incarnation <= known.get().incarnation()                       ¦ incarnation < known.get().incarnation()
-            GenerationEntries¦ job.broken(worker, "worker " + worker + " is lost")            ¦ Optional.<Decision>empty()
-            GenerationEntries¦ job.broken(worker, "worker " + worker + " began life " + incarnation) ¦ Optional.<Decision>empty()
-            GenerationEntries¦ start.generation() != job.generation + 1                       ¦ start.generation() < job.generation
-            GenerationEntries¦ job.partitions.rewind(                                         ¦ List.copyOf(
-            GenerationEntries¦ job.partitions.move(job.partitions.shares(job.workersNow()));  ¦
-            Workers          ¦ if (!isAlive(worker))                                          ¦ if (!lives.containsKey(worker))
-            RescaleEntries   ¦ lastVersion = begin.version();                                 ¦ lastVersion = begin.version(); job.partitions.move(job.partitions.shares(List.copyOf(next)));
-            SnapshotEntries  ¦ snapshot.finished(),                                     ¦ job.partitions.finished(),
-            SnapshotEntries  ¦ garbage.removeAll(kept.objects())                         ¦ kept.parts().forEach(part -> garbage.remove(part.object()))
+            GenerationTransitions ¦ incarnation <= known.get().incarnation()                       ¦ incarnation < known.get().incarnation()
+            GenerationTransitions ¦ job.broken(worker, "worker " + worker + " is lost")            ¦ Optional.<Decision>empty()
+            GenerationTransitions ¦ job.broken(worker, "worker " + worker + " began life " + incarnation) ¦ Optional.<Decision>empty()
+            GenerationTransitions ¦ start.generation() != job.generation + 1                       ¦ start.generation() < job.generation
+            GenerationTransitions ¦ job.partitions.rewind(                                         ¦ List.copyOf(
+            GenerationTransitions ¦ job.partitions.move(job.partitions.shares(job.workersNow()));  ¦
+            WorkerRegistry   ¦ if (!isAlive(worker))                                          ¦ if (!lives.containsKey(worker))
+            RescaleTransitions ¦ lastVersion = begin.version();                                 ¦ lastVersion = begin.version(); job.partitions.move(job.partitions.shares(List.copyOf(next)));
+            SnapshotTransitions ¦ snapshot.finished(),                                     ¦ job.partitions.finished(),
+            SnapshotTransitions ¦ garbage.removeAll(kept.objects())                         ¦ kept.parts().forEach(part -> garbage.remove(part.object()))
             WorkerReports    ¦ containsAll(rescaling.participants())                          ¦ containsAll(rescaling.workers())
             RequestState     ¦ case DONE -> Optional.of(new Answer.Done(                      ¦ case DONE -> Optional.of(new Answer.Failed(
             PartitionPlacement ¦ while (held.size() > even + (i < odd ? 1 : 0))                 ¦ while (held.size() > even + 2)
-            NextDecision     ¦ > nanos(settings.snapshotTimeout())                            ¦ < 0
+            DecisionPolicy   ¦ > nanos(settings.snapshotTimeout())                            ¦ < 0
             Coordinator      ¦ isProposing = false;                                           ¦ isProposing = outcome == ControlInput.ProposalOutcome.UNKNOWN;
             Coordinator      ¦ && nowNanos - solicitedNanos                                   ¦ || nowNanos - solicitedNanos
             """)

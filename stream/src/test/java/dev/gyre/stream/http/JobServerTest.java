@@ -127,10 +127,10 @@ class JobServerTest {
 
     @Test
     void eachAnswerOfAJobHasItsCode() {
-        assertThat(Reply.of(new Answer.Done("r", "")).status()).isEqualTo(200);
-        assertThat(Reply.of(new Answer.Refused("r", "")).status()).isEqualTo(409);
-        assertThat(Reply.of(new Answer.Failed("r", "")).status()).isEqualTo(500);
-        assertThat(Reply.of(new Answer.Elsewhere("r")).status()).isEqualTo(503);
-        assertThat(Reply.of(new Answer.Elsewhere("r")).more()).containsEntry("Retry-After", "1");
+        assertThat(HttpReply.of(new Answer.Done("r", "")).status()).isEqualTo(200);
+        assertThat(HttpReply.of(new Answer.Refused("r", "")).status()).isEqualTo(409);
+        assertThat(HttpReply.of(new Answer.Failed("r", "")).status()).isEqualTo(500);
+        assertThat(HttpReply.of(new Answer.Elsewhere("r")).status()).isEqualTo(503);
+        assertThat(HttpReply.of(new Answer.Elsewhere("r")).more()).containsEntry("Retry-After", "1");
     }
 }

@@ -32,7 +32,7 @@ class TransactionalCrashTest {
     }
 
     /** A disk of a process that ends before an action, or in the middle of a write; of a machine that ends with it, what was not forced is lost. */
-    private static final class CrashingDisk extends SinkDisk {
+    private static final class CrashingDisk extends SinkFileSystem {
         private record Rename(Path from, Path to) {}
 
         private final Map<FileChannel, Path> files = new LinkedHashMap<>();
@@ -248,7 +248,7 @@ class TransactionalCrashTest {
         run.commit();
         run.kit.tell();
         run.check();
-        assertThat(new SinkDisk().list(folder)).allMatch(name -> name.startsWith("part-"));
+        assertThat(new SinkFileSystem().list(folder)).allMatch(name -> name.startsWith("part-"));
         return hasCrashed;
     }
 }

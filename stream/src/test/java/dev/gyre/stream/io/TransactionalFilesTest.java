@@ -22,7 +22,7 @@ class TransactionalFilesTest {
     @TempDir
     private Path folder;
 
-    private final SinkDisk disk = new SinkDisk();
+    private final SinkFileSystem disk = new SinkFileSystem();
 
     private Sink<Object> sink() {
         return TextFiles.transactional(folder, "part", disk);
@@ -35,7 +35,7 @@ class TransactionalFilesTest {
     /** The parts in the order of their names, one after the other. */
     static List<String> output(Path folder) throws IOException {
         var all = new ArrayList<String>();
-        for (var name : new SinkDisk().list(folder)) {
+        for (var name : new SinkFileSystem().list(folder)) {
             if (name.startsWith("part")) {
                 all.addAll(Files.readAllLines(folder.resolve(name)));
             }
@@ -178,7 +178,7 @@ class TransactionalFilesTest {
 
     @Test
     void folderWithoutPermissionIsNamed() {
-        var denying = new SinkDisk() {
+        var denying = new SinkFileSystem() {
             @Override
             FileChannel create(Path file) throws IOException {
                 throw new AccessDeniedException(file.toString());
@@ -193,7 +193,7 @@ class TransactionalFilesTest {
 
     @Test
     void fullDiskIsNamedAndDoesNotHarmWhatIsCommitted() throws IOException {
-        var full = new SinkDisk() {
+        var full = new SinkFileSystem() {
             private int left = 200_000;
 
             @Override

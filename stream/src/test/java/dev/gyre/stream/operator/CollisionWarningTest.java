@@ -38,7 +38,7 @@ class CollisionWarningTest {
                 .toList();
     }
 
-    private static GroupTable put(GroupTable table, Iterable<?> keys) {
+    private static KeyGroupHashTable put(KeyGroupHashTable table, Iterable<?> keys) {
         for (var key : keys) {
             table.put(key, KeyHash.of(key), "value");
         }
@@ -59,7 +59,7 @@ class CollisionWarningTest {
     @Test
     void textsThatWereMadeToCollideAreToldOfAFewTimes() {
         var texts = colliding(11);
-        var table = new GroupTable();
+        var table = new KeyGroupHashTable();
         var told = told(() -> put(put(table, texts), texts));
 
         assertThat(table.size()).isEqualTo(2_048);
@@ -74,7 +74,7 @@ class CollisionWarningTest {
     void operatorIsNamedThatAWorkerGivesRecordsTo() {
         CollisionWarning.at("\"count\"");
         try {
-            assertThat(told(() -> put(new GroupTable(), colliding(10))))
+            assertThat(told(() -> put(new KeyGroupHashTable(), colliding(10))))
                     .singleElement()
                     .asString()
                     .contains("a new key of \"count\" passes 512");
@@ -87,7 +87,7 @@ class CollisionWarningTest {
     void aLongKeyIsCut() {
         var texts = colliding(10).stream().map(text -> text + "x".repeat(100)).toList();
 
-        assertThat(told(() -> put(new GroupTable(), texts)))
+        assertThat(told(() -> put(new KeyGroupHashTable(), texts)))
                 .hasSize(1)
                 .allSatisfy(line -> assertThat(line).contains("x...").doesNotContain("x".repeat(90)));
     }
@@ -101,15 +101,15 @@ class CollisionWarningTest {
                 .map(key -> new SubKey<>(key, "part"))
                 .toList();
 
-        assertThat(told(() -> put(new GroupTable(), keys))).isEmpty();
-        assertThat(told(() -> put(new GroupTable(), deeper))).isEmpty();
+        assertThat(told(() -> put(new KeyGroupHashTable(), keys))).isEmpty();
+        assertThat(told(() -> put(new KeyGroupHashTable(), deeper))).isEmpty();
     }
 
     @Test
     void numbersThatWereMadeToCollideAreToldOf() {
         var numbers =
                 LongStream.range(0, 1_500).map(CollisionWarningTest::ofOneHash).toArray();
-        var table = new NumberTable(0);
+        var table = new LongStateTable(0);
         var told = told(() -> {
             for (long number : numbers) {
                 table.cell(number, KeyHash.of(number));
@@ -152,10 +152,10 @@ class CollisionWarningTest {
     void othersAreNot() {
         var numbers = LongStream.range(0, 1 << 19).boxed().toList();
         var texts = numbers.stream().map(number -> "customer " + number).toList();
-        var table = new NumberTable(0);
+        var table = new LongStateTable(0);
         var told = told(() -> {
-            put(new GroupTable(), numbers);
-            readAgain(put(new GroupTable(), texts));
+            put(new KeyGroupHashTable(), numbers);
+            readAgain(put(new KeyGroupHashTable(), texts));
             numbers.forEach(number -> table.cell(number, KeyHash.of(number)));
         });
 
@@ -163,7 +163,7 @@ class CollisionWarningTest {
     }
 
     /** Keys come in the order of their places: they fill a table that grows from its beginning. */
-    private static void readAgain(GroupTable table) {
+    private static void readAgain(KeyGroupHashTable table) {
         var bytes = new BytesOut();
         table.write(new ValueWriter(Types.builtIn(), bytes, "table"));
         var read = StateTable.readObjects(

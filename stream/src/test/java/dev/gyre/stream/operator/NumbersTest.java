@@ -79,7 +79,7 @@ class NumbersTest {
     /** Groups that rest, keys that are new, zero, and batches that end anywhere: the loop over what is known is left and taken up again. */
     @Test
     void stateThatIsNoNumbersIsRefusedAndSaysWhatToDo() {
-        var objects = new GroupTable();
+        var objects = new KeyGroupHashTable();
         objects.put("text", KeyHash.of("text"), 1L);
         var bytes = new BytesOut();
         objects.write(new ValueWriter(Types.builtIn(), bytes, "group"));

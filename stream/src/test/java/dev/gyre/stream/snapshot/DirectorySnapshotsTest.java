@@ -37,7 +37,7 @@ class DirectorySnapshotsTest {
     }
 
     /** A disk with room for so many bytes. */
-    private static final class Quota extends SnapshotFiles {
+    private static final class Quota extends SnapshotFileSystem {
         private int left;
 
         Quota(int bytes) {
@@ -58,7 +58,7 @@ class DirectorySnapshotsTest {
     }
 
     /** A process that ends before the file has its name: nothing is cleaned up. */
-    private static final class Crash extends SnapshotFiles {
+    private static final class Crash extends SnapshotFileSystem {
         @Override
         void move(Path from, Path to) {
             throw new IllegalStateException("the process ends");
@@ -66,7 +66,7 @@ class DirectorySnapshotsTest {
     }
 
     /** A disk that fails when names are forced. */
-    private static final class LostNames extends SnapshotFiles {
+    private static final class LostNames extends SnapshotFileSystem {
         @Override
         void forceFolder(Path folder) throws IOException {
             throw new IOException("Input/output error");

@@ -12,7 +12,7 @@ final class Images {
     static byte[] encode(ObjectTable table) {
         var out = new ByteArrayOutputStream();
         try {
-            ObjectImage.of(table).write(out);
+            ObjectTableSnapshot.of(table).write(out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -21,7 +21,7 @@ final class Images {
 
     static void restore(byte[] image, ObjectTable into) {
         try {
-            ObjectImage.read(new ByteArrayInputStream(image)).restore(into);
+            ObjectTableSnapshot.read(new ByteArrayInputStream(image)).restore(into);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -91,7 +91,9 @@ class SnapshotStoreTest {
     @Test
     void objectsComeBackWholeAndInParts() {
         onEach((store, loop) -> {
-            for (int length : new int[] {0, 1, 1000, BlockSums.BLOCK, BlockSums.BLOCK + 1, 5 * BlockSums.BLOCK - 1}) {
+            for (int length :
+                    new int[] {0, 1, 1000, BlockChecksums.BLOCK, BlockChecksums.BLOCK + 1, 5 * BlockChecksums.BLOCK - 1
+                    }) {
                 var bytes = random(length);
                 var name = "object-" + length;
                 assertThat(loop.await(store.put(name, content(bytes, length / 3, length / 2))))
@@ -111,9 +113,9 @@ class SnapshotStoreTest {
     @Test
     void objectsAreWrittenPieceByPieceAndSeenWhole() {
         onEach((store, loop) -> {
-            var bytes = random(3 * BlockSums.BLOCK + 7);
+            var bytes = random(3 * BlockChecksums.BLOCK + 7);
             var writing = store.write("a");
-            for (var piece : content(bytes, 10, 5000, 5000, BlockSums.BLOCK + 1)) {
+            for (var piece : content(bytes, 10, 5000, 5000, BlockChecksums.BLOCK + 1)) {
                 assertThat(loop.await(writing.write(piece.duplicate())).orThrow())
                         .isEqualTo(piece.remaining());
             }
@@ -201,8 +203,8 @@ class SnapshotStoreTest {
         var memory = new MemorySnapshots();
         var loop = new Loop();
         var store = memory.store(loop);
-        loop.await(store.put("a", content(random(3 * BlockSums.BLOCK)))).orThrow();
-        memory.damage("a", (BlockSums.BLOCK + 5L) * 8);
+        loop.await(store.put("a", content(random(3 * BlockChecksums.BLOCK)))).orThrow();
+        memory.damage("a", (BlockChecksums.BLOCK + 5L) * 8);
         var error = error(loop.await(store.get("a")));
         assertThat(error.code()).isEqualTo(SnapshotStore.DAMAGED);
         assertThat(error.text()).isEqualTo("a is damaged at offset 16384: a block has another checksum");

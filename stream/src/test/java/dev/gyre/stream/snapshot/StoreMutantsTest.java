@@ -26,10 +26,10 @@ class StoreMutantsTest {
             ObjectTable         ¦ open.clear();                                                ¦
             ObjectTable         ¦ return object.add(number, piece)                             ¦ sealed.put(object.name(), object); return object.add(number, piece)
             ReplicatedObject    ¦ piece.from() + skip,                                         ¦ piece.from(),
-            ObjectImage         ¦ into.restore(sealed, open, fence);                           ¦ into.restore(sealed, List.of(), fence);
-            OngoingPut          ¦ if (left == 0 && underWay == 0) {                            ¦ if (left == 0) {
-            OngoingPut          ¦ put = how.put; // it may be there, or come yet               ¦
-            OngoingPut          ¦ onAbandoned.accept(put);                                     ¦
+            ObjectTableSnapshot ¦ into.restore(sealed, open, fence);                           ¦ into.restore(sealed, List.of(), fence);
+            OngoingUpload       ¦ if (left == 0 && underWay == 0) {                            ¦ if (left == 0) {
+            OngoingUpload       ¦ put = how.put; // it may be there, or come yet               ¦
+            OngoingUpload       ¦ onAbandoned.accept(put);                                     ¦
             ReplicatedSnapshots ¦ var confirmed = part.raft.read();                           ¦ var confirmed = Promise.<Long>of(StoreOutcomes.ok(0L));
             ReplicatedSnapshots ¦ leads && isSilent                                            ¦ false
             ReplicatedSnapshots ¦ done(entry, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, reason))); ¦ done(entry, StoreOutcomes.failed(ErrorCode.ABORT, reason));

@@ -29,8 +29,8 @@ final class CheckerPreconditions {
     }
 
     /** Says that an answer is none. */
-    static <M> Finding unexpected(Transactions<M> transactions, int t) {
-        return Finding.of(
+    static <M> FoundAnomaly unexpected(TransactionsByOutcome<M> transactions, int t) {
+        return FoundAnomaly.of(
                 transactions.name(t) + " was answered, but not with its own parts in their order: asked were "
                         + transactions.request(t).size() + " parts",
                 t);

@@ -52,9 +52,9 @@ public final class ListAppendChecker {
 
     /** Judges a history. Answers must repeat their requests with the elements of reads filled in. */
     public CheckResult check(List<Operation<List<ListOp>, List<ListOp>>> history) {
-        var findings = new Findings();
-        var transactions = new Transactions<>(history, ListAppendChecker::answers);
-        var verdict = new Verdict<>(models, transactions, findings, TransactionText::of);
+        var findings = new AnomalyCollector();
+        var transactions = new TransactionsByOutcome<>(history, ListAppendChecker::answers);
+        var verdict = new VerdictBuilder<>(models, transactions, findings, TransactionText::of);
         var versions = new ListVersions(transactions);
         if (versions.repeated().isPresent()) {
             return verdict.unknown(
@@ -63,18 +63,19 @@ public final class ListAppendChecker {
         for (int t : transactions.unexpected()) {
             findings.add(AnomalyType.UNEXPECTED_REPLY, CheckerPreconditions.unexpected(transactions, t));
         }
-        new ListScan(transactions, versions, findings).run();
+        new ListAnomalyScan(transactions, versions, findings).run();
         var order = ConsistencyModel.order(models);
         var graph = new DependencyGraph.Builder(transactions.size(), dependenciesMax);
-        var edges = new ListEdges(transactions, versions, graph);
+        var edges = new ListDependencies(transactions, versions, graph);
         edges.run();
         transactions.vertices().addOrder(graph, order);
         var known = graph.build();
         findings.addCycles(CycleFinder.find(known, order), edges::explain);
-        var seen = Verdict.Seen.of(graph);
-        if (verdict.isClean() && seen == Verdict.Seen.ALL) {
+        var seen = VerdictBuilder.Seen.of(graph);
+        if (verdict.isClean() && seen == VerdictBuilder.Seen.ALL) {
             transactions.vertices().addOrder(graph, Order.REALTIME);
-            seen = new OpenOrder(known, graph.build(), edges.unseen(), edges::explain).decide(models, findings);
+            seen = new VersionOrderSearch(known, graph.build(), edges.unseen(), edges::explain)
+                    .decide(models, findings);
         }
         return verdict.of(CheckerPreconditions.dependencies(graph), seen);
     }

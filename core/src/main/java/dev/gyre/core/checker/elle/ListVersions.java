@@ -19,7 +19,7 @@ final class ListVersions {
 
     private record Element(int key, long value) {}
 
-    private final Transactions<ListOp> transactions;
+    private final TransactionsByOutcome<ListOp> transactions;
     private final KeyIds keys = new KeyIds();
     private final Map<Element, Integer> ids = new HashMap<>();
     private final int[] key;
@@ -34,7 +34,7 @@ final class ListVersions {
     private int size;
 
     /** Reads the appends of all transactions, and the longest reads. */
-    ListVersions(Transactions<ListOp> transactions) {
+    ListVersions(TransactionsByOutcome<ListOp> transactions) {
         this.transactions = transactions;
         int appends = 0;
         for (int t = 0; t < transactions.size(); t++) {

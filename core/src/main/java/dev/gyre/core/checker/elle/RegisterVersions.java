@@ -38,7 +38,7 @@ final class RegisterVersions {
 
     private record Value(int key, OptionalLong value) {}
 
-    private final Transactions<RegisterOp> transactions;
+    private final TransactionsByOutcome<RegisterOp> transactions;
     private final KeyIds keys = new KeyIds();
     private final Map<Value, Integer> ids = new LinkedHashMap<>();
     private final List<Value> values = new ArrayList<>();
@@ -49,7 +49,7 @@ final class RegisterVersions {
     private Optional<String> repeated = Optional.empty();
 
     /** Reads the writes of all transactions, then what was read. */
-    RegisterVersions(Transactions<RegisterOp> transactions) {
+    RegisterVersions(TransactionsByOutcome<RegisterOp> transactions) {
         this.transactions = transactions;
         for (int t = 0; t < transactions.size(); t++) {
             addWrites(transactions.request(t), t);

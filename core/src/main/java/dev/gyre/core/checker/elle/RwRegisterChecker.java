@@ -53,9 +53,9 @@ public final class RwRegisterChecker {
 
     /** Judges a history. Answers must repeat their requests with the values of reads filled in. */
     public CheckResult check(List<Operation<List<RegisterOp>, List<RegisterOp>>> history) {
-        var findings = new Findings();
-        var transactions = new Transactions<>(history, RwRegisterChecker::answers);
-        var verdict = new Verdict<>(models, transactions, findings, TransactionText::of)
+        var findings = new AnomalyCollector();
+        var transactions = new TransactionsByOutcome<>(history, RwRegisterChecker::answers);
+        var verdict = new VerdictBuilder<>(models, transactions, findings, TransactionText::of)
                 .tolerating(AnomalyType.UNWRITTEN_READ);
         var versions = new RegisterVersions(transactions);
         if (versions.repeated().isPresent()) {
@@ -65,20 +65,21 @@ public final class RwRegisterChecker {
         for (int t : transactions.unexpected()) {
             findings.add(AnomalyType.UNEXPECTED_REPLY, CheckerPreconditions.unexpected(transactions, t));
         }
-        new RegisterScan(transactions, versions, findings).run();
-        var versionOrder = new VersionOrder(transactions, versions, findings, dependenciesMax);
+        new RegisterAnomalyScan(transactions, versions, findings).run();
+        var versionOrder = new InferredVersionOrder(transactions, versions, findings, dependenciesMax);
         versionOrder.run(assumptions);
         var order = ConsistencyModel.order(models);
         var graph = new DependencyGraph.Builder(transactions.size(), dependenciesMax);
-        var edges = new RegisterEdges(transactions, versions, versionOrder, graph);
+        var edges = new RegisterDependencies(transactions, versions, versionOrder, graph);
         edges.run();
         transactions.vertices().addOrder(graph, order);
         var known = graph.build();
         findings.addCycles(CycleFinder.find(known, order), edges::explain);
-        var seen = versionOrder.full() ? Verdict.Seen.PART : Verdict.Seen.of(graph);
-        if (verdict.isClean() && seen == Verdict.Seen.ALL) {
+        var seen = versionOrder.full() ? VerdictBuilder.Seen.PART : VerdictBuilder.Seen.of(graph);
+        if (verdict.isClean() && seen == VerdictBuilder.Seen.ALL) {
             transactions.vertices().addOrder(graph, Order.REALTIME);
-            seen = new OpenOrder(known, graph.build(), versions.registers(), edges::explain).decide(models, findings);
+            seen = new VersionOrderSearch(known, graph.build(), versions.registers(), edges::explain)
+                    .decide(models, findings);
         }
         var counts = CheckerPreconditions.dependencies(graph);
         counts.put("version-edge-count", versionOrder.pairs().size());

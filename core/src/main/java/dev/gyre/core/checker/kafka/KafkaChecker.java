@@ -59,7 +59,7 @@ public final class KafkaChecker {
 
     /** Judges a history. */
     public CheckResult check(List<Operation<KafkaRequest, KafkaReply>> history) {
-        var findings = new KafkaFindings();
+        var findings = new KafkaAnomalyCollector();
         var taken = new KafkaHistory(history, findings);
         SequencedMap<String, Object> seen = new LinkedHashMap<>();
         if (taken.repeated().isPresent()) {
@@ -67,8 +67,8 @@ public final class KafkaChecker {
                     "Cannot judge: " + taken.repeated().get() + ", so nobody can tell which send a poll shows.";
             return new CheckResult(Validity.UNKNOWN, sentence, seen);
         }
-        taken.logs().forEach((key, log) -> new KafkaLogScan(key, log, findings).run());
-        new KafkaSessionScan(taken, findings).run();
+        taken.logs().forEach((key, log) -> new LogAnomalyScan(key, log, findings).run());
+        new ClientOffsetCheck(taken, findings).run();
         var cycles = new KafkaCycles(taken, findings, dependenciesMax);
         cycles.run();
         int acknowledged = 0;

@@ -18,12 +18,12 @@ final class KafkaCycles {
     private record Entry(String key, LogEntry entry) {}
 
     private final KafkaHistory history;
-    private final KafkaFindings findings;
+    private final KafkaAnomalyCollector findings;
     private final int dependenciesMax;
     private final List<Entry> versions = new ArrayList<>();
     private boolean full;
 
-    KafkaCycles(KafkaHistory history, KafkaFindings findings, int dependenciesMax) {
+    KafkaCycles(KafkaHistory history, KafkaAnomalyCollector findings, int dependenciesMax) {
         this.history = history;
         this.findings = findings;
         this.dependenciesMax = dependenciesMax;
@@ -84,7 +84,7 @@ final class KafkaCycles {
     }
 
     private void addPoll(DependencyGraph.Builder graph, int poller, String key, LogEntry entry) {
-        for (var send : history.logs().getOrDefault(key, new KafkaLog()).sendOf(entry.message())) {
+        for (var send : history.logs().getOrDefault(key, new ObservedKafkaLog()).sendOf(entry.message())) {
             if (send.vertex() == poller) {
                 findings.add(
                         KafkaAnomaly.PRECOMMITTED_READ,

@@ -2,7 +2,7 @@ package dev.gyre.core.checker.kafka;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.elle.graph.Vertices;
-import dev.gyre.core.checker.kafka.KafkaLog.SentMessage;
+import dev.gyre.core.checker.kafka.ObservedKafkaLog.SentMessage;
 import dev.gyre.core.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +31,12 @@ final class KafkaHistory {
 
     private final Vertices<Operation<KafkaRequest, KafkaReply>> vertices;
     private final List<List<Part>> parts = new ArrayList<>();
-    private final SortedMap<String, KafkaLog> logs = new TreeMap<>();
-    private final KafkaFindings findings;
+    private final SortedMap<String, ObservedKafkaLog> logs = new TreeMap<>();
+    private final KafkaAnomalyCollector findings;
     private Optional<String> repeated = Optional.empty();
     private int polls;
 
-    KafkaHistory(List<Operation<KafkaRequest, KafkaReply>> history, KafkaFindings findings) {
+    KafkaHistory(List<Operation<KafkaRequest, KafkaReply>> history, KafkaAnomalyCollector findings) {
         this.findings = findings;
         vertices = new Vertices<>(history);
         for (int v = 0; v < vertices.size(); v++) {
@@ -50,7 +50,7 @@ final class KafkaHistory {
                 noteFailed(operation.index(), operation.input());
             }
         }
-        logs.values().forEach(KafkaLog::seal);
+        logs.values().forEach(ObservedKafkaLog::seal);
     }
 
     /** Parts whose answer is of the wrong kind are reported, and taken as unanswered. */
@@ -93,7 +93,7 @@ final class KafkaHistory {
         if (part.request() instanceof KafkaRequest.Send(var key, var message)) {
             long offset = part.reply().isPresent() && part.reply().get() instanceof KafkaReply.Sent(var at)
                     ? at
-                    : KafkaLog.NOWHERE;
+                    : ObservedKafkaLog.NOWHERE;
             add(key, new SentMessage(operation, vertex, message, offset));
         }
         if (part.reply().isPresent() && part.reply().get() instanceof KafkaReply.Polled(var entries)) {
@@ -105,7 +105,7 @@ final class KafkaHistory {
     private void noteFailed(int operation, KafkaRequest request) {
         switch (request) {
             case KafkaRequest.Send(var key, var message) ->
-                add(key, new SentMessage(operation, -1, message, KafkaLog.NOWHERE));
+                add(key, new SentMessage(operation, -1, message, ObservedKafkaLog.NOWHERE));
             case KafkaRequest.Transaction(var requests) -> requests.forEach(one -> noteFailed(operation, one));
             default -> {}
         }
@@ -117,8 +117,8 @@ final class KafkaHistory {
         }
     }
 
-    private KafkaLog log(String key) {
-        return logs.computeIfAbsent(key, k -> new KafkaLog());
+    private ObservedKafkaLog log(String key) {
+        return logs.computeIfAbsent(key, k -> new ObservedKafkaLog());
     }
 
     /** The operations that happened or may have. */
@@ -132,7 +132,7 @@ final class KafkaHistory {
     }
 
     /** What is known of each key's log. */
-    SortedMap<String, KafkaLog> logs() {
+    SortedMap<String, ObservedKafkaLog> logs() {
         return logs;
     }
 

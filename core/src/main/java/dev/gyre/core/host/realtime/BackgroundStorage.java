@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The files of a node, on which threads of their own do what takes long. For the node's thread. */
-record BackgroundStorage(Storage files, SyncThread worker) implements Storage {
+record BackgroundStorage(Storage files, DiskThread worker) implements Storage {
     /** So many works of a node go on at a time: one that is short, as to read a small state, need not wait for one that takes minutes. */
     static final int THREADS = 4;
 
@@ -42,7 +42,7 @@ record BackgroundStorage(Storage files, SyncThread worker) implements Storage {
         return files.sync();
     }
 
-    private record File(StorageFile file, SyncThread worker) implements StorageFile {
+    private record File(StorageFile file, DiskThread worker) implements StorageFile {
         @Override
         public String name() {
             return file.name();

@@ -14,8 +14,8 @@ final class NodeFiles implements AutoCloseable {
 
     private final String nodeId;
     private final LazyStorage disk;
-    private final SyncThread syncer;
-    private final SyncThread worker;
+    private final DiskThread syncer;
+    private final DiskThread worker;
     private @Nullable Storage files;
     private @Nullable Storage storage;
 
@@ -28,8 +28,8 @@ final class NodeFiles implements AutoCloseable {
     NodeFiles(String nodeId, String threads, LazyStorage disk, Consumer<Runnable> loop) {
         this.nodeId = nodeId;
         this.disk = disk;
-        this.syncer = new SyncThread(threads + "disk", 1, loop);
-        this.worker = new SyncThread(threads + "files", BackgroundStorage.THREADS, loop);
+        this.syncer = new DiskThread(threads + "disk", 1, loop);
+        this.worker = new DiskThread(threads + "files", BackgroundStorage.THREADS, loop);
     }
 
     Storage storage() {

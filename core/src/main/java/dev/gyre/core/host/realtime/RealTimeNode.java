@@ -61,7 +61,7 @@ public final class RealTimeNode implements AutoCloseable {
     private final Inbox<?> inbox;
     private final Transport transport;
     private final NodeFiles files;
-    private final BlockingWork works;
+    private final BlockingWorkPool works;
     private final Thread thread = Thread.currentThread();
     private final RandomGenerator random;
     private final NodeLoop loop;
@@ -88,7 +88,7 @@ public final class RealTimeNode implements AutoCloseable {
         this.inbox = inbox;
         this.transport = transport;
         this.files = new NodeFiles(setup.id, setup.threads, disk, inbox::perform);
-        this.works = new BlockingWork(setup.id, setup.threads + "work", inbox::perform);
+        this.works = new BlockingWorkPool(setup.id, setup.threads + "work", inbox::perform);
         this.random = new SplittableRandom(System.nanoTime()
                 ^ Long.rotateLeft(ProcessHandle.current().pid(), 32)
                 ^ Long.rotateLeft(setup.id.hashCode(), 16));

@@ -15,7 +15,7 @@ abstract sealed class KvService implements Service<KvMessage, Void> permits LinK
      * Serves a request.
      *
      * @param src who asks
-     * @param request with its JSON in {@linkplain WireJson the form} that it has after a journey over a wire
+     * @param request with its JSON in {@linkplain JsonNormalizer the form} that it has after a journey over a wire
      */
     abstract Outcome<KvMessage> serve(String src, KvMessage.Request request);
 
@@ -29,10 +29,11 @@ abstract sealed class KvService implements Service<KvMessage, Void> permits LinK
 
     private static KvMessage.Request request(KvMessage payload) {
         return switch (payload) {
-            case KvMessage.Read(var key) -> new KvMessage.Read(WireJson.of(key));
-            case KvMessage.Write(var key, var value) -> new KvMessage.Write(WireJson.of(key), WireJson.of(value));
+            case KvMessage.Read(var key) -> new KvMessage.Read(JsonNormalizer.of(key));
+            case KvMessage.Write(var key, var value) ->
+                new KvMessage.Write(JsonNormalizer.of(key), JsonNormalizer.of(value));
             case KvMessage.Cas(var key, var from, var to, var create) ->
-                new KvMessage.Cas(WireJson.of(key), WireJson.of(from), WireJson.of(to), create);
+                new KvMessage.Cas(JsonNormalizer.of(key), JsonNormalizer.of(from), JsonNormalizer.of(to), create);
             case KvMessage.ReadOk ok -> throw noRequest(ok);
             case KvMessage.WriteOk ok -> throw noRequest(ok);
             case KvMessage.CasOk ok -> throw noRequest(ok);

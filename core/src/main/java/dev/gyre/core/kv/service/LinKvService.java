@@ -17,7 +17,7 @@ public final class LinKvService extends KvService {
 
     @Override
     Outcome<KvMessage> serve(String src, KvMessage.Request request) {
-        var effect = Effect.of(request, Optional.ofNullable(cells.get(request.key())));
+        var effect = RequestEffect.of(request, Optional.ofNullable(cells.get(request.key())));
         effect.value().ifPresent(value -> cells.put(request.key(), value));
         return effect.answer();
     }

@@ -55,7 +55,7 @@ public final class LwwKvService extends KvService {
 
         Outcome<KvMessage> serve(KvMessage.Request request) {
             var cell = Optional.ofNullable(cells.get(request.key()));
-            var effect = Effect.of(request, cell.map(Stamped::value));
+            var effect = RequestEffect.of(request, cell.map(Stamped::value));
             if (!(request instanceof KvMessage.Read) && effect.answer() instanceof Outcome.Ok) {
                 cells.put(request.key(), new Stamped(clock, effect.value().orElseThrow()));
                 news.add(request.key());

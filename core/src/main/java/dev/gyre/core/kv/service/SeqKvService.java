@@ -41,12 +41,12 @@ public final class SeqKvService extends KvService {
         long oldest = Math.max(lastSeen.getOrDefault(src, 0L), latest - STATES + 1);
         long state = random.nextLong(oldest, latest + 1);
         var stale = valueAt(request.key(), state);
-        var speculative = Effect.of(request, stale);
+        var speculative = RequestEffect.of(request, stale);
         if (speculative.value().equals(stale)) {
             lastSeen.put(src, state);
             return speculative.answer();
         }
-        var effect = Effect.of(request, valueAt(request.key(), latest));
+        var effect = RequestEffect.of(request, valueAt(request.key(), latest));
         latest++;
         lastSeen.put(src, latest);
         effect.value().ifPresent(value -> write(request.key(), value));

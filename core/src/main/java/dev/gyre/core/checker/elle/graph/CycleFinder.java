@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Finds short cycles of each kind, the worst kind first.
  *
- * <p>Whether a component holds a cycle of some kind is known in linear time, by {@link Components}; only how short the
+ * <p>Whether a component holds a cycle of some kind is known in linear time, by {@link StrongComponents}; only how short the
  * cycle is that is shown depends on how long the search may go on. There is one exception: a component may have cycles
  * without two adjacent anti-dependencies and still none with just one, so the search for those alone may end empty
  * before all was tried. Every model here that forbids G-single forbids G-nonadjacent too, so no verdict depends on it.
@@ -77,11 +77,12 @@ public final class CycleFinder {
     public static List<int[]> components(DependencyGraph graph) {
         boolean[] all = new boolean[graph.size()];
         Arrays.fill(all, true);
-        return new Components(graph, new CycleKind(Shape.G2_ITEM, Order.REALTIME).mask(), false, all).nontrivial();
+        return new StrongComponents(graph, new CycleKind(Shape.G2_ITEM, Order.REALTIME).mask(), false, all)
+                .nontrivial();
     }
 
     private void search(CycleKind kind) {
-        var components = new Components(graph, kind.mask(), kind.nonadjacent(), scope);
+        var components = new StrongComponents(graph, kind.mask(), kind.nonadjacent(), scope);
         int searched = 0;
         long spent = 0;
         for (int[] members : components.nontrivial()) {
@@ -104,7 +105,7 @@ public final class CycleFinder {
     }
 
     /** A cycle found before that is of this kind too lies in one component; any node of it tells which. */
-    private boolean covered(CycleKind kind, Components components, int component) {
+    private boolean covered(CycleKind kind, StrongComponents components, int component) {
         for (var cycle : found) {
             if (cycle.kind().implies(kind)) {
                 for (var step : cycle.steps()) {
@@ -119,7 +120,7 @@ public final class CycleFinder {
         return false;
     }
 
-    private List<Step> shortest(CycleKind kind, Components components, int[] members) {
+    private List<Step> shortest(CycleKind kind, StrongComponents components, int[] members) {
         List<Step> best = List.of();
         looked = 0;
         for (int node : members) {
@@ -146,7 +147,7 @@ public final class CycleFinder {
     }
 
     /** Breadth first from one node to another in their component; leaves the way in {@code parent}. */
-    private boolean path(Components components, int relations, int from, int to, int stepsMax) {
+    private boolean path(StrongComponents components, int relations, int from, int to, int stepsMax) {
         searches++;
         int head = 0;
         int tail = 0;
@@ -181,7 +182,7 @@ public final class CycleFinder {
         return false;
     }
 
-    private List<Step> steps(Components components, int vertex, int edge, int target, int node) {
+    private List<Step> steps(StrongComponents components, int vertex, int edge, int target, int node) {
         var back = new ArrayList<Step>();
         for (int at = node; at != target; at = parent[at]) {
             back.add(graph.step(components.vertex(parent[at]), edgeFromParent[at]));

@@ -1,6 +1,6 @@
 package dev.gyre.core.checker.elle.graph;
 
-import dev.gyre.core.checker.elle.graph.EventOrder.Edge;
+import dev.gyre.core.checker.elle.graph.IncrementalEventOrder.Edge;
 import dev.gyre.core.checker.elle.graph.Register.Write;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,7 +45,7 @@ public final class OrderSearch {
     private final List<Register> registers;
     private final Write[][] writes;
     private final List<List<Integer>> registersOf = new ArrayList<>();
-    private final EventOrder order;
+    private final IncrementalEventOrder order;
     private final BitSet unchecked = new BitSet();
     private final List<Decision> decisions = new ArrayList<>();
     private long looked;
@@ -72,7 +72,7 @@ public final class OrderSearch {
 
     private OrderSearch(DependencyGraph graph, List<Register> registers, CycleKind kind) {
         this.registers = registers;
-        order = new EventOrder(graph, kind);
+        order = new IncrementalEventOrder(graph, kind);
         writes = new Write[registers.size()][];
         for (int t = 0; t < graph.size(); t++) {
             registersOf.add(new ArrayList<>());

@@ -105,7 +105,7 @@ final class CycleFinderTest {
     }
 
     /** Whether what was found stands for a cycle: of a kind that implies it, in the same component. */
-    private static boolean standsFor(Cycle found, Cycle cycle, Components components) {
+    private static boolean standsFor(Cycle found, Cycle cycle, StrongComponents components) {
         boolean worse = cycle.kind().nonadjacent()
                 && found.kind().shape().compareTo(Shape.G_SINGLE) < 0
                 && found.kind().order().compareTo(cycle.kind().order()) <= 0;
@@ -129,7 +129,7 @@ final class CycleFinderTest {
             boolean[] scope = new boolean[graph.size()];
             Arrays.fill(scope, true);
             for (var cycle : all) {
-                var components = new Components(graph, cycle.kind().mask(), false, scope);
+                var components = new StrongComponents(graph, cycle.kind().mask(), false, scope);
                 assertThat(found).as("%s", cycle).anyMatch(one -> standsFor(one, cycle, components));
             }
             for (var cycle : found) {

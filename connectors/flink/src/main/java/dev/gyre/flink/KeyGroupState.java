@@ -1,0 +1,102 @@
+package dev.gyre.flink;
+
+import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.worker.HostedStage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.apache.flink.api.common.state.KeyedStateStore;
+import org.apache.flink.api.common.state.ValueState;
+import org.apache.flink.api.common.state.ValueStateDescriptor;
+import org.apache.flink.api.common.typeutils.base.LongSerializer;
+import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
+
+/**
+ * The key groups of a stage in Flink's keyed state, so in whatever state backend the user has chosen. For Flink, a key is one of our key groups, and its value the group's state as bytes; {@link KeyGroupMapping} sees to it that Flink has it in
+ * its own key group of the same number.
+ */
+final class KeyGroupState implements HostedStage.GroupStore {
+    private final KeyedStateStore store;
+    private final Consumer<Object> selector;
+    private final Assignment assignment;
+    private final int worker;
+    private final int[] keys;
+    private final ValueState<Long> time;
+    private final TreeMap<String, ValueState<byte[]>> states = new TreeMap<>();
+
+    /** @param selector tells Flink of which key the next state is */
+    KeyGroupState(KeyedStateStore store, Consumer<Object> selector, Assignment assignment, int worker) {
+        this.store = store;
+        this.selector = selector;
+        this.assignment = assignment;
+        this.worker = worker;
+        this.keys = KeyGroupMapping.of(assignment.groups());
+        this.time = store.getState(timeDescriptor());
+    }
+
+    /** How far time was: beside each group, as a later life may have other groups. */
+    static ValueStateDescriptor<Long> timeDescriptor() {
+        return new ValueStateDescriptor<>("time", LongSerializer.INSTANCE);
+    }
+
+    static ValueStateDescriptor<byte[]> descriptor(String operator) {
+        return new ValueStateDescriptor<>("state of " + operator, BytePrimitiveArraySerializer.INSTANCE);
+    }
+
+    private ValueState<byte[]> state(String operator, int group) {
+        selector.accept(keys[group]);
+        return states.computeIfAbsent(operator, first -> store.getState(descriptor(operator)));
+    }
+
+    @Override
+    public Optional<byte[]> get(String operator, int group) {
+        try {
+            return Optional.ofNullable(state(operator, group).value());
+        } catch (IOException e) {
+            throw new UncheckedIOException("Flink cannot read the state of \"" + operator + "\"", e);
+        }
+    }
+
+    @Override
+    public void put(String operator, int group, byte[] state) {
+        try {
+            state(operator, group).update(state);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Flink cannot keep the state of \"" + operator + "\"", e);
+        }
+    }
+
+    @Override
+    public void remove(String operator, int group) {
+        state(operator, group).clear();
+    }
+
+    /** How far time was, for all groups that are here now; {@link Operator#NO_TIME}: nothing is known. */
+    long time() {
+        long least = Long.MAX_VALUE;
+        for (int group = 0; group < keys.length; group++) {
+            if (assignment.owner(group) == worker) {
+                selector.accept(keys[group]);
+                try {
+                    var known = time.value();
+                    least = known == null ? least : Math.min(least, known);
+                } catch (IOException e) {
+                    throw new UncheckedIOException("Flink cannot read how far time was", e);
+                }
+            }
+        }
+        return least == Long.MAX_VALUE ? Operator.NO_TIME : least;
+    }
+
+    void setTime(long now) throws IOException {
+        for (int group = 0; group < keys.length && now != Operator.NO_TIME; group++) {
+            if (assignment.owner(group) == worker) {
+                selector.accept(keys[group]);
+                time.update(now);
+            }
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.gyre.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** How a database is told to write a row in the place of the one with its key: the one thing that each says in its own way. */
+enum UpsertDialect {
+    /** PostgreSQL, and others that speak as it does; SQLite. */
+    ON_CONFLICT {
+        @Override
+        String upsert(String table, List<String> keys, List<String> others, String insert) {
+            return insert + " ON CONFLICT (" + String.join(", ", keys) + ") DO "
+                    + (others.isEmpty()
+                            ? "NOTHING"
+                            : "UPDATE SET " + list(others, name -> name + " = EXCLUDED." + name));
+        }
+    },
+
+    /** MySQL and MariaDB, which take the key from the table. */
+    ON_DUPLICATE_KEY {
+        @Override
+        String upsert(String table, List<String> keys, List<String> others, String insert) {
+            var set = others.isEmpty() ? keys : others;
+            return insert + " ON DUPLICATE KEY UPDATE " + list(set, name -> name + " = VALUES(" + name + ")");
+        }
+    },
+
+    /** All others: as the standard has it. */
+    MERGE {
+        @Override
+        String upsert(String table, List<String> keys, List<String> others, String insert) {
+            var all = new ArrayList<>(keys);
+            all.addAll(others);
+            return "MERGE INTO " + table + " AS t USING (VALUES (" + list(all, name -> "?") + ")) AS s ("
+                    + String.join(", ", all) + ") ON "
+                    + keys.stream().map(name -> "t." + name + " = s." + name).collect(Collectors.joining(" AND "))
+                    + (others.isEmpty()
+                            ? ""
+                            : " WHEN MATCHED THEN UPDATE SET " + list(others, name -> name + " = s." + name))
+                    + " WHEN NOT MATCHED THEN INSERT (" + String.join(", ", all) + ") VALUES ("
+                    + list(all, name -> "s." + name) + ")";
+        }
+    };
+
+    /**
+     * The statement.
+     *
+     * @param keys the names of columns, quoted, as all others
+     * @param insert the statement that writes a new row, with the keys first
+     */
+    abstract String upsert(String table, List<String> keys, List<String> others, String insert);
+
+    static UpsertDialect of(Connection connection) throws SQLException {
+        return switch (product(connection)) {
+            case "postgresql", "sqlite" -> ON_CONFLICT;
+            case "mysql", "mariadb" -> ON_DUPLICATE_KEY;
+            default -> MERGE;
+        };
+    }
+
+    /** Whether a column can be a UUID; else it is written as text. */
+    static boolean hasUuids(Connection connection) throws SQLException {
+        return switch (product(connection)) {
+            case "postgresql", "h2" -> true;
+            default -> false;
+        };
+    }
+
+    private static String product(Connection connection) throws SQLException {
+        return connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
+    }
+
+    private static String list(List<String> names, UnaryOperator<String> each) {
+        return names.stream().map(each).collect(Collectors.joining(", "));
+    }
+}

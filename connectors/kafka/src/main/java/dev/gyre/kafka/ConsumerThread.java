@@ -1,0 +1,221 @@
+package dev.gyre.kafka;
+
+import dev.gyre.stream.api.PermanentFailure;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.WakeupException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads all partitions of a worker: one consumer, on a thread of its own, as a consumer blocks whoever asks it. What it has read waits in {@link FetchQueue}s, from which the worker takes it; a partition whose feed is full
+ * is paused, and the others are read on.
+ *
+ * <p>The consumer is told its partitions and offsets, and is a member of no group. It ends with the last partition.
+ */
+final class ConsumerThread {
+    private static final Logger log = LoggerFactory.getLogger(ConsumerThread.class);
+
+    /** How long a question for records may take; whoever wants something else wakes the consumer. */
+    private static final Duration POLL = Duration.ofSeconds(10);
+
+    /** For the last offsets to be committed, and for the consumer to say goodbye. Nobody waits for it. */
+    private static final Duration END = Duration.ofSeconds(5);
+
+    private final ClientProperties brokers;
+    private final StartOffsetFinder starts;
+    /** What is to be read, by partition. Guarded by this, as are the next three. */
+    private final Map<TopicPartition, FetchQueue> feeds = new LinkedHashMap<>();
+
+    private final Map<TopicPartition, OffsetAndMetadata> toCommit = new LinkedHashMap<>();
+    private boolean hasChanged;
+    private boolean isOver;
+    private volatile @Nullable Consumer<byte[], byte[]> consumer;
+
+    /** For the thread alone: what is assigned to the consumer. */
+    private List<FetchQueue> assigned = List.of();
+
+    ConsumerThread(ClientProperties brokers, StartOffsetFinder starts) {
+        this.brokers = brokers;
+        this.starts = starts;
+    }
+
+    void start() {
+        var thread = new Thread(this::run, "gyre-kafka-consumer");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Reads another partition. Whether it does: not when it has ended. */
+    synchronized boolean open(FetchQueue feed) {
+        if (isOver) {
+            return false;
+        }
+        feeds.put(feed.partition(), feed);
+        hasChanged = true;
+        wake();
+        return true;
+    }
+
+    synchronized boolean isOver() {
+        return isOver;
+    }
+
+    /** Reads a partition no more; ends with the last. */
+    synchronized void close(FetchQueue feed) {
+        feeds.remove(feed.partition(), feed);
+        isOver |= feeds.isEmpty();
+        hasChanged = true;
+        wake();
+    }
+
+    /** Tells the group how far a partition was read, for those who look at its lag. */
+    synchronized void commit(TopicPartition partition, long offset) {
+        toCommit.put(partition, new OffsetAndMetadata(offset));
+        wake();
+    }
+
+    /** Has the thread look what is to be done. */
+    void wake() {
+        var here = consumer;
+        if (here != null) {
+            here.wakeup();
+        }
+    }
+
+    private void run() {
+        try (var made =
+                new KafkaConsumer<>(brokers.consumer(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer = made;
+            while (follow(made)) {
+                fetch(made);
+            }
+            consumer = null; // nobody wakes it from here on
+            end(made);
+        } catch (RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private synchronized void fail(RuntimeException e) {
+        isOver = true;
+        var partitions = feeds.keySet().toString();
+        feeds.values()
+                .forEach(feed ->
+                        feed.fail(FailureClassifier.of("partitions " + partitions + " cannot be read", brokers, e)));
+    }
+
+    /** Does what was asked for since. Whether there is anything to read. */
+    private boolean follow(Consumer<byte[], byte[]> from) {
+        Map<TopicPartition, OffsetAndMetadata> offsets;
+        var now = Optional.<List<FetchQueue>>empty();
+        synchronized (this) {
+            if (isOver) {
+                return false;
+            }
+            offsets = takeOffsets();
+            if (hasChanged) {
+                now = Optional.of(List.copyOf(feeds.values()));
+                hasChanged = false;
+            }
+        }
+        if (!offsets.isEmpty()) {
+            from.commitAsync(offsets, (told, failure) -> {
+                if (failure != null) {
+                    log.warn(
+                            "offsets {} were not committed, which matters to those who look at the lag alone",
+                            told,
+                            failure);
+                }
+            });
+        }
+        now.ifPresent(changed -> assign(from, changed));
+        return true;
+    }
+
+    private Map<TopicPartition, OffsetAndMetadata> takeOffsets() {
+        var offsets = Map.copyOf(toCommit);
+        toCommit.clear();
+        return offsets;
+    }
+
+    private void assign(Consumer<byte[], byte[]> to, List<FetchQueue> now) {
+        to.assign(now.stream().map(FetchQueue::partition).toList());
+        for (var feed : now) {
+            if (!assigned.contains(feed)) {
+                long offset = feed.from() >= 0 ? feed.from() : starts.find(to, feed.partition(), feed.from());
+                to.seek(feed.partition(), offset);
+                feed.begins(offset);
+            }
+        }
+        assigned = now;
+    }
+
+    private void fetch(Consumer<byte[], byte[]> from) {
+        var full = new ArrayList<TopicPartition>();
+        var open = new ArrayList<TopicPartition>();
+        for (var feed : assigned) {
+            (feed.isFull() ? full : open).add(feed.partition());
+        }
+        try {
+            from.pause(full);
+            from.resume(open);
+            var records = from.poll(POLL);
+            var next = records.nextOffsets();
+            for (var feed : assigned) {
+                var behind = next.get(feed.partition());
+                if (behind != null) {
+                    feed.add(FetchedBatch.of(records.records(feed.partition()), behind.offset()));
+                }
+            }
+        } catch (WakeupException e) {
+            log.trace("there is something else to do", e);
+        } catch (OffsetOutOfRangeException e) {
+            e.offsetOutOfRangePartitions().forEach((partition, offset) -> gone(from, partition, offset));
+        }
+    }
+
+    /** Goes on elsewhere, if the user has said where; else tells the worker. */
+    private void gone(Consumer<byte[], byte[]> from, TopicPartition partition, long offset) {
+        for (var feed : assigned) {
+            if (feed.partition().equals(partition)) {
+                try {
+                    from.seek(partition, starts.findInstead(from, partition, offset));
+                } catch (PermanentFailure e) {
+                    feed.fail(e);
+                }
+            }
+        }
+    }
+
+    private void end(Consumer<byte[], byte[]> from) {
+        Map<TopicPartition, OffsetAndMetadata> last;
+        synchronized (this) {
+            last = takeOffsets();
+        }
+        try {
+            if (!last.isEmpty()) {
+                StartOffsetFinder.undisturbed(() -> {
+                    from.commitSync(last, END);
+                    return last;
+                });
+            }
+            from.close(CloseOptions.timeout(END));
+        } catch (KafkaException e) {
+            log.warn("offsets {} were not committed, which matters to those who look at the lag alone", last, e);
+        }
+    }
+}

@@ -1,0 +1,178 @@
+package dev.gyre.maelstrom.analyze;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.RpcError;
+import dev.gyre.maelstrom.edn.EdnException;
+import dev.gyre.maelstrom.edn.EdnJson;
+import dev.gyre.maelstrom.edn.EdnValue;
+import dev.gyre.maelstrom.edn.EdnValue.Int;
+import dev.gyre.maelstrom.edn.EdnValue.Keyword;
+import dev.gyre.maelstrom.edn.EdnValue.MapOf;
+import dev.gyre.maelstrom.edn.EdnValue.Nil;
+import dev.gyre.maelstrom.edn.EdnValue.Text;
+import dev.gyre.maelstrom.engine.HistoryEvent;
+import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.store.TextFile;
+import dev.gyre.maelstrom.store.UnreadableFile;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Reads a history in a file, as Jepsen writes them and as runs here do: a map an operation, one after another or in an array. */
+final class JepsenHistoryReader {
+    /** More operations than a checker can judge in the memory of a usual machine. */
+    private static final int LINES_MAX = 10_000_000;
+
+    /** Where places take the place of times: sentences then read as if each line came a second after the one before. */
+    private static final long NANOS_PER_LINE = 1_000_000_000L;
+
+    /** Fields that every operation has; only others are details. */
+    private static final List<String> FIELDS = List.of("index", "time", "type", "process", "f", "value", "error");
+
+    private static final ObjectNode NO_DETAILS = Json.object();
+
+    private final Path file;
+    private final List<HistoryLine<EdnValue>> lines = new ArrayList<>();
+    private boolean timesAreUsable = true;
+    private long lastTime;
+    private long lastNanos = -1;
+
+    private JepsenHistoryReader(Path file) {
+        this.file = file;
+    }
+
+    /**
+     * The lines of clients, in the order of the file: of two with the same time the first one came first. When not each has a
+     * time, or times are negative or go backwards, places in the file take the place of times.
+     *
+     * @throws UnreadableFile when the file cannot be read or is no history; the message names the line and the column
+     */
+    static List<HistoryLine<EdnValue>> read(Path file) throws UnreadableFile {
+        var history = new JepsenHistoryReader(file);
+        try (BufferedReader in = TextFile.open(file)) {
+            history.readAll(HistoryValueReader.of(file, in));
+        } catch (NoSuchFileException e) {
+            throw new UnreadableFile(file + ": there is no such file; check the path");
+        } catch (CharacterCodingException e) {
+            throw new UnreadableFile(file + " is no text in UTF-8 or UTF-16, so it is no history in EDN or JSON");
+        } catch (EdnException e) {
+            throw new UnreadableFile(file + ":" + e.getMessage());
+        } catch (IOException e) {
+            throw new UnreadableFile(file + " cannot be read: " + e.getMessage());
+        }
+        return history.timesAreUsable ? history.lines : history.byPlace();
+    }
+
+    private void readAll(HistoryValueReader source) throws IOException, EdnException, UnreadableFile {
+        for (var next = source.next(); next.isPresent(); next = source.next()) {
+            if (!(next.get() instanceof MapOf operation)) {
+                throw new UnreadableFile(source.where() + ": an operation is a map, not " + ValueText.of(next.get()));
+            }
+            add(source.where(), operation);
+            if (lines.size() > LINES_MAX) {
+                throw new UnreadableFile(
+                        file + " has more than " + LINES_MAX + " lines of clients; judge a part of it");
+            }
+        }
+    }
+
+    private void add(String where, MapOf operation) throws UnreadableFile {
+        var process = operation.get("process");
+        if (process instanceof Nil) {
+            throw new UnreadableFile(where + ": the operation has no :process");
+        }
+        if (isName(process) && word(EdnJson.name(process)).equals(HistoryEvent.NEMESIS)) {
+            return;
+        }
+        if (!(process instanceof Int(var number)) || number.bitLength() >= Integer.SIZE) {
+            throw new UnreadableFile(
+                    where + ": :process is an integer of 32 bits, or :nemesis, not " + ValueText.of(process));
+        }
+        if (!isName(operation.get("f"))) {
+            throw new UnreadableFile(
+                    where + ": :f is a keyword, such as :read, not " + ValueText.of(operation.get("f")));
+        }
+        String function = word(EdnJson.name(operation.get("f")));
+        if (function.equals(HistoryEvent.CRASH)) { // a client that broke down between two operations
+            return;
+        }
+        var type = type(where, operation.get("type"));
+        lines.add(new HistoryLine<>(
+                where,
+                type,
+                number.intValue(),
+                function,
+                nanos(operation.get("time")),
+                error(type, operation),
+                operation.get("value"),
+                details(operation)));
+    }
+
+    private long nanos(EdnValue value) {
+        long time = value instanceof Int(var number) && number.bitLength() < Long.SIZE ? number.longValue() : -1;
+        timesAreUsable &= time >= lastTime;
+        lastTime = time;
+        lastNanos = Math.max(time, lastNanos + 1);
+        return lastNanos;
+    }
+
+    private static boolean isName(EdnValue value) {
+        return value instanceof Keyword || value instanceof Text;
+    }
+
+    /** A name; some programs keep the colon of a keyword when they write JSON. */
+    static String word(String name) {
+        return name.startsWith(":") ? name.substring(1) : name;
+    }
+
+    private static ObjectNode details(MapOf operation) {
+        var details = NO_DETAILS;
+        for (var entry : operation.entries().entrySet()) {
+            String name = EdnJson.name(entry.getKey());
+            if (!FIELDS.contains(name)) {
+                details = details.isEmpty() ? Json.object() : details;
+                details.set(name, EdnJson.json(entry.getValue()));
+            }
+        }
+        return details;
+    }
+
+    private static HistoryEvent.Type type(String where, EdnValue type) throws UnreadableFile {
+        for (var known : HistoryEvent.Type.values()) {
+            if (isName(type) && known.name().toLowerCase(Locale.ROOT).equals(word(EdnJson.name(type)))) {
+                return known;
+            }
+        }
+        throw new UnreadableFile(
+                where + ": unknown :type " + ValueText.of(type) + "; there are :invoke, :ok, :fail, :info");
+    }
+
+    private static RpcError error(HistoryEvent.Type type, MapOf operation) {
+        var error = operation.get("error");
+        return new RpcError(
+                type == HistoryEvent.Type.FAIL ? ErrorCode.ABORT : ErrorCode.TIMEOUT,
+                error instanceof Nil ? "" : error.toString());
+    }
+
+    private List<HistoryLine<EdnValue>> byPlace() {
+        var placed = new ArrayList<HistoryLine<EdnValue>>(lines.size());
+        for (var line : lines) {
+            placed.add(new HistoryLine<>(
+                    line.where(),
+                    line.type(),
+                    line.process(),
+                    line.function(),
+                    placed.size() * NANOS_PER_LINE,
+                    line.error(),
+                    line.value(),
+                    line.details()));
+        }
+        return placed;
+    }
+}

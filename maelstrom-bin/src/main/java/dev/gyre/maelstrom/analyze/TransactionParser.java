@@ -1,0 +1,99 @@
+package dev.gyre.maelstrom.analyze;
+
+import dev.gyre.core.checker.elle.ListOp;
+import dev.gyre.core.checker.elle.RegisterOp;
+import dev.gyre.maelstrom.edn.EdnJson;
+import dev.gyre.maelstrom.edn.EdnValue;
+import dev.gyre.maelstrom.edn.EdnValue.Int;
+import dev.gyre.maelstrom.edn.EdnValue.Nil;
+import dev.gyre.maelstrom.store.UnreadableFile;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Reads transactions, such as {@code [[:append 3 1] [:r 3 nil]]}.
+ *
+ * @param <M> an operation in a transaction
+ */
+abstract class TransactionParser<M> implements InvocationPairing.Values<List<M>, List<M>, EdnValue> {
+    /** Of lists. */
+    static final class OfLists extends TransactionParser<ListOp> {
+        @Override
+        ListOp part(HistoryLine<EdnValue> line, String function, String key, EdnValue value) throws UnreadableFile {
+            return switch (function) {
+                case "append" -> ListOp.append(key, integer(line, value));
+                case "r" -> {
+                    var elements = new ArrayList<Long>();
+                    if (!(value instanceof Nil
+                            || value instanceof EdnValue.Vector
+                            || value instanceof EdnValue.Listing)) {
+                        throw wrong(
+                                line, "what :r has read is nil or a vector of integers, not " + ValueText.of(value));
+                    }
+                    for (var element : RegisterOperationParser.elements(value)) {
+                        elements.add(integer(line, element));
+                    }
+                    yield new ListOp.Read(key, elements);
+                }
+                default -> throw wrong(line, "list-append has :append and :r, not :" + function);
+            };
+        }
+    }
+
+    /** Of registers. */
+    static final class OfRegisters extends TransactionParser<RegisterOp> {
+        @Override
+        RegisterOp part(HistoryLine<EdnValue> line, String function, String key, EdnValue value) throws UnreadableFile {
+            return switch (function) {
+                case "w" -> RegisterOp.write(key, integer(line, value));
+                case "r" -> value instanceof Nil ? RegisterOp.read(key) : RegisterOp.read(key, integer(line, value));
+                default -> throw wrong(line, "rw-register has :w and :r, not :" + function);
+            };
+        }
+    }
+
+    abstract M part(HistoryLine<EdnValue> line, String function, String key, EdnValue value) throws UnreadableFile;
+
+    @Override
+    public List<M> input(HistoryLine<EdnValue> invocation) throws UnreadableFile {
+        return parts(invocation);
+    }
+
+    @Override
+    public List<M> output(List<M> input, HistoryLine<EdnValue> completion) throws UnreadableFile {
+        return parts(completion);
+    }
+
+    private List<M> parts(HistoryLine<EdnValue> line) throws UnreadableFile {
+        if (!line.function().equals("txn")) {
+            throw wrong(line, "transactions are :txn, not :" + line.function());
+        }
+        var parts = new ArrayList<M>();
+        if (!(line.value() instanceof EdnValue.Vector || line.value() instanceof EdnValue.Listing)) {
+            throw wrong(line, "the :value of :txn is a vector of [f key value], not " + ValueText.of(line.value()));
+        }
+        for (var part : RegisterOperationParser.elements(line.value())) {
+            var three = RegisterOperationParser.elements(part);
+            if (three.size() != 3) {
+                throw wrong(line, "an operation in a transaction is [f key value], not " + ValueText.of(part));
+            }
+            parts.add(part(
+                    line,
+                    JepsenHistoryReader.word(EdnJson.name(three.getFirst())),
+                    three.get(1).toString(),
+                    three.get(2)));
+        }
+        return List.copyOf(parts);
+    }
+
+    static long integer(HistoryLine<EdnValue> line, EdnValue value) throws UnreadableFile {
+        if (value instanceof Int(var number) && number.bitLength() < Long.SIZE) {
+            return number.longValue();
+        }
+        throw wrong(line, "values in transactions are integers of 64 bits, not " + ValueText.of(value));
+    }
+
+    static UnreadableFile wrong(HistoryLine<EdnValue> line, String problem) {
+        return new UnreadableFile(line.where() + ": " + problem);
+    }
+}

@@ -1,0 +1,86 @@
+package dev.gyre.maelstrom.engine;
+
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.kv.KvMessage;
+import dev.gyre.core.kv.TsoMessage;
+import dev.gyre.core.kv.service.LinKvService;
+import dev.gyre.core.kv.service.LinTsoService;
+import dev.gyre.core.kv.service.LwwKvService;
+import dev.gyre.core.kv.service.SeqKvService;
+import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Letter;
+import dev.gyre.core.simulation.RandomStreams;
+import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.core.simulation.SimulatedNode;
+import dev.gyre.core.simulation.SimulatedNode.Identity;
+import dev.gyre.core.simulation.Timeline;
+import dev.gyre.maelstrom.json.Json;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The services that Maelstrom offers to nodes, as participants of a run's network. They are nodes of the simulator in every
+ * run, also in one whose other nodes are processes: time and messages are the run's.
+ */
+final class BuiltInServices {
+    /** The first round loads classes, and the others take some milliseconds. */
+    private static final int WARM_UP_ROUNDS = 20;
+
+    private final Timeline timeline;
+    private final SimulatedNetwork network;
+    private final RandomStreams random;
+
+    private BuiltInServices(Timeline timeline, SimulatedNetwork network, RandomStreams random) {
+        this.timeline = timeline;
+        this.network = network;
+        this.random = random;
+    }
+
+    /** Adds {@code lin-kv}, {@code seq-kv}, {@code lww-kv} and {@code lin-tso} to a network. */
+    static void attach(Timeline timeline, SimulatedNetwork network, RandomStreams random) {
+        var services = new BuiltInServices(timeline, network, random);
+        services.<KvMessage, Void>attach("lin-kv", KvMessage.class, LinKvService::new);
+        services.<KvMessage, Void>attach("seq-kv", KvMessage.class, SeqKvService::new);
+        services.<KvMessage, Void>attach("lww-kv", KvMessage.class, LwwKvService::new);
+        services.<TsoMessage, Void>attach("lin-tso", TsoMessage.class, LinTsoService::new);
+    }
+
+    private <M, S> void attach(String id, Class<M> payloads, ServiceFactory<M, S> factory) {
+        var identity = new Identity(id, List.of(id), List.of());
+        var door = new ServiceJsonAdapter(network::send);
+        var service = new SimulatedNode.Builder<>(identity, payloads, factory, random, BuiltInServices::failed)
+                .on(timeline, door::answer);
+        door.open(service);
+        network.attach(id, door);
+        service.start();
+    }
+
+    /**
+     * Asks each service something, on a network of its own: a JVM needs up to a tenth of a second for what it does for the first time,
+     * and nodes that are processes would wait meanwhile.
+     */
+    static void warmUp() {
+        var timeline = new Timeline();
+        var random = new RandomStreams(0);
+        var network = new SimulatedNetwork(
+                timeline,
+                Latency.exponential(Duration.ZERO),
+                random.fork("latency"),
+                new MessageTracer(timeline, new RunObserver() {}));
+        attach(timeline, network, random);
+        network.attach("n0", letter -> Json.write(letter.toBody()));
+        for (int i = 0; i < WARM_UP_ROUNDS; i++) {
+            for (var store : List.of("lin-kv", "seq-kv", "lww-kv")) {
+                for (var type : List.of("write", "read", "cas")) {
+                    network.send(Letter.ofBody("n0", store, Json.body(type)));
+                }
+            }
+            network.send(Letter.ofBody("n0", "lin-tso", Json.body("ts")));
+        }
+        timeline.advanceTo(0);
+    }
+
+    private static void failed(String service, Throwable failure) {
+        throw new IllegalStateException(service + " failed", failure);
+    }
+}

@@ -1,0 +1,359 @@
+package dev.gyre.maelstrom.engine;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.simulation.Letter;
+import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.core.simulation.SimulatedNode;
+import dev.gyre.maelstrom.engine.ClientConnection.Result;
+import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.nemesis.FaultTarget;
+import dev.gyre.maelstrom.nemesis.Rescaler;
+import dev.gyre.maelstrom.workload.MalformedReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The state of each node of a run: starting, up, or down. A node must answer {@code init} in time. At its first start, its peers may
+ * already send messages to it, as under Maelstrom. A node that is restarted receives only the requests of its start until it is up.
+ */
+final class NodeLifecycle implements FaultTarget, Rescaler.Target {
+    /** Maelstrom gives nodes ten seconds to answer {@code init}. */
+    static final long INIT_TIMEOUT_NANOS = 10_000_000_000L;
+
+    private final List<String> nodes;
+    private final NodeHost host;
+    private final SimulatedNetwork network;
+    private final ClientConnection.Factory clients;
+    private final FailureHandler failures;
+    private final Map<String, State> states = new TreeMap<>();
+    /** How often each node was started. Replies to requests of an earlier start are ignored. */
+    private final Map<String, Integer> starts = new TreeMap<>();
+
+    /** Nodes that were restarted and are not up yet. */
+    private final Set<String> restarting = new TreeSet<>();
+
+    private Runnable whenRestarted = () -> {};
+    private Optional<Greeting> greeting = Optional.empty();
+    private long initTimeoutNanos = INIT_TIMEOUT_NANOS;
+
+    /** The state of a node. */
+    private enum State {
+        FIRST_START,
+        RESTART,
+        UP,
+        DOWN
+    }
+
+    /**
+     * A request to a node at its start.
+     *
+     * @param request the body
+     * @param reply checks the reply
+     */
+    record Greeting(ObjectNode request, ReplyCheck reply) {
+        /** The same request again. */
+        Greeting copy() {
+            return new Greeting(request.deepCopy(), reply);
+        }
+    }
+
+    /** Checks the reply to a request at the start of a node. */
+    @FunctionalInterface
+    interface ReplyCheck {
+        /** Rejects a reply that is none. */
+        void check(ObjectNode reply) throws MalformedReply;
+    }
+
+    /** Receives the reason why the run cannot continue. */
+    @FunctionalInterface
+    interface FailureHandler {
+        void fail(String node, String sentence);
+    }
+
+    NodeLifecycle(
+            List<String> nodes,
+            NodeHost host,
+            SimulatedNetwork network,
+            ClientConnection.Factory clients,
+            FailureHandler failures) {
+        this.nodes = nodes;
+        this.host = host;
+        this.network = network;
+        this.clients = clients;
+        this.failures = failures;
+    }
+
+    /** Sets the time-out for requests at the start of a node, in place of Maelstrom's. */
+    void initTimeout(Duration timeout) {
+        initTimeoutNanos = timeout.toNanos();
+    }
+
+    /** Starts all nodes at once, and continues when all have answered {@code init}. */
+    void start(Runnable next) {
+        for (var node : nodes) {
+            states.put(node, State.FIRST_START);
+            network.attach(node, new NodeEndpoint(node));
+        }
+        var ready = new Countdown(nodes.size(), next);
+        for (var node : nodes) {
+            if (!begin(node)) {
+                return;
+            }
+        }
+        for (var node : nodes) {
+            init(node, () -> {
+                states.put(node, State.UP);
+                ready.countDown();
+            });
+        }
+    }
+
+    private boolean begin(String node) {
+        starts.merge(node, 1, Integer::sum);
+        var problem = host.start(node);
+        problem.ifPresent(text -> failures.fail(node, "Node " + node + " could not be started: " + text));
+        return problem.isEmpty();
+    }
+
+    private void init(String node, Runnable next) {
+        var request = Json.body("init").put("node_id", node);
+        var ids = request.putArray("node_ids");
+        nodes.forEach(ids::add);
+        ask(node, new Greeting(request, NodeLifecycle::checkInit), next);
+    }
+
+    /** Only the type counts, as in Maelstrom: {@code "msg_id": null} beside it is common. */
+    private static void checkInit(ObjectNode reply) throws MalformedReply {
+        if (!reply.path("type").asText().equals("init_ok")) {
+            throw new MalformedReply("the only answer that lets a run begin is init_ok");
+        }
+    }
+
+    /** Sends a message to a node, from a separate client. */
+    private void ask(String node, Greeting said, Runnable next) {
+        var client = clients.open();
+        ask(client, node, said, () -> {
+            client.close();
+            next.run();
+        });
+    }
+
+    /** Sends a request that a node must answer correctly and in time. Otherwise the run is aborted. */
+    void ask(ClientConnection client, String node, Greeting said, Runnable next) {
+        String type = said.request.path("type").asText();
+        int start = starts.getOrDefault(node, 0);
+        client.call(node, said.request, initTimeoutNanos, result -> {
+            switch (result) {
+                case Result.TimedOut()
+                when hasEndedSince(node, start) -> {
+                    if (starts.getOrDefault(node, 0) == start) {
+                        restartIsOver(node);
+                    }
+                }
+                case Result.TimedOut() ->
+                    failures.fail(
+                            node,
+                            "Node " + node + " did not answer " + type + " within "
+                                    + TimeUnit.NANOSECONDS.toSeconds(initTimeoutNanos) + " s"
+                                    + host.unfinishedOutput(node)
+                                            .map(text -> ". " + text)
+                                            .orElse(""));
+                case Result.Replied(var body) -> {
+                    var problem = problem(said, body);
+                    if (problem.isEmpty()) {
+                        next.run();
+                    } else {
+                        failures.fail(
+                                node,
+                                "Node " + node + " answered " + type + " with " + body + ", but " + problem.get());
+                    }
+                }
+            }
+        });
+    }
+
+    private static Optional<String> problem(Greeting said, ObjectNode reply) {
+        try {
+            said.reply.check(reply);
+            return Optional.empty();
+        } catch (MalformedReply e) {
+            return Optional.of(e.problem());
+        }
+    }
+
+    private boolean hasEndedSince(String node, int start) {
+        boolean isDown = states.get(node) == State.DOWN || (host.simulated(node).isPresent() && !isUp(node));
+        return isDown || starts.getOrDefault(node, 0) != start;
+    }
+
+    private boolean isUp(String node) {
+        return host.refusal(node).isEmpty();
+    }
+
+    /** Sets the request that restarted nodes get after {@code init}. */
+    void greetWith(Greeting newGreeting) {
+        greeting = Optional.of(newGreeting);
+    }
+
+    /** Whether a node was killed and has not been restarted. Then its end is expected. */
+    boolean isDown(String node) {
+        return states.get(node) == State.DOWN;
+    }
+
+    /** Starts all nodes that are down, and continues when each is up or has ended again. */
+    void restartAll(Runnable next) {
+        nodes.forEach(this::restart);
+        whenRestarted = next;
+        goOnOnceRestarted();
+    }
+
+    private void restartIsOver(String node) {
+        restarting.remove(node);
+        goOnOnceRestarted();
+    }
+
+    private void goOnOnceRestarted() {
+        if (restarting.isEmpty()) {
+            var next = whenRestarted;
+            whenRestarted = () -> {};
+            next.run();
+        }
+    }
+
+    @Override
+    public List<String> nodes() {
+        return nodes;
+    }
+
+    @Override
+    public List<String> live() {
+        return nodes.stream()
+                .filter(node -> states.get(node) == State.UP && isUp(node))
+                .toList();
+    }
+
+    @Override
+    public void ask(String node, ObjectNode request, long timeoutNanos, Consumer<Optional<ObjectNode>> over) {
+        var client = clients.open();
+        client.call(node, request, timeoutNanos, result -> {
+            client.close();
+            over.accept(result instanceof Result.Replied(var body) ? Optional.of(body) : Optional.empty());
+        });
+    }
+
+    @Override
+    public void breakOff(String node, String sentence) {
+        failures.fail(node, sentence);
+    }
+
+    @Override
+    public SimulatedNetwork network() {
+        return network;
+    }
+
+    @Override
+    public void kill(String node) {
+        states.put(node, State.DOWN);
+        host.kill(node);
+    }
+
+    @Override
+    public void restart(String node) {
+        if (states.get(node) != State.DOWN
+                && (isUp(node) || host.simulated(node).isEmpty())) {
+            return;
+        }
+        states.put(node, State.RESTART);
+        restarting.add(node);
+        if (begin(node)) {
+            init(node, () -> {
+                Runnable up = () -> {
+                    states.put(node, State.UP);
+                    restartIsOver(node);
+                };
+                greeting.ifPresentOrElse(said -> ask(node, said.copy(), up), up);
+            });
+        }
+    }
+
+    @Override
+    public void pause(String node) {
+        host.pause(node);
+    }
+
+    @Override
+    public void resume(String node) {
+        host.resume(node);
+    }
+
+    @Override
+    public Optional<SimulatedNode<?, ?>> simulated(String node) {
+        return host.simulated(node);
+    }
+
+    /** The endpoint of a node on the network. */
+    private final class NodeEndpoint implements SimulatedNetwork.Endpoint {
+        private final String node;
+        private final Optional<String> down;
+        private final Optional<String> starting;
+
+        NodeEndpoint(String node) {
+            this.node = node;
+            this.down = Optional.of(node + " is down");
+            this.starting = Optional.of(node + " is starting");
+        }
+
+        @Override
+        public void receive(Letter letter) {
+            throw new IllegalStateException("a message without its number: " + letter);
+        }
+
+        @Override
+        public void receive(long number, Letter letter) {
+            host.deliver(node, number, letter);
+        }
+
+        private boolean startsNode(Letter letter) {
+            return letter.type().equals("init")
+                    || greeting.map(said -> said.request.path("type").asText())
+                            .filter(letter.type()::equals)
+                            .isPresent();
+        }
+
+        @Override
+        public Optional<String> refusal(Letter letter) {
+            if (states.get(node) == State.DOWN) {
+                return down;
+            }
+            return states.get(node) == State.RESTART && !startsNode(letter) ? starting : host.refusal(node);
+        }
+    }
+
+    /** Runs an action after this many calls; at once if that is 0. */
+    static final class Countdown {
+        private final Runnable action;
+        private int left;
+
+        Countdown(int count, Runnable action) {
+            this.action = action;
+            left = count;
+            if (count == 0) {
+                action.run();
+            }
+        }
+
+        void countDown() {
+            left--;
+            if (left == 0) {
+                action.run();
+            }
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package dev.gyre.maelstrom.nemesis;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Says whether faults leave a majority: a node that works, and reaches so many that work, in both directions, that they are most nodes. */
+final class MajorityCheck {
+    /** Faults that keep a node from its work. */
+    private static final List<String> OF_NODES = List.of("kill", "pause", "slow-disk", "full-disk", "failed-sync");
+
+    private MajorityCheck() {}
+
+    static boolean isLeft(FaultTarget target, Collection<Strike> inForce) {
+        var working = new TreeSet<>(target.nodes());
+        for (var strike : inForce) {
+            if (OF_NODES.contains(strike.fault())) {
+                strike.what().forEach(working::remove);
+            }
+        }
+        int most = target.nodes().size() / 2 + 1;
+        return target.nodes().isEmpty() || working.stream().anyMatch(node -> reached(target, node, working) >= most);
+    }
+
+    /** How many nodes a node reaches, itself included. */
+    private static long reached(FaultTarget target, String node, Set<String> working) {
+        var network = target.network();
+        return working.stream()
+                .filter(other -> other.equals(node) || (network.connects(node, other) && network.connects(other, node)))
+                .count();
+    }
+}

@@ -1,0 +1,45 @@
+package dev.gyre.maelstrom.nemesis;
+
+import dev.gyre.core.simulation.SimulatedNetwork;
+import java.util.List;
+import java.util.function.ObjDoubleConsumer;
+import java.util.random.RandomGenerator;
+
+/** A fault that befalls a share of all messages between nodes: from none to {@value #SHARE_MAX} of them. */
+final class RandomMessageFault implements Fault {
+    private static final double SHARE_MAX = 0.3;
+
+    private final String name;
+    private final ObjDoubleConsumer<SimulatedNetwork> set;
+
+    RandomMessageFault(String name, ObjDoubleConsumer<SimulatedNetwork> set) {
+        this.name = name;
+        this.set = set;
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public List<String> draw(List<String> nodes, RandomGenerator random) {
+        return List.of(Double.toString(random.nextDouble() * SHARE_MAX));
+    }
+
+    @Override
+    public String strike(FaultTarget target, List<String> what) {
+        double share = what.size() == 1 ? RandomFaultChoices.number(name, what.getFirst()) : -1;
+        if (!(share >= 0 && share <= 1)) {
+            throw new IllegalArgumentException(
+                    "the fault " + name + " strikes a share of messages, from 0 to 1, not " + what);
+        }
+        set.accept(target.network(), share);
+        return "of " + Math.round(share * 100) + " % of messages between nodes";
+    }
+
+    @Override
+    public void end(FaultTarget target) {
+        set.accept(target.network(), 0);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.gyre.maelstrom.workload;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.core.checker.Keyed;
+import dev.gyre.core.checker.WindowInput;
+import dev.gyre.core.checker.WindowOutput;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The final reads of {@code windowed-totals}: one worker per node reads each key until the reply includes the last window with an
+ * acknowledged add. The next read is the final one. After many incomplete replies, the next read is final anyway.
+ */
+final class FinalWindowReads implements Generator<Keyed<String, WindowInput>> {
+    /** The cluster had time to recover, and a window ends a second after its start: a node that still lacks data after so many reads has lost it. */
+    private static final int READS_MAX = 200;
+
+    private final SortedMap<Long, Long> lastWindows;
+    private final int readers;
+    private final SortedMap<Integer, Place> places = new TreeMap<>();
+
+    /** The position of a worker. */
+    private static final class Place {
+        private long next;
+        private int reads;
+        private boolean isShown;
+    }
+
+    /**
+     * The end of a run.
+     *
+     * @param lastWindows of each key that was used, the last window with an acknowledged add, or less than all when there is none
+     * @param nodes how many there are: the first worker of each reads, as workers go to nodes by turns
+     */
+    FinalWindowReads(SortedMap<Long, Long> lastWindows, int nodes) {
+        this.lastWindows = lastWindows;
+        this.readers = nodes;
+    }
+
+    @Override
+    public Optional<Keyed<String, WindowInput>> next(int worker) {
+        var place = places.computeIfAbsent(worker, first -> new Place());
+        var rest = lastWindows.tailMap(place.next);
+        if (worker >= readers || rest.isEmpty()) {
+            return Optional.empty();
+        }
+        place.next = rest.firstKey();
+        boolean isFinal = place.isShown || place.reads >= READS_MAX;
+        return Optional.of(new Keyed<>(Long.toString(place.next), new WindowInput.Read(isFinal)));
+    }
+
+    /** Called with the outcome of each read of a worker. Ignored until the final reads. */
+    void ended(int worker, boolean wasFinal, Outcome<WindowOutput> outcome) {
+        var place = places.get(worker);
+        if (place == null) {
+            return;
+        }
+        place.reads++;
+        boolean isOver = wasFinal && (outcome instanceof Outcome.Ok || place.reads >= 2 * READS_MAX);
+        if (isOver) {
+            place.next++;
+            place.reads = 0;
+            place.isShown = false;
+        } else if (outcome instanceof Outcome.Ok<WindowOutput>(WindowOutput.Windows(var totals))) {
+            long last = lastWindows.getOrDefault(place.next, Long.MIN_VALUE);
+            place.isShown = last == Long.MIN_VALUE || (!totals.isEmpty() && totals.lastKey() >= last);
+        }
+    }
+}

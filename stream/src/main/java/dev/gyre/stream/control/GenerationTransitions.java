@@ -1,0 +1,141 @@
+package dev.gyre.stream.control;
+
+import dev.gyre.stream.control.ControlImage.VersionedSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** Entries about workers, and about the runs of a job. */
+final class GenerationTransitions {
+    private final JobState job;
+
+    GenerationTransitions(JobState job) {
+        this.job = job;
+    }
+
+    List<Decision> register(int worker, long incarnation) {
+        var known = job.workers.life(worker);
+        if (known.isPresent() && incarnation <= known.get().incarnation()) {
+            return JobState.refused("worker " + worker + " is known in life "
+                    + known.get().incarnation() + ", and registers in life " + incarnation);
+        }
+        job.workers.put(new WorkerRegistry.Life(worker, incarnation, false));
+        var decisions = new ArrayList<Decision>();
+        decisions.add(new Decision.WorkerRegistered(worker, incarnation));
+        job.broken(worker, "worker " + worker + " began life " + incarnation).ifPresent(decisions::add);
+        return decisions;
+    }
+
+    List<Decision> lose(int worker, long incarnation) {
+        var life = new WorkerRegistry.Life(worker, incarnation, false);
+        if (!job.workers.life(worker).equals(Optional.of(life))) {
+            return JobState.refused("worker " + worker + " has no life " + incarnation + " to lose");
+        }
+        job.workers.put(new WorkerRegistry.Life(worker, incarnation, true));
+        var decisions = new ArrayList<Decision>();
+        decisions.add(new Decision.WorkerGone(worker, incarnation));
+        job.broken(worker, "worker " + worker + " is lost").ifPresent(decisions::add);
+        return decisions;
+    }
+
+    List<Decision> adopt(Savepoint savepoint) {
+        if (job.generation > 0) {
+            return JobState.refused("the job has begun already");
+        }
+        job.savepoint = Optional.of(savepoint);
+        job.generation = savepoint.snapshot().generation();
+        job.lastSnapshot = savepoint.snapshot().snapshot();
+        return List.of(new Decision.Resumed());
+    }
+
+    List<Decision> start(ControlEntry.StartGeneration start) {
+        if (job.phase == JobPhase.SUSPENDED || job.phase == JobPhase.COMPLETE) {
+            return JobState.refused("the job is " + job.phase);
+        }
+        if (start.generation() != job.generation + 1) {
+            return JobState.refused(
+                    "the generation is " + job.generation + ", and " + start.generation() + " is not the next");
+        }
+        if (!start.snapshot().equals(job.lastCommitted().map(CommittedSnapshot::snapshot))) {
+            return JobState.refused(
+                    "generation " + start.generation() + " is to start from snapshot " + start.snapshot()
+                            + ", but the last is " + job.lastCommitted().map(CommittedSnapshot::snapshot));
+        }
+        var refusal = job.workers.refusal(start.workers(), job.groups);
+        if (refusal.isPresent()) {
+            return JobState.refused(refusal.get());
+        }
+        var decisions = new ArrayList<Decision>();
+        job.abort("generation " + start.generation() + " started").ifPresent(decisions::add);
+        job.generation = start.generation();
+        job.phase = JobPhase.RUNNING;
+        job.dismiss();
+        job.lastVersion++;
+        job.assign(new VersionedSet(job.lastVersion, List.copyOf(new TreeSet<>(start.workers()))));
+        job.partitions.rewind(job.finishedInSnapshot());
+        job.partitions.move(job.partitions.shares(job.workersNow()));
+        decisions.add(new Decision.GenerationStarted(
+                job.generation,
+                job.assignment.orElseThrow(),
+                job.partitions.owners(),
+                job.partitions.finishedSources(),
+                job.lastCommitted().or(() -> job.savepoint.map(Savepoint::snapshot))));
+        return decisions;
+    }
+
+    List<Decision> stop(long in, String reason) {
+        if (job.phase != JobPhase.RUNNING || job.generation != in) {
+            return JobState.refused(
+                    "generation " + in + " is not running: generation " + job.generation + " is " + job.phase);
+        }
+        var decisions = new ArrayList<Decision>();
+        job.abort(reason).ifPresent(decisions::add);
+        job.phase = JobPhase.SUSPENDED;
+        job.stoppedBy = Optional.of(reason);
+        job.dismiss();
+        decisions.add(new Decision.Suspended(
+                in, job.lastCommitted().map(CommittedSnapshot::snapshot).orElse(0L)));
+        return decisions;
+    }
+
+    List<Decision> resume(String request) {
+        boolean isStopped = job.phase == JobPhase.SUSPENDED || job.phase == JobPhase.COMPLETE;
+        if (!isStopped || job.requests.isKnown(Optional.of(request))) {
+            return JobState.refused(
+                    "the job is neither suspended nor complete but " + job.phase + ", or the request was taken before");
+        }
+        if (job.phase == JobPhase.COMPLETE) {
+            job.partitions.reopen();
+            job.reopenedAt =
+                    job.lastCommitted().map(CommittedSnapshot::snapshot).orElse(0L);
+            job.dismiss();
+        }
+        job.phase = JobPhase.STARTING;
+        job.stoppedBy = Optional.empty();
+        job.requests.note(
+                Optional.of(request),
+                RequestState.Status.DONE,
+                job.lastCommitted()
+                        .map(last -> "goes on from snapshot " + last.snapshot())
+                        .or(() -> job.savepoint.map(first -> "goes on from the savepoint in " + first.folder()))
+                        .orElse("begins anew, as there is no snapshot"));
+        return List.of(new Decision.Resumed());
+    }
+
+    List<Decision> complete(long in, long snapshot) {
+        var refusal = job.notNow(in, Optional.empty());
+        if (refusal.isPresent()) {
+            return JobState.refused(refusal.get());
+        }
+        boolean isLast = job.lastCommitted()
+                .filter(last -> last.snapshot() == snapshot && last.generation() == in && job.isLast(last))
+                .isPresent();
+        if (!isLast) {
+            return JobState.refused("snapshot " + snapshot + " is not the last one of generation " + in
+                    + ", begun when all sources had finished");
+        }
+        job.phase = JobPhase.COMPLETE;
+        return List.of(new Decision.Completed(in));
+    }
+}

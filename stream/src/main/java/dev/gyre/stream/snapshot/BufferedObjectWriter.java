@@ -1,0 +1,37 @@
+package dev.gyre.stream.snapshot;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Keeps the bytes of an object, and puts them when all are there: for stores that take objects whole. */
+final class BufferedObjectWriter implements SnapshotStore.Writing {
+    private final SnapshotStore store;
+    private final String name;
+    private final List<ByteBuffer> content = new ArrayList<>();
+
+    BufferedObjectWriter(SnapshotStore store, String name) {
+        this.store = store;
+        this.name = name;
+    }
+
+    @Override
+    public Promise<Integer> write(ByteBuffer bytes) {
+        content.add(bytes);
+        return Promise.of(new Outcome.Ok<>(bytes.remaining()));
+    }
+
+    @Override
+    public Promise<SnapshotStore.Stored> finish() {
+        var all = List.copyOf(content);
+        content.clear(); // the store lets go of it as it writes
+        return store.put(name, all);
+    }
+
+    @Override
+    public void giveUp() {
+        content.clear();
+    }
+}

@@ -1,0 +1,129 @@
+package dev.gyre.stream.snapshot;
+
+import dev.gyre.core.Event;
+import dev.gyre.core.Network;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Promise;
+import dev.gyre.core.Service;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/**
+ * The part of a node that keeps its job's snapshots in a folder of all nodes. The disk has a thread of its own, which no host lets complete a promise or wake the node: while something is
+ * under way, a timer looks for what is done.
+ *
+ * <p>For the node's thread.
+ */
+final class SharedFolderService implements Service<SharedFolderService.NoFolderMessage, Runnable>, SnapshotStore {
+    /** Between two looks: little beside what a disk takes for a part, and nothing for a node. */
+    private static final Duration LOOK_EVERY = Duration.ofMillis(5);
+
+    private final NodeContext<NoFolderMessage, Runnable> node;
+    private final DirectorySnapshots directory;
+    private final SnapshotStore files;
+    private final ConcurrentLinkedQueue<Runnable> done = new ConcurrentLinkedQueue<>();
+    private int underWay;
+    private boolean isLooking;
+
+    /** Nodes say nothing to each other about it. */
+    record NoFolderMessage() {}
+
+    SharedFolderService(NodeContext<NoFolderMessage, Runnable> node, Path shared, String job) {
+        this.node = node;
+        this.directory = DirectorySnapshots.below(shared, job, node.nodeIds().indexOf(node.nodeId()));
+        this.files = directory.store(done::add);
+    }
+
+    @Override
+    public void step(Event<NoFolderMessage, Runnable> event, Network<NoFolderMessage> network) {
+        switch (event) {
+            case Event.Signal<NoFolderMessage, Runnable>(var action) -> action.run();
+            case Event.EndOfInput<NoFolderMessage, Runnable> end -> directory.end();
+            case Event.Received<NoFolderMessage, Runnable> message -> {}
+        }
+    }
+
+    private <T> Promise<T> asked(Promise<T> promise) {
+        underWay++;
+        promise.whenDone(outcome -> underWay--);
+        lookSoon();
+        return node.guarded(promise);
+    }
+
+    private void lookSoon() {
+        if (!isLooking) {
+            isLooking = true;
+            node.timers().after(LOOK_EVERY, this::look);
+        }
+    }
+
+    private void look() {
+        isLooking = false;
+        for (var action = done.poll(); action != null; action = done.poll()) {
+            action.run();
+        }
+        if (underWay > 0) {
+            lookSoon();
+        }
+    }
+
+    @Override
+    public Promise<Stored> put(String name, List<ByteBuffer> content) {
+        return asked(files.put(name, content));
+    }
+
+    @Override
+    public Writing write(String name) {
+        var file = files.write(name);
+        return new Writing() {
+            @Override
+            public Promise<Integer> write(ByteBuffer bytes) {
+                return asked(file.write(bytes));
+            }
+
+            @Override
+            public Promise<Stored> finish() {
+                return asked(file.finish());
+            }
+
+            @Override
+            public void giveUp() {
+                file.giveUp();
+            }
+        };
+    }
+
+    @Override
+    public Promise<String> find(String name) {
+        return asked(files.find(name));
+    }
+
+    @Override
+    public Promise<byte[]> get(String name) {
+        return asked(files.get(name));
+    }
+
+    @Override
+    public Promise<byte[]> read(String name, long offset, int length) {
+        return asked(files.read(name, offset, length));
+    }
+
+    @Override
+    public Promise<Deleted> delete(String name) {
+        return asked(files.delete(name));
+    }
+
+    @Override
+    public Promise<List<String>> list() {
+        return asked(files.list());
+    }
+
+    /** Each job has a folder of its own in the shared one. */
+    @Override
+    public boolean isOfOneJob() {
+        return true;
+    }
+}
