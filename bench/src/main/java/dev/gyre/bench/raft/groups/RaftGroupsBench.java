@@ -32,14 +32,14 @@ public final class RaftGroupsBench implements Callable<Integer> {
             names = "--outstanding",
             split = ",",
             description =
-                    "Writes of 256 bytes under way in all groups together; a row for each (default: 16000,64000).")
-    private List<Integer> outstanding = List.of(16_000, 64_000);
+                    "Writes of 256 bytes under way in all groups together; a row for each (default: 4000,16000,64000,128000).")
+    private List<Integer> outstanding = List.of(4_000, 16_000, 64_000, 128_000);
 
     @Option(names = "--seconds", description = "Of each window (default: 4).")
     private int seconds = 4;
 
-    @Option(names = "--rounds", description = "Windows for each row (default: 7).")
-    private int rounds = 7;
+    @Option(names = "--rounds", description = "Windows for each row (default: 5).")
+    private int rounds = 5;
 
     @Option(names = "--warm-up", description = "Seconds of writes before the first window (default: 60).")
     private int warmUpSeconds = 60;
