@@ -34,7 +34,7 @@ final class Group<E> {
     private final RaftOptions<E> options;
     private final GroupMultiplexer part;
     final LogWriter<Proposal<E>> disk;
-    private final GroupStart beginning;
+    private final GroupInitializer beginning;
     final GroupIdentityCheck identification;
     private final WireMessages<E> wire;
     private final GroupCounters counters = new GroupCounters();
@@ -62,7 +62,7 @@ final class Group<E> {
         this.memory = part.logMemory().share(this::giveUpLog);
         this.wire = new WireMessages<>(options.group(), options.codec());
         this.reads = new PendingReads(options.settings().limits().maxWaitingReads());
-        this.beginning = new GroupStart(self() + " " + name());
+        this.beginning = new GroupInitializer(self() + " " + name());
         this.disk = new LogWriter<>(
                 log, part, options.durability().stallTimeout(), self() + " " + name(), new Durable(), counters);
         this.identification = new GroupIdentityCheck(part, options, disk, this::accepted);

@@ -31,7 +31,7 @@ public final class ExactlyOnceChecker {
     private record Judged(
             Operation<CounterInput, CounterOutput> read,
             PossibleSums acceptable,
-            Optional<WrongTotalExplanation> wrong) {}
+            Optional<CounterErrorExplanation> wrong) {}
 
     /**
      * Judges the history of one total. Without a final read that was answered, when there are adds, or when the sums do not fit in 64 bits, the verdict
@@ -70,7 +70,7 @@ public final class ExactlyOnceChecker {
             }
             if (add.isOk() && add.completedNanos() < read.invokedNanos()) {
                 required.add(add);
-                sum = Math.addExact(sum, WrongTotalExplanation.delta(add));
+                sum = Math.addExact(sum, CounterErrorExplanation.delta(add));
             } else if (add.isOk() || add.isUnknown()) {
                 optional.add(add);
             } else {
@@ -78,13 +78,13 @@ public final class ExactlyOnceChecker {
             }
         }
         var acceptable = new PossibleSums(sum);
-        optional.forEach(add -> acceptable.maybe(WrongTotalExplanation.delta(add)));
+        optional.forEach(add -> acceptable.maybe(CounterErrorExplanation.delta(add)));
         return new Judged(
                 read,
                 acceptable,
                 acceptable.contains(value(read))
                         ? Optional.empty()
-                        : Optional.of(WrongTotalExplanation.of(
+                        : Optional.of(CounterErrorExplanation.of(
                                 value(read), isFinal(read), acceptable, required, optional, failed)));
     }
 

@@ -43,7 +43,7 @@ final class LocalNode<M, S> {
     private final PayloadTypes<M> types;
     private final ServiceFactory<M, S> factory;
     private final Inbox<LocalMessage> inbox;
-    private final LocalPort port;
+    private final LocalTransport port;
     private final Thread thread;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
@@ -53,7 +53,7 @@ final class LocalNode<M, S> {
         this.types = types;
         this.factory = factory;
         this.inbox = new Inbox<>(world.settings.inboxMessages(), LocalMessage::weight);
-        this.port = new LocalPort(identity, world, inbox);
+        this.port = new LocalTransport(identity, world, inbox);
         this.thread = new Thread(this::run, THREAD_PREFIX + identity.id);
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((dying, cause) -> fail(cause));

@@ -96,7 +96,7 @@ public final class StdioHost<M, S> {
         reader.setDaemon(true);
         reader.start();
         try {
-            return new StdioNode<>(program, data, inbox, new StdioPort(out, inbox)).run(decoder);
+            return new StdioNode<>(program, data, inbox, new StdioTransport(out, inbox)).run(decoder);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             log.error("the node's thread was interrupted: it ends");

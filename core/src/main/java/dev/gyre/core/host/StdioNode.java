@@ -37,11 +37,11 @@ final class StdioNode<M, S> {
     private final List<String> arguments;
     private final Optional<Path> data;
     private final StdioInbox inbox;
-    private final StdioPort port;
+    private final StdioTransport port;
     private final List<LineMessage> early = new ArrayList<>();
     private long earlyBytes;
 
-    StdioNode(StdioHost.Program<M, S> program, Optional<Path> data, StdioInbox inbox, StdioPort port) {
+    StdioNode(StdioHost.Program<M, S> program, Optional<Path> data, StdioInbox inbox, StdioTransport port) {
         this.types = program.types();
         this.factory = program.factory();
         this.arguments = program.arguments();

@@ -36,7 +36,7 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
     HostedService(NodeLoop node, PayloadTypes<M> types) {
         this.node = node;
         this.types = types;
-        this.network = new EndpointNetwork<>(node, types);
+        this.network = new HostedServiceNetwork<>(node, types);
     }
 
     void start(Service<M, S> made) {
@@ -86,7 +86,7 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
 
     @Override
     public Storage storage() {
-        return new LoopStorage(node, node.port.storage());
+        return new ExceptionGuardedStorage(node, node.port.storage());
     }
 
     @Override
@@ -170,7 +170,7 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
 
     @Override
     public <P> Network<P> networkFor(Class<P> payloads) {
-        return new EndpointNetwork<>(node, PayloadTypes.of(payloads));
+        return new HostedServiceNetwork<>(node, PayloadTypes.of(payloads));
     }
 
     @Override

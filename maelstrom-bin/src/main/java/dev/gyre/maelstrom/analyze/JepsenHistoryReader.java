@@ -13,7 +13,7 @@ import dev.gyre.maelstrom.edn.EdnValue.Nil;
 import dev.gyre.maelstrom.edn.EdnValue.Text;
 import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.json.Json;
-import dev.gyre.maelstrom.store.TextFile;
+import dev.gyre.maelstrom.store.TextFileOpener;
 import dev.gyre.maelstrom.store.UnreadableFile;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -55,7 +55,7 @@ final class JepsenHistoryReader {
      */
     static List<HistoryLine<EdnValue>> read(Path file) throws UnreadableFile {
         var history = new JepsenHistoryReader(file);
-        try (BufferedReader in = TextFile.open(file)) {
+        try (BufferedReader in = TextFileOpener.open(file)) {
             history.readAll(HistoryValueReader.of(file, in));
         } catch (NoSuchFileException e) {
             throw new UnreadableFile(file + ": there is no such file; check the path");

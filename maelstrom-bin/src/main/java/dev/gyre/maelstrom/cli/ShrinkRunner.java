@@ -1,9 +1,9 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.maelstrom.shrink.RunNarrative;
 import dev.gyre.maelstrom.shrink.Script;
 import dev.gyre.maelstrom.shrink.ScriptFile;
 import dev.gyre.maelstrom.shrink.Shrinker;
-import dev.gyre.maelstrom.shrink.Story;
 import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.store.RunArguments;
 import java.io.IOException;
@@ -52,7 +52,7 @@ final class ShrinkRunner {
         }
         var smallest = shrunk.get().after().script();
         var report = runner.runWithin(folder, settings, arguments, program, smallest);
-        Story.of(shrunk.get()).forEach(console::print);
+        RunNarrative.of(shrunk.get()).forEach(console::print);
         console.print("");
         console.print("Run the smallest again:");
         console.print("maelstrom replay " + ReplayCommand.quoted(report.folder().path()));
@@ -61,7 +61,7 @@ final class ShrinkRunner {
 
     private void progress(Script smallest, int runs) {
         if (System.nanoTime() >= nextProgressNanos) {
-            console.progress("shrinking: " + Story.size(smallest) + " are left after " + runs + " runs");
+            console.progress("shrinking: " + RunNarrative.size(smallest) + " are left after " + runs + " runs");
             nextProgressNanos = System.nanoTime() + console.progressEveryNanos();
         }
     }

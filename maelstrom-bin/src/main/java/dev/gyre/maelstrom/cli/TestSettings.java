@@ -2,8 +2,8 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.result.Availability;
+import dev.gyre.maelstrom.shrink.RunToShrink;
 import dev.gyre.maelstrom.shrink.Script;
-import dev.gyre.maelstrom.shrink.Subject;
 import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.workload.Workloads;
 import java.nio.file.Path;
@@ -45,8 +45,8 @@ record TestSettings(
     }
 
     /** The test as a simulation. */
-    Subject subject(Program<?, ?> program) {
-        return new Subject(plan, workload, options, program, availability);
+    RunToShrink subject(Program<?, ?> program) {
+        return new RunToShrink(plan, workload, options, program, availability);
     }
 
     /** Where nodes run: in a folder that is not theirs, as under Maelstrom. */

@@ -7,7 +7,7 @@ import dev.gyre.core.simulation.Reduction;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.journal.JournalEntry;
 import dev.gyre.maelstrom.nemesis.Strike;
-import dev.gyre.maelstrom.shrink.Subject.Outcome;
+import dev.gyre.maelstrom.shrink.RunToShrink.Outcome;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,15 +26,15 @@ public final class Shrinker {
     /** Pauses that mean nothing become this long: long enough that messages between nodes arrive in most runs. */
     private static final long PAUSE_NANOS = 1_000_000;
 
-    private final Subject subject;
-    private final Reason reason;
+    private final RunToShrink subject;
+    private final FailureSignature reason;
     private final BiConsumer<Script, Integer> progress;
     /** Scripts whose runs do not fail for this reason. */
     private final Set<Script> useless = new HashSet<>();
 
     private int runs;
 
-    private Shrinker(Subject subject, Reason reason, BiConsumer<Script, Integer> progress) {
+    private Shrinker(RunToShrink subject, FailureSignature reason, BiConsumer<Script, Integer> progress) {
         this.subject = subject;
         this.reason = reason;
         this.progress = progress;
@@ -58,9 +58,9 @@ public final class Shrinker {
      * @return empty if the run does not fail, or not when it is repeated from its script: then it is not deterministic
      */
     public static Optional<Shrunk> shrink(
-            Subject subject, Optional<Script> from, BiConsumer<Script, Integer> progress) {
+            RunToShrink subject, Optional<Script> from, BiConsumer<Script, Integer> progress) {
         var before = subject.run(from);
-        var reason = Reason.of(before.results());
+        var reason = FailureSignature.of(before.results());
         if (reason.isEmpty()) {
             return Optional.empty();
         }
@@ -113,7 +113,7 @@ public final class Shrinker {
         runs++;
         progress.accept(smallest, runs);
         var outcome = subject.run(Optional.of(attempt));
-        boolean fails = Reason.of(outcome.results()).equals(Optional.of(reason));
+        boolean fails = FailureSignature.of(outcome.results()).equals(Optional.of(reason));
         if (!fails) {
             useless.add(attempt);
         }

@@ -1,10 +1,10 @@
 package dev.gyre.maelstrom.mutants;
 
+import dev.gyre.maelstrom.shrink.RunNarrative;
+import dev.gyre.maelstrom.shrink.RunToShrink;
 import dev.gyre.maelstrom.shrink.ScriptFile;
 import dev.gyre.maelstrom.shrink.Shrinker;
 import dev.gyre.maelstrom.shrink.Shrinker.Shrunk;
-import dev.gyre.maelstrom.shrink.Story;
-import dev.gyre.maelstrom.shrink.Subject;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +73,7 @@ public final class ShrinkBenchmark {
                     seconds,
                     one.replays ? "yes" : "no");
             if (tells) {
-                System.out.println("\n" + String.join("\n", Story.of(one.shrunk)) + "\n");
+                System.out.println("\n" + String.join("\n", RunNarrative.of(one.shrunk)) + "\n");
             }
             shares.add(one.share());
             small += one.share() <= SHARE_MAX && seconds < SECONDS_MAX ? 1 : 0;
@@ -91,7 +91,7 @@ public final class ShrinkBenchmark {
     /** Finds a mutant, and makes its run smaller. */
     static Case shrink(Mutant mutant) {
         int seeds = Hunt.of(mutant, 1, SEEDS_MAX).seeds().orElseThrow();
-        Subject subject = Bed.subject(mutant.workload(), mutant.program(), seeds);
+        RunToShrink subject = Bed.subject(mutant.workload(), mutant.program(), seeds);
         var shrunk =
                 Shrinker.shrink(subject, Optional.empty(), (script, runs) -> {}).orElseThrow();
         var stored = ScriptFile.read(ScriptFile.write(shrunk.after().script()));

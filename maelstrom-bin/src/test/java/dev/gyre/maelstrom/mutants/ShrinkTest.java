@@ -2,7 +2,7 @@ package dev.gyre.maelstrom.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.maelstrom.shrink.Story;
+import dev.gyre.maelstrom.shrink.RunNarrative;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,7 +22,7 @@ class ShrinkTest {
 
         var one = ShrinkBenchmark.shrink(mutant);
 
-        var story = Story.of(one.shrunk());
+        var story = RunNarrative.of(one.shrunk());
         assertThat(one.share()).as(String.join("\n", story)).isLessThan(0.1);
         assertThat(one.replays()).isTrue();
         assertThat(story).anyMatch(line -> line.contains("►")).hasSizeLessThan(50);

@@ -93,13 +93,14 @@ class WorkloadsTest {
     /** {@code maelstrom doc} is made of it. */
     @Test
     void theProtocolOfEachWorkloadIsKnown() {
-        assertThat(Protocol.of("broadcast").sequencedKeySet()).containsExactly("broadcast", "read", "topology");
-        assertThat(Protocol.of("kafka").sequencedKeySet())
+        assertThat(ProtocolDescription.of("broadcast").sequencedKeySet())
+                .containsExactly("broadcast", "read", "topology");
+        assertThat(ProtocolDescription.of("kafka").sequencedKeySet())
                 .containsExactly("commit_offsets", "list_committed_offsets", "poll", "send");
-        assertThat(Protocol.of("echo").firstEntry().getValue().reply())
+        assertThat(ProtocolDescription.of("echo").firstEntry().getValue().reply())
                 .isEqualTo("{\"type\": \"echo_ok\", \"in_reply_to\": …, \"echo\": any value}");
         assertThat(Workloads.names())
-                .allSatisfy(name -> assertThat(Protocol.of(name))
+                .allSatisfy(name -> assertThat(ProtocolDescription.of(name))
                         .isNotEmpty()
                         .allSatisfy((type, rpc) -> assertThat(rpc.reply()).contains("\"type\": \"" + type + "_ok\"")));
     }

@@ -140,7 +140,7 @@ final class AlignedWindowState extends WindowOperator.Timed {
     }
 
     /** @param areStates whether accumulators are of a type that the user chose */
-    void show(ClassSamples keys, ClassSamples states, boolean areStates) {
+    void show(SamplePerClass keys, SamplePerClass states, boolean areStates) {
         for (var pane : panes) {
             if (areStates) {
                 pane.table.show(keys, states);

@@ -95,7 +95,7 @@ public final class AlignedWindows extends WindowOperator<AlignedWindowState> imp
     }
 
     @Override
-    protected void show(AlignedWindowState state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(AlignedWindowState state, SamplePerClass ofKeys, SamplePerClass ofStates) {
         state.show(ofKeys, ofStates, true);
     }
 

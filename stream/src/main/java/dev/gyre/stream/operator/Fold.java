@@ -90,7 +90,7 @@ public final class Fold extends KeyedStateOperator<StateTable> {
     }
 
     @Override
-    protected void show(StateTable state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(StateTable state, SamplePerClass ofKeys, SamplePerClass ofStates) {
         state.show(ofKeys, ofStates);
     }
 

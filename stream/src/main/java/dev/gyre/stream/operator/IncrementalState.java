@@ -15,7 +15,7 @@ interface IncrementalState {
     void writeChanges(ValueWriter out);
 
     /** Shows the keys that have changed, and their values. */
-    void showChanges(ClassSamples ofKeys, ClassSamples ofStates);
+    void showChanges(SamplePerClass ofKeys, SamplePerClass ofStates);
 
     /**
      * Notes that the state, or a {@linkplain KeyedStateOperator#freeze frozen} copy of it, was written whole.

@@ -55,7 +55,7 @@ public final class IntervalJoin extends JoinOperator<IntervalJoinState> {
     }
 
     @Override
-    protected void show(IntervalJoinState state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(IntervalJoinState state, SamplePerClass ofKeys, SamplePerClass ofStates) {
         state.show(ofKeys);
     }
 

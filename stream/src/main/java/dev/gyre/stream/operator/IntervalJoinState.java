@@ -101,7 +101,7 @@ final class IntervalJoinState extends WindowOperator.Timed {
         return Math.min(left, right);
     }
 
-    void show(ClassSamples keys) {
+    void show(SamplePerClass keys) {
         byKey.showKeys(keys);
     }
 

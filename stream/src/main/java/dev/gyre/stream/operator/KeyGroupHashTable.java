@@ -292,13 +292,13 @@ final class KeyGroupHashTable implements StateTable, IncrementalState {
     }
 
     @Override
-    public void show(ClassSamples ofKeys, ClassSamples ofStates) {
+    public void show(SamplePerClass ofKeys, SamplePerClass ofStates) {
         showKeys(ofKeys);
         forEach((key, value) -> ofStates.see(value));
     }
 
     /** Shows all keys, or one where all are numbers. */
-    void showKeys(ClassSamples ofKeys) {
+    void showKeys(SamplePerClass ofKeys) {
         if (!hasObjects && size > 0) {
             ofKeys.see(0L);
         }
@@ -351,7 +351,7 @@ final class KeyGroupHashTable implements StateTable, IncrementalState {
     }
 
     @Override
-    public void showChanges(ClassSamples ofKeys, ClassSamples ofStates) {
+    public void showChanges(SamplePerClass ofKeys, SamplePerClass ofStates) {
         forEachChange((key, value) -> {
             ofKeys.see(key);
             ofStates.see(value);

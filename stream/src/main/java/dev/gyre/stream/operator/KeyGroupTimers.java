@@ -174,7 +174,7 @@ final class KeyGroupTimers extends WindowOperator.Timed {
         settle(entry);
     }
 
-    void show(ClassSamples keys, ClassSamples states) {
+    void show(SamplePerClass keys, SamplePerClass states) {
         byKey.showKeys(keys);
         byKey.forEach((key, entry) -> {
             if (((Entry) entry).state != null) {

@@ -41,14 +41,14 @@ public abstract class KeyedStateOperator<G> extends Operator {
     private final @Nullable Object[] frozen;
 
     private final int shift;
-    private @Nullable GroupStateWriter taker;
+    private @Nullable KeyGroupStateWriter taker;
     private @Nullable BitSet untaken;
     private int nextUntaken;
 
     /** Of what was restored, and of what was written since. */
-    private final ClassSamples keys = new ClassSamples();
+    private final SamplePerClass keys = new SamplePerClass();
 
-    private final ClassSamples states = new ClassSamples();
+    private final SamplePerClass states = new SamplePerClass();
     /** Of what was restored, when another program may have written it. */
     private @Nullable Expected expected;
     /** Whether the first key is still to come, which is to be as expected. */
@@ -103,7 +103,7 @@ public abstract class KeyedStateOperator<G> extends Operator {
     }
 
     /** Shows the keys of a state that is not empty, and what is kept of each, as far as it is of a type that the user chose. */
-    protected void show(G state, ClassSamples ofKeys, ClassSamples ofStates) {}
+    protected void show(G state, SamplePerClass ofKeys, SamplePerClass ofStates) {}
 
     /** What a key begins with, if that is known before there is a record. */
     protected Optional<Object> first() {
@@ -174,7 +174,7 @@ public abstract class KeyedStateOperator<G> extends Operator {
      * A barrier passes: the state as it is now belongs to a snapshot. Groups are taken down later, by {@link #takeSome}; one that is changed before is {@linkplain #freeze
      * frozen}, or taken down at once: so records flow on, whatever the size of the state.
      */
-    public final void beginTaking(GroupStateWriter newTaker) {
+    public final void beginTaking(KeyGroupStateWriter newTaker) {
         taker = newTaker;
         nextUntaken = 0;
         var all = new BitSet(groups.length);
@@ -247,7 +247,7 @@ public abstract class KeyedStateOperator<G> extends Operator {
     }
 
     /** Writes a group: only its changes, where these are few and the taker has the rest. */
-    private void write(int group, G state, GroupStateWriter to) {
+    private void write(int group, G state, KeyGroupStateWriter to) {
         if (state instanceof IncrementalState changing && followed.get(group) && changing.hasFewChanges()) {
             var changes = to.beginChanges(name, group);
             if (changes.isPresent()) {
@@ -349,15 +349,15 @@ public abstract class KeyedStateOperator<G> extends Operator {
 
     /** Of what types its state is, as far as it was restored here or written. */
     public final StateTypes types(Types types) {
-        var first = new ClassSamples();
+        var first = new SamplePerClass();
         first(types).ifPresent(first::see);
         return new StateTypes(keys.names(types), states.names(types), first.names(types));
     }
 
     /** Of what types a group in a snapshot is; it is not kept. */
     public final StateTypes typesOf(ValueReader in, Types types) {
-        var ofKeys = new ClassSamples();
-        var ofStates = new ClassSamples();
+        var ofKeys = new SamplePerClass();
+        var ofStates = new SamplePerClass();
         show(read(in), ofKeys, ofStates);
         return new StateTypes(ofKeys.names(types), ofStates.names(types), Collections.emptySortedSet());
     }

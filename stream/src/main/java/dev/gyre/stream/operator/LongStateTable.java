@@ -170,7 +170,7 @@ final class LongStateTable implements StateTable {
     }
 
     @Override
-    public void show(ClassSamples keys, ClassSamples states) {
+    public void show(SamplePerClass keys, SamplePerClass states) {
         if (size() > 0) {
             keys.see(0L);
             states.see(0L);

@@ -84,7 +84,7 @@ public final class NumberFold extends KeyedStateOperator<LongStateTable> {
     }
 
     @Override
-    protected void show(LongStateTable state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(LongStateTable state, SamplePerClass ofKeys, SamplePerClass ofStates) {
         state.show(ofKeys, ofStates);
     }
 

@@ -182,7 +182,7 @@ final class SessionWindowState extends WindowOperator.Timed {
         before.next = session.next;
     }
 
-    void show(ClassSamples keys, ClassSamples states) {
+    void show(SamplePerClass keys, SamplePerClass states) {
         byKey.showKeys(keys);
         byKey.forEach((key, first) -> states.see(((Session) first).accumulator));
     }

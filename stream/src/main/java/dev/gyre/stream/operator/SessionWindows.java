@@ -66,7 +66,7 @@ public final class SessionWindows extends WindowOperator<SessionWindowState> imp
     }
 
     @Override
-    protected void show(SessionWindowState state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(SessionWindowState state, SamplePerClass ofKeys, SamplePerClass ofStates) {
         state.show(ofKeys, ofStates);
     }
 

@@ -30,7 +30,7 @@ sealed interface StateTable permits KeyGroupHashTable, LongStateTable {
     default void reserve(int count) {}
 
     /** Shows all keys and their values, or at least one of each class. */
-    void show(ClassSamples keys, ClassSamples states);
+    void show(SamplePerClass keys, SamplePerClass states);
 
     /** Writes how many keys there are, and each with its value. */
     void write(ValueWriter out);

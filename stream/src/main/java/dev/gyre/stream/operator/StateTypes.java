@@ -61,7 +61,7 @@ public record StateTypes(SortedSet<String> keys, SortedSet<String> states, Sorte
     /** Whether a value could have been there: it is of one of the types, or has a type of the user's in common with one. */
     private static boolean fits(SortedSet<String> names, Object value, Types types) {
         return names.isEmpty()
-                || names.contains(ClassSamples.name(value, types))
+                || names.contains(SamplePerClass.name(value, types))
                 || names.stream().anyMatch(name -> types.areAkin(name, value));
     }
 
@@ -73,7 +73,7 @@ public record StateTypes(SortedSet<String> keys, SortedSet<String> states, Sorte
     void checkKey(String operator, Object key, Types types) {
         if (!fits(keys, key, types)) {
             throw other(
-                    operator, "has keys of type " + ClassSamples.name(key, types), "by keys of type " + names(keys));
+                    operator, "has keys of type " + SamplePerClass.name(key, types), "by keys of type " + names(keys));
         }
     }
 
@@ -86,7 +86,7 @@ public record StateTypes(SortedSet<String> keys, SortedSet<String> states, Sorte
         if (!fits(first, value, types) && !fits(states, value, types)) {
             throw other(
                     operator,
-                    "begins with a state of type " + ClassSamples.name(value, types),
+                    "begins with a state of type " + SamplePerClass.name(value, types),
                     "of type " + names(states.isEmpty() ? first : states));
         }
     }
@@ -96,7 +96,7 @@ public record StateTypes(SortedSet<String> keys, SortedSet<String> states, Sorte
      *
      * @return absent when it was not
      */
-    Optional<PermanentFailure> explain(String operator, ClassCastException failure, ClassSamples restored) {
+    Optional<PermanentFailure> explain(String operator, ClassCastException failure, SamplePerClass restored) {
         var text = String.valueOf(failure.getMessage());
         return restored.isOfOne(text)
                 ? Optional.of(new PermanentFailure(

@@ -78,7 +78,7 @@ public final class Stateful extends KeyedStateOperator<KeyGroupHashTable> implem
     }
 
     @Override
-    protected void show(KeyGroupHashTable state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(KeyGroupHashTable state, SamplePerClass ofKeys, SamplePerClass ofStates) {
         state.show(ofKeys, ofStates);
     }
 

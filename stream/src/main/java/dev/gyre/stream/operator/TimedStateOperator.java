@@ -118,7 +118,7 @@ public final class TimedStateOperator extends WindowOperator<KeyGroupTimers>
     }
 
     @Override
-    protected void show(KeyGroupTimers state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(KeyGroupTimers state, SamplePerClass ofKeys, SamplePerClass ofStates) {
         state.show(ofKeys, ofStates);
     }
 

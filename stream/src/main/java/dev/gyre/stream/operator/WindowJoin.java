@@ -64,7 +64,7 @@ public final class WindowJoin extends JoinOperator<AlignedWindowState> implement
     }
 
     @Override
-    protected void show(AlignedWindowState state, ClassSamples ofKeys, ClassSamples ofStates) {
+    protected void show(AlignedWindowState state, SamplePerClass ofKeys, SamplePerClass ofStates) {
         state.show(ofKeys, ofStates, false);
     }
 

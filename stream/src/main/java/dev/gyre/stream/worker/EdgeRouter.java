@@ -57,7 +57,7 @@ final class EdgeRouter implements ItemTransport {
 
     /** The host has rare branches, such as that of two senders at one inbox. Inlined, each would have a whole stage compiled again. */
     private void send(int worker, Frame frame) {
-        InliningBarrier.run(() -> port.send(worker, frame));
+        NonInlinedCall.run(() -> port.send(worker, frame));
     }
 
     /** Something has come by an edge. */

@@ -143,7 +143,7 @@ final class ExchangeStage {
             if (item instanceof Records records) {
                 take(records, clock);
             } else {
-                InliningBarrier.run(() -> take(item, clock));
+                NonInlinedCall.run(() -> take(item, clock));
             }
         } catch (InvariantViolation e) {
             throw e;
@@ -170,7 +170,7 @@ final class ExchangeStage {
             CollisionWarning.at(keyed);
         }
         long before = clock.getAsLong();
-        InliningBarrier.run(() -> feeders[intake.edge()].feed(records, done, done + some));
+        NonInlinedCall.run(() -> feeders[intake.edge()].feed(records, done, done + some));
         long after = clock.getAsLong();
         pace.took(some, after - before);
         inFlight.took(some, before, after);

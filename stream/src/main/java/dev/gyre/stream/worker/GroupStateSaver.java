@@ -4,7 +4,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueWriter;
-import dev.gyre.stream.operator.GroupStateWriter;
+import dev.gyre.stream.operator.KeyGroupStateWriter;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -55,7 +55,7 @@ final class GroupStateSaver {
         before.keySet().forEach(empty -> store.remove(operator.name(), empty));
     }
 
-    private final class Saving implements GroupStateWriter {
+    private final class Saving implements KeyGroupStateWriter {
         private final HostedStage.GroupStore store;
         private final SortedMap<Integer, Integer> before;
         /** The groups that the store has from now on. */

@@ -4,7 +4,7 @@ import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.operator.GroupStateWriter;
+import dev.gyre.stream.operator.KeyGroupStateWriter;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SnapshotPartWriter;
@@ -21,7 +21,7 @@ import java.util.function.BooleanSupplier;
  * A worker's part of a snapshot, while it is taken down. Stages are added as the barrier passes them; their groups are written in small portions between
  * records, so that the stream flows on.
  */
-final class OngoingSnapshot implements GroupStateWriter {
+final class OngoingSnapshot implements KeyGroupStateWriter {
     private final long snapshot;
     private final String object;
     private final int portionBytes;

@@ -129,7 +129,7 @@ final class PartitionReaders {
     private void poll(Open next, long nowNanos, int max) {
         news.accept(new PartitionEvent.Turn(next.name, nowNanos));
         hadMore = false;
-        switch (InliningBarrier.get(() -> next.partition.poll(output, max))) {
+        switch (NonInlinedCall.get(() -> next.partition.poll(output, max))) {
             case Polled.More more -> hadMore = true;
             case Polled.Later(var waitNanos) -> next.wakeAt = nowNanos + Math.max(1, waitNanos);
             case Polled.Finished over -> {

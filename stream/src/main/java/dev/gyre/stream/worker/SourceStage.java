@@ -112,7 +112,7 @@ final class SourceStage {
         boolean hasRead = !isHeld && chain.isReady() && partitions.poll(nowNanos, asked);
         if (hasRead) {
             pace.took(partitions.hadMore() ? asked : 1, clock.getAsLong() - before);
-            InliningBarrier.run(head::pause);
+            NonInlinedCall.run(head::pause);
             most = chain.mostAfter(partitions.hadMore() ? asked : 0);
         }
         hadNoRoom = !chain.isReady();

@@ -149,17 +149,17 @@ public final class Worker {
         // Where functions are slow a turn has one round: then one of so many turns reads.
         boolean reads = turns % ROUNDS_A_READ == 0;
         for (int round = 1; goesOn && !isLate && round <= ROUNDS_A_TURN && !snapshots.isFresh(); round++) {
-            goesOn = InliningBarrier.get(() -> stages.take(clock));
+            goesOn = NonInlinedCall.get(() -> stages.take(clock));
             isLate = goesOn && clock.getAsLong() - nowNanos > TURN_NANOS;
             if (!goesOn || round % ROUNDS_A_READ == 0 || (isLate && reads)) {
-                goesOn |= InliningBarrier.get(() -> stages.read(nowNanos, clock));
+                goesOn |= NonInlinedCall.get(() -> stages.read(nowNanos, clock));
                 isLate = clock.getAsLong() - nowNanos > TURN_NANOS;
             }
             any |= goesOn;
         }
         turns++;
         boolean flushes = !goesOn || isLate || turns % TURNS_A_FLUSH == 0;
-        InliningBarrier.run(() -> stages.endTurn(flushes));
+        NonInlinedCall.run(() -> stages.endTurn(flushes));
         any |= snapshots.advance(goesOn, isLate ? TURN_NANOS : 0, clock);
         rescaling.advance();
         hasArrived = stages.haveArrived();

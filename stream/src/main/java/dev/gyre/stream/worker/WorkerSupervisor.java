@@ -101,7 +101,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
         guarded(() -> {
             long now = node.nowNanos();
-            boolean isBusy = InliningBarrier.get(() -> here.step(now, node::nowNanos));
+            boolean isBusy = NonInlinedCall.get(() -> here.step(now, node::nowNanos));
             if (isBusy) {
                 goOn();
             } else {

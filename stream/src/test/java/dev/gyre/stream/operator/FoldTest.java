@@ -40,7 +40,7 @@ class FoldTest {
     }
 
     /** Takes all groups down. */
-    private static final class Taken implements GroupStateWriter {
+    private static final class Taken implements KeyGroupStateWriter {
         final TreeMap<Integer, BytesOut> groups = new TreeMap<>();
 
         @Override

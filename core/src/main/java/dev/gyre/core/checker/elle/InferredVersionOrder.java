@@ -1,6 +1,6 @@
 package dev.gyre.core.checker.elle;
 
-import dev.gyre.core.checker.elle.RegisterVersions.Access;
+import dev.gyre.core.checker.elle.RegisterAccessIndex.Access;
 import dev.gyre.core.checker.elle.graph.Cycle;
 import dev.gyre.core.checker.elle.graph.CycleFinder;
 import dev.gyre.core.checker.elle.graph.CycleKind.Order;
@@ -39,7 +39,7 @@ final class InferredVersionOrder {
     static final Reason FIRST = new Reason(Evidence.INITIAL, -1, -1);
 
     private final TransactionsByOutcome<RegisterOp> transactions;
-    private final RegisterVersions versions;
+    private final RegisterAccessIndex versions;
     private final AnomalyCollector findings;
     private final int pairsMax;
     private final Map<Pair, Reason> pairs = new LinkedHashMap<>();
@@ -48,7 +48,7 @@ final class InferredVersionOrder {
 
     InferredVersionOrder(
             TransactionsByOutcome<RegisterOp> transactions,
-            RegisterVersions versions,
+            RegisterAccessIndex versions,
             AnomalyCollector findings,
             int pairsMax) {
         this.transactions = transactions;
@@ -116,7 +116,7 @@ final class InferredVersionOrder {
     private void inferWritesFollowReads() {
         for (int t = 0; t < transactions.size(); t++) {
             for (var access : versions.accesses(t)) {
-                if (access.read() != RegisterVersions.NONE && access.write() != RegisterVersions.NONE) {
+                if (access.read() != RegisterAccessIndex.NONE && access.write() != RegisterAccessIndex.NONE) {
                     propose(access.read(), access.write(), new Reason(Evidence.WRITES_FOLLOW_READS, t, t));
                 }
             }

@@ -11,12 +11,12 @@ import java.util.Set;
 /** Looks for the anomalies of register histories that are no cycles, in one pass. */
 final class RegisterAnomalyScan {
     private final TransactionsByOutcome<RegisterOp> transactions;
-    private final RegisterVersions versions;
+    private final RegisterAccessIndex versions;
     private final AnomalyCollector findings;
     private final Map<Integer, Integer> updaters = new HashMap<>();
 
     RegisterAnomalyScan(
-            TransactionsByOutcome<RegisterOp> transactions, RegisterVersions versions, AnomalyCollector findings) {
+            TransactionsByOutcome<RegisterOp> transactions, RegisterAccessIndex versions, AnomalyCollector findings) {
         this.transactions = transactions;
         this.versions = versions;
         this.findings = findings;
@@ -106,8 +106,8 @@ final class RegisterAnomalyScan {
     private void findLostUpdates(int t) {
         for (var access : versions.accesses(t)) {
             int read = access.read();
-            if (read == RegisterVersions.NONE
-                    || access.write() == RegisterVersions.NONE
+            if (read == RegisterAccessIndex.NONE
+                    || access.write() == RegisterAccessIndex.NONE
                     || versions.writer(read) == t) {
                 continue;
             }

@@ -13,13 +13,13 @@ import dev.gyre.core.checker.elle.graph.Step;
  */
 final class RegisterDependencies {
     private final TransactionsByOutcome<RegisterOp> transactions;
-    private final RegisterVersions versions;
+    private final RegisterAccessIndex versions;
     private final InferredVersionOrder order;
     private final DependencyGraph.Builder graph;
 
     RegisterDependencies(
             TransactionsByOutcome<RegisterOp> transactions,
-            RegisterVersions versions,
+            RegisterAccessIndex versions,
             InferredVersionOrder order,
             DependencyGraph.Builder graph) {
         this.transactions = transactions;

@@ -57,7 +57,7 @@ public final class RwRegisterChecker {
         var transactions = new TransactionsByOutcome<>(history, RwRegisterChecker::answers);
         var verdict = new VerdictBuilder<>(models, transactions, findings, TransactionText::of)
                 .tolerating(AnomalyType.UNWRITTEN_READ);
-        var versions = new RegisterVersions(transactions);
+        var versions = new RegisterAccessIndex(transactions);
         if (versions.repeated().isPresent()) {
             return verdict.unknown(
                     "Cannot judge: " + versions.repeated().get() + ", so nobody can tell which transaction wrote it.");

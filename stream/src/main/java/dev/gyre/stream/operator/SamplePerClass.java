@@ -8,12 +8,12 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** One value of each class among those that were shown: mostly one. For one thread. */
-public final class ClassSamples {
+public final class SamplePerClass {
     private Class<?> last = Void.class;
     private final List<Object> all = new ArrayList<>();
 
     /** None yet. */
-    public ClassSamples() {}
+    public SamplePerClass() {}
 
     /** Looks at the class of a value, which mostly is that of the one before. */
     public void see(Object value) {

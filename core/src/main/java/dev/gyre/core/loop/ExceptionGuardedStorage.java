@@ -11,7 +11,7 @@ import java.util.List;
  * The host's storage as a part of a node sees it: what a callback of a sync throws is answered to the request that was at hand
  * when the sync was asked for, as with calls.
  */
-record LoopStorage(NodeLoop node, Storage host) implements Storage {
+record ExceptionGuardedStorage(NodeLoop node, Storage host) implements Storage {
     @Override
     public List<String> list() {
         return host.list();

@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param program what the nodes run
  * @param availability how many operations must be served; empty for no demand
  */
-public record Subject(
+public record RunToShrink(
         RunPlan plan,
         String workload,
         Workloads.Settings options,

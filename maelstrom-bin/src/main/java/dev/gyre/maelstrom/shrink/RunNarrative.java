@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Tells what happened in a small run: a line for each fault and each operation, in order of time; the verdict; the messages that matter. */
-public final class Story {
+public final class RunNarrative {
     /** A run that was made smaller has fewer; what a person reads at a glance. */
     private static final int LINES_MAX = 16;
 
@@ -27,7 +27,7 @@ public final class Story {
      */
     private record Line(long atNanos, int operation, String text) {}
 
-    private Story(Script script, List<HistoryEvent> events) {
+    private RunNarrative(Script script, List<HistoryEvent> events) {
         this.script = script;
         this.events = events;
     }
@@ -37,7 +37,7 @@ public final class Story {
         var script = shrunk.after().script();
         var events = shrunk.after().run().events();
         var verdict = shrunk.after().results().sentences().getFirst();
-        var story = new Story(script, events);
+        var story = new RunNarrative(script, events);
         story.tell();
         var told = new ArrayList<String>();
         told.add("Shrunk from " + size(shrunk.before().script()) + " to " + size(script) + ":");

@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** The network as one protocol sees it. Neighbours are a matter of each part: those of one do not change another's. */
-final class EndpointNetwork<M> implements Network<M> {
+final class HostedServiceNetwork<M> implements Network<M> {
     private final NodeLoop node;
     private final PayloadTypes<M> types;
     private List<String> neighbours;
 
-    EndpointNetwork(NodeLoop node, PayloadTypes<M> types) {
+    HostedServiceNetwork(NodeLoop node, PayloadTypes<M> types) {
         this.node = node;
         this.types = types;
         // Not by a topology: the node may stand beside the cluster, as a service does.

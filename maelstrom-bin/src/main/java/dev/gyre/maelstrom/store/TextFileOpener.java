@@ -12,10 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Opens texts as other programs leave them: in UTF-8 or UTF-16, with a byte-order mark or without one. */
-public final class TextFile {
+public final class TextFileOpener {
     private static final int MARK_BYTES = 3;
 
-    private TextFile() {}
+    private TextFileOpener() {}
 
     /** Opens a file. Reading it throws a {@link java.nio.charset.CharacterCodingException} where it is no text. */
     public static BufferedReader open(Path file) throws IOException {

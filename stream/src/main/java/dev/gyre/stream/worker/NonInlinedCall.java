@@ -8,8 +8,8 @@ import java.util.function.Supplier;
  *
  * <p>A volatile read hides the class of the lambda, and the profile does not tell it either: each call site here sees several, each about once a batch.
  */
-final class InliningBarrier {
-    private InliningBarrier() {}
+final class NonInlinedCall {
+    private NonInlinedCall() {}
 
     static <T> T get(Supplier<T> call) {
         return new AtomicReference<>(call).get().get();

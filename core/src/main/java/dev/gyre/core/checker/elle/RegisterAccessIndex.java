@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * The versions of registers: the initial one of each, and one for each write. A value that nobody wrote is taken for the initial
  * one: many nodes answer 0 for a register without a value.
  */
-final class RegisterVersions {
+final class RegisterAccessIndex {
     /** Says that there is no such version or transaction. */
     static final int NONE = -1;
 
@@ -49,7 +49,7 @@ final class RegisterVersions {
     private Optional<String> repeated = Optional.empty();
 
     /** Reads the writes of all transactions, then what was read. */
-    RegisterVersions(TransactionsByOutcome<RegisterOp> transactions) {
+    RegisterAccessIndex(TransactionsByOutcome<RegisterOp> transactions) {
         this.transactions = transactions;
         for (int t = 0; t < transactions.size(); t++) {
             addWrites(transactions.request(t), t);

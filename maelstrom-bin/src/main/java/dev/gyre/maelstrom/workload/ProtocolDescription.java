@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /** The requests of a workload and the shapes of their replies, found out by asking and answering badly: so they are what runs use. */
-public final class Protocol {
+public final class ProtocolDescription {
     /** So many operations have all kinds of requests among them. */
     private static final int DRAWN = 1_000;
 
@@ -26,12 +26,12 @@ public final class Protocol {
      */
     public record Rpc(ObjectNode request, String reply) {}
 
-    private Protocol() {}
+    private ProtocolDescription() {}
 
     /** The requests of a workload, by their types. */
     public static SequencedMap<String, Rpc> of(String workload) {
         var settings = new Workloads.Settings(List.of("n1", "n2", "n3"), Topology.LINE);
-        var protocol = new Protocol();
+        var protocol = new ProtocolDescription();
         protocol.explore(Workloads.create(workload, settings).orElseThrow());
         return protocol.rpcs;
     }

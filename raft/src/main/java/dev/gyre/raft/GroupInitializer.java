@@ -10,15 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A group at one node begins with what its log holds, and tells people if that is less than it was. */
-final class GroupStart {
-    private static final Logger log = LoggerFactory.getLogger(GroupStart.class);
+final class GroupInitializer {
+    private static final Logger log = LoggerFactory.getLogger(GroupInitializer.class);
 
     private final String label;
     private @Nullable DamageGauges gauges;
     private boolean isLacking;
 
     /** @param label who this is, for the log */
-    GroupStart(String label) {
+    GroupInitializer(String label) {
         this.label = label;
     }
 

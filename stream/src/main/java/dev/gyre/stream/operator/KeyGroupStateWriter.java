@@ -4,7 +4,7 @@ import dev.gyre.stream.codec.ValueWriter;
 import java.util.Optional;
 
 /** Takes down the state of groups for a snapshot. */
-public interface GroupStateWriter {
+public interface KeyGroupStateWriter {
     /** A group has not changed since it was taken down last. Whether that is enough: else it is written again. */
     boolean refer(String operator, int group);
 

@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Lines in, and the one writer of the output stream. For the node's thread. */
-final class StdioPort implements Transport {
+final class StdioTransport implements Transport {
     /** Output beyond this is written although more input waits: it bounds memory. */
     private static final int FLUSH_BYTES = 1 << 16;
 
     /** Output is written at least so often although more input waits: who is busy for long must not seem dead. */
     private static final long FLUSH_NANOS = 1_000_000;
 
-    private static final Logger log = LoggerFactory.getLogger(StdioPort.class);
+    private static final Logger log = LoggerFactory.getLogger(StdioTransport.class);
 
     private final OutputStream out;
     private final StdioInbox inbox;
@@ -40,7 +40,7 @@ final class StdioPort implements Transport {
     private boolean isStarting;
     private @Nullable IOException failure;
 
-    StdioPort(OutputStream out, StdioInbox inbox) {
+    StdioTransport(OutputStream out, StdioInbox inbox) {
         this.out = out;
         this.inbox = inbox;
     }

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Passes messages by reference, from one life of a node into the inboxes of others. For the node's thread. */
-final class LocalPort implements Transport {
+final class LocalTransport implements Transport {
     /** The numbers of a life's requests begin this far from those of the life before. */
     private static final long MESSAGES_A_LIFE = 1L << 32;
 
@@ -19,7 +19,7 @@ final class LocalPort implements Transport {
     private final boolean syncsInline;
     private final PendingWakeUps sleepers = new PendingWakeUps();
 
-    LocalPort(LocalNode.Identity identity, LocalNode.World world, Inbox<LocalMessage> inbox) {
+    LocalTransport(LocalNode.Identity identity, LocalNode.World world, Inbox<LocalMessage> inbox) {
         this.identity = identity;
         this.world = world;
         this.inbox = inbox;

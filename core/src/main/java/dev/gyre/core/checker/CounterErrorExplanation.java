@@ -13,7 +13,7 @@ import java.util.function.LongPredicate;
  * @param adds the operations concerned; none when no few adds explain it
  * @param sentence what is wrong with the total, to be put behind what it is
  */
-record WrongTotalExplanation(String anomaly, List<Operation<CounterInput, CounterOutput>> adds, String sentence) {
+record CounterErrorExplanation(String anomaly, List<Operation<CounterInput, CounterOutput>> adds, String sentence) {
     /** Sets of so many adds are all tried: 65,536 of them. Of more adds, each is tried alone. */
     private static final int SETS_MAX = 16;
 
@@ -28,7 +28,7 @@ record WrongTotalExplanation(String anomaly, List<Operation<CounterInput, Counte
      * @param optional those that may
      * @param failed those that must not
      */
-    static WrongTotalExplanation of(
+    static CounterErrorExplanation of(
             long value,
             boolean isFinal,
             PossibleSums acceptable,
@@ -45,7 +45,7 @@ record WrongTotalExplanation(String anomaly, List<Operation<CounterInput, Counte
         var undone = fewest(failed, sum -> fits.test(value - sum));
         int least = Math.min(size(missing), Math.min(size(twice), size(undone)));
         if (least == Integer.MAX_VALUE) {
-            return new WrongTotalExplanation(
+            return new CounterErrorExplanation(
                     "invented-value",
                     List.of(),
                     "no adds sum up to that: the acceptable value nearest to it is " + acceptable.nearest(value)
@@ -71,7 +71,7 @@ record WrongTotalExplanation(String anomaly, List<Operation<CounterInput, Counte
         return adds.map(List::size).orElse(Integer.MAX_VALUE);
     }
 
-    private static WrongTotalExplanation named(
+    private static CounterErrorExplanation named(
             String anomaly, Optional<List<Operation<CounterInput, CounterOutput>>> found, String does, String how) {
         var adds = found.orElseThrow();
         var names = new ArrayList<String>();
@@ -81,7 +81,7 @@ record WrongTotalExplanation(String anomaly, List<Operation<CounterInput, Counte
         if (adds.size() > NAMED_MAX) {
             names.add(ReportPhrases.count(adds.size() - NAMED_MAX, "more add", "more adds"));
         }
-        return new WrongTotalExplanation(
+        return new CounterErrorExplanation(
                 anomaly, adds, does + String.join(" and ", names) + how + " (" + anomaly + ").");
     }
 
@@ -106,7 +106,7 @@ record WrongTotalExplanation(String anomaly, List<Operation<CounterInput, Counte
 
     private static long sum(List<Operation<CounterInput, CounterOutput>> adds, int set) {
         return members(adds, set).stream()
-                .mapToLong(WrongTotalExplanation::delta)
+                .mapToLong(CounterErrorExplanation::delta)
                 .sum();
     }
 

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * @param text the name of the anomaly, if the verdict has one, such as {@code lost-add}; otherwise the beginning of its sentence, such as
  *     {@code Element # is lost}
  */
-public record Reason(String text) {
+public record FailureSignature(String text) {
     /** Checkers name an anomaly in parentheses. */
     private static final Pattern ANOMALY = Pattern.compile("\\(([A-Za-z][\\w-]*)\\)");
 
@@ -27,7 +27,7 @@ public record Reason(String text) {
     private static final int WORDS_OF_END = 6;
 
     /** The reason of a run that broke off, or whose history is invalid; empty otherwise: that too few operations were served has no reason in a few of them. */
-    public static Optional<Reason> of(Results results) {
+    public static Optional<FailureSignature> of(Results results) {
         boolean isEnd = results.map().containsKey("failure");
         boolean isWrong = results.map().get("workload") instanceof Map<?, ?> workload
                 && Boolean.FALSE.equals(workload.get("valid?"));
@@ -37,10 +37,10 @@ public record Reason(String text) {
         var sentence = results.sentences().getFirst();
         var anomaly = ANOMALY.matcher(sentence);
         if (!isEnd && anomaly.find()) {
-            return Optional.of(new Reason(anomaly.group(1)));
+            return Optional.of(new FailureSignature(anomaly.group(1)));
         }
         var plain = NUMBER.matcher(PLACE.matcher(sentence).replaceAll("")).replaceAll("#");
-        return Optional.of(new Reason(Arrays.stream(plain.split("\\s+"))
+        return Optional.of(new FailureSignature(Arrays.stream(plain.split("\\s+"))
                 .limit(isEnd ? WORDS_OF_END : WORDS)
                 .collect(Collectors.joining(" "))));
     }
