@@ -20,22 +20,22 @@ class LinkMutantsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
-            OutLink        ¦ nextToSend = next;                                        ¦
-            OutLink        ¦ `                outbox.restarted(itsIncarnation);`       ¦
-            Outbox         ¦ lostEpoch = Math.max(lostEpoch, highestEpoch);            ¦
-            Outbox         ¦ retained.clear();                                         ¦
-            Outbox         ¦ return bytes <= channel.credit(isData) && bytes <= room;  ¦ return bytes <= channel.credit(isData);
-            Outbox         ¦ return bytes <= channel.credit(isData) && bytes <= room;  ¦ return bytes <= room;
-            OutChannel     ¦ dataLimit = Math.max(dataLimit, credit.dataBytes());      ¦ dataLimit += credit.dataBytes();
-            Unacknowledged ¦ first() < before                                          ¦ first() <= before
-            InLink         ¦ } else if (item.sequence() == next) {                     ¦ } else {
-            InLink         ¦ Optional.ofNullable(early.remove(next))                   ¦ Optional.ofNullable(early.pollFirstEntry()).map(java.util.Map.Entry::getValue)
-            InLink         ¦ isConnected && its.equals(connection())                   ¦ isConnected && its.generation() == generation
-            InLink         ¦ ack(end > next ? end : 0, true);                          ¦ ack(end > next ? end : 0, false);
-            InLink         ¦ new ReceiveBuffer<>(context, peer, incarnation, lostEpoch)        ¦ new Inbox<>(context, peer, incarnation, -1)
-            Inbox          ¦ channel.refusedEpoch = Math.max(channel.refusedEpoch, epoch); ¦
-            Inbox          ¦ channel.queue.clear();                                    ¦
-            InChannel      ¦ dataConsumed += bytes;                                    ¦ controlConsumed += bytes;
+            OutLink          ¦ nextToSend = next;                                            ¦
+            OutLink          ¦ `                outbox.restarted(itsIncarnation);`           ¦
+            SendWindow       ¦ lostEpoch = Math.max(lostEpoch, highestEpoch);                ¦
+            SendWindow       ¦ retained.clear();                                             ¦
+            SendWindow       ¦ return bytes <= channel.credit(isData) && bytes <= room;      ¦ return bytes <= channel.credit(isData);
+            SendWindow       ¦ return bytes <= channel.credit(isData) && bytes <= room;      ¦ return bytes <= room;
+            OutChannel       ¦ dataLimit = Math.max(dataLimit, credit.dataBytes());          ¦ dataLimit += credit.dataBytes();
+            RetransmitBuffer ¦ first() < before                                              ¦ first() <= before
+            InLink           ¦ } else if (item.sequence() == next) {                         ¦ } else {
+            InLink           ¦ Optional.ofNullable(early.remove(next))                       ¦ Optional.ofNullable(early.pollFirstEntry()).map(java.util.Map.Entry::getValue)
+            InLink           ¦ isConnected && its.equals(connection())                       ¦ isConnected && its.generation() == generation
+            InLink           ¦ ack(end > next ? end : 0, true);                              ¦ ack(end > next ? end : 0, false);
+            InLink           ¦ new ReceiveBuffer<>(context, peer, incarnation, lostEpoch)    ¦ new ReceiveBuffer<>(context, peer, incarnation, -1)
+            ReceiveBuffer    ¦ channel.refusedEpoch = Math.max(channel.refusedEpoch, epoch); ¦
+            ReceiveBuffer    ¦ channel.queue.clear();                                        ¦
+            InChannel        ¦ dataConsumed += bytes;                                        ¦ controlConsumed += bytes;
             """)
     void mistakeIsFound(String file, String code, @Nullable String bug) throws Exception {
         assertThat(hunt(file, code, bug == null ? "" : bug))

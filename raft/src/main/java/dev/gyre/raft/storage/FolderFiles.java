@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * The folder of a node, to be read while the node may run: no lock is taken, nothing is created or changed. A file is opened when it is
  * first listed, and stays open until this is closed; so one that the node deletes meanwhile can be read still.
  */
-public final class FolderFiles implements ReadOnlyStorage, AutoCloseable {
+public final class FolderFiles implements ReadOnly, AutoCloseable {
     private final Path folder;
     private final TreeMap<String, FileChannel> channels = new TreeMap<>();
 
@@ -84,7 +84,7 @@ public final class FolderFiles implements ReadOnlyStorage, AutoCloseable {
         }
     }
 
-    private record ListedFile(Path file, FileChannel channel) implements ReadOnlyStorage.File {
+    private record ListedFile(Path file, FileChannel channel) implements ReadOnly.File {
         @Override
         public String name() {
             return file.getFileName().toString();

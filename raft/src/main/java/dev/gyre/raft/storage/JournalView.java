@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** The files of a node as its next start will have them: with what the {@link Journal} puts back. That is done in memory, for the files that are opened, and nothing on the disk changes. */
-final class JournalView implements ReadOnlyStorage {
+final class JournalView implements ReadOnly {
     private final Storage files;
     private final JournalIndex index;
     private final List<String> onDisk;

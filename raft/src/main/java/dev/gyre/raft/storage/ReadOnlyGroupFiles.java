@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The files whose names begin with a prefix, without it, to be read and not changed: what tries to is a defect, and throws. */
-final class ReadOnlyGroupFiles implements ReadOnlyStorage {
+final class ReadOnlyGroupFiles implements ReadOnly {
     private final Storage storage;
     private final String prefix;
 
@@ -38,7 +38,7 @@ final class ReadOnlyGroupFiles implements ReadOnlyStorage {
         return storage.describe(prefix + name);
     }
 
-    private record GroupFile(StorageFile file) implements ReadOnlyStorage.File {
+    private record GroupFile(StorageFile file) implements ReadOnly.File {
         @Override
         public String name() {
             return file.name();

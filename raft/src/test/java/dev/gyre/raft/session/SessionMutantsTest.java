@@ -20,28 +20,28 @@ class SessionMutantsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            Sessions      | if (known != null)                                                      | if (known != null && request.acknowledged() > 0)
-            Sessions      | return new SessionOutcome.Forgotten<>();                                | return new SessionOutcome.Full<>(session.acknowledged());
-            Sessions      | request.sequence() <= session.acknowledged()                            | request.sequence() < session.acknowledged()
-            Sessions      | session.acknowledge(request.acknowledged());                            |
-            Sessions      | timeNanos = Math.max(timeNanos, newTimeNanos)                           | timeNanos = newTimeNanos
-            Sessions      | use(request.session(), session);                                        |
-            Sessions      | sessions.putLast(id, session);                                          | sessions.put(id, session);
-            Sessions      | session.use(timeNanos);                                                 |
-            Sessions      | use(session, found);                                                    |
-            Sessions      | > settings.idleTimeoutNanos()                                           | >= settings.idleTimeoutNanos()
-            Sessions      | sessions.size() > settings.maxSessions()                                | sessions.size() >= settings.maxSessions()
-            Sessions      | sessions.size() >= settings.maxSessions()                               | sessions.size() > settings.maxSessions()
-            Sessions      | new Session(timeNanos, 0)                                               | new Session(0, 0)
-            Session       | if (upTo > acknowledged)                                                | if (upTo != acknowledged)
-            Session       | headMap(upTo + 1)                                                       | headMap(upTo)
-            Session       | seen.clear();                                                           |
-            Session       | answerBytes -= answer.length                                            | answerBytes -= 0
-            Session       | <= settings.window()                                                    | < settings.window()
-            Session       | answerBytes < settings.maxAnswerBytes()                                 | answerBytes <= settings.maxAnswerBytes()
-            SessionFormat | putLong(session.lastUsedNanos())                                        | putLong(stored.timeNanos)
-            SessionFormat | putLong(session.acknowledged())                                         | putLong(0)
-            SessionFormat | .putLong(stored.lastRegistered)                                         | .putLong(stored.timeNanos)
+            Sessions      | if (known != null)                            | if (known != null && request.acknowledged() > 0)
+            Sessions      | return new SessionOutcome.Forgotten<>();      | return new SessionOutcome.Full<>(session.acknowledged());
+            Sessions      | request.sequence() <= session.acknowledged()  | request.sequence() < session.acknowledged()
+            Sessions      | session.acknowledge(request.acknowledged());  |
+            Sessions      | timeNanos = Math.max(timeNanos, newTimeNanos) | timeNanos = newTimeNanos
+            Sessions      | use(request.session(), session);              |
+            Sessions      | sessions.putLast(id, session);                | sessions.put(id, session);
+            Sessions      | session.use(timeNanos);                       |
+            Sessions      | use(session, found);                          |
+            Sessions      | > settings.idleTimeoutNanos()                 | >= settings.idleTimeoutNanos()
+            Sessions      | sessions.size() > settings.maxSessions()      | sessions.size() >= settings.maxSessions()
+            Sessions      | sessions.size() >= settings.maxSessions()     | sessions.size() > settings.maxSessions()
+            Sessions      | new ClientSession(timeNanos, 0)               | new ClientSession(0, 0)
+            ClientSession | if (upTo > acknowledged)                      | if (upTo != acknowledged)
+            ClientSession | headMap(upTo + 1)                             | headMap(upTo)
+            ClientSession | seen.clear();                                 |
+            ClientSession | answerBytes -= answer.length                  | answerBytes -= 0
+            ClientSession | <= settings.window()                          | < settings.window()
+            ClientSession | answerBytes < settings.maxAnswerBytes()       | answerBytes <= settings.maxAnswerBytes()
+            SessionFormat | putLong(session.lastUsedNanos())              | putLong(stored.timeNanos)
+            SessionFormat | putLong(session.acknowledged())               | putLong(0)
+            SessionFormat | .putLong(stored.lastRegistered)               | .putLong(stored.timeNanos)
             """)
     void mistakeIsFound(String file, String code, @Nullable String bug) throws Exception {
         assertThat(hunt(file, code, bug == null ? "" : bug))

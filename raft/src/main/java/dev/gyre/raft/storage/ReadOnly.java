@@ -6,7 +6,7 @@ import dev.gyre.core.StorageFile;
 import java.nio.ByteBuffer;
 
 /** Files that are read and not changed: what tries to change them is a defect, and throws. */
-interface ReadOnlyStorage extends Storage {
+interface ReadOnly extends Storage {
     @Override
     default void rename(String from, String to) {
         throw refusal(from);
