@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /**
  * One value a key, which each record changes, and which goes on.
  *
- * <p>Where keys and values are of {@link Long}, a group has a {@link LongStateTable}: the last value as an object would have to be fetched from where it was made, which takes longer
+ * <p>Where values are of {@link Long}, a group has a {@link LongStateTable} or a {@link StringLongTable}: the last value as an object would have to be fetched from where it was made, which takes longer
  * than all else that is done for a record. What is none of these has its group kept as objects from then on.
  */
 public final class Fold extends KeyedStateOperator<StateTable> {
@@ -64,6 +64,9 @@ public final class Fold extends KeyedStateOperator<StateTable> {
             next.record(key, hash, folded, time);
             return true;
         }
+        if (table instanceof StringLongTable numbers && key instanceof String text) {
+            return tryStringKey(numbers, text, hash, value, time);
+        }
         if (table instanceof KeyGroupHashTable objects) {
             int place = objects.find(key, hash);
             if (place >= 0) {
@@ -74,6 +77,22 @@ public final class Fold extends KeyedStateOperator<StateTable> {
             }
         }
         return false;
+    }
+
+    private boolean tryStringKey(StringLongTable numbers, String key, int hash, Object value, long time) {
+        int cell = numbers.find(key, hash);
+        if (cell == StringLongTable.NONE) {
+            return false;
+        }
+        var folded = function.apply(numbers.get(cell), value);
+        if (folded instanceof Long sum) {
+            numbers.set(cell, sum);
+            next.record(key, hash, folded, time); // its own way to the end, as for keys that are numbers
+            return true;
+        }
+        keep(numbers, key, hash, folded);
+        next.record(key, hash, folded, time);
+        return true;
     }
 
     @SuppressWarnings("ReferenceEquality") // it is this table or another

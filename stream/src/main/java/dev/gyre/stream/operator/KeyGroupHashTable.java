@@ -26,7 +26,7 @@ final class KeyGroupHashTable implements StateTable, IncrementalState {
     private static final int LARGE_ENTRY = 64;
 
     /** Keys from which on changes are followed whatever their size: records would wait too long for copies of such tables. */
-    private static final int LARGE_TABLE = 2048;
+    static final int LARGE_TABLE = 2048;
 
     /** Changes are few when they are at most one key in so many. */
     private static final int FEW = 2;

@@ -164,6 +164,9 @@ final class LongStateTable implements StateTable {
             set(cell(number, hash), cell);
             return this;
         }
+        if (size() == 0 && key instanceof String) {
+            return new StringLongTable().put(key, hash, value);
+        }
         var objects = new KeyGroupHashTable();
         forEach((each, number) -> objects.put(each, KeyHash.of(each), number));
         return objects.put(key, hash, value);

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The values of one key group's keys, kept in the way that suits them. However they are kept, they are written alike. */
-sealed interface StateTable permits KeyGroupHashTable, LongStateTable {
+sealed interface StateTable permits KeyGroupHashTable, LongStateTable, StringLongTable {
     /** Room is made for no more keys before they are read: a count may be damaged. */
     int MAX_RESERVED = 1 << 16;
 
