@@ -89,7 +89,13 @@ public final class BytesIn {
         end = limit;
     }
 
-    private int take(int count, String kind) {
+    /** The bytes themselves, for who has {@linkplain #take taken} some. */
+    byte[] array() {
+        return bytes;
+    }
+
+    /** Passes over bytes, and returns where they begin in {@link #array}. */
+    int take(int count, String kind) {
         if (count > end - at) {
             throw malformed("cut off: " + kind + " of " + count + " bytes, where " + remaining() + " are left");
         }

@@ -171,6 +171,24 @@ public final class BytesOut {
         return bits < 0x80;
     }
 
+    /** Appends bytes that the caller then sets in {@link #array}, and returns where they begin. */
+    int claim(long count) {
+        reserve(count);
+        int from = size;
+        size += (int) count;
+        return from;
+    }
+
+    /** Forgets the bytes from an offset on. */
+    void truncate(int offset) {
+        size = offset;
+    }
+
+    /** The buffer itself; valid until more is written. Behind {@link #size} it means nothing. */
+    byte[] array() {
+        return bytes;
+    }
+
     private void reserve(long count) {
         if (bytes.length - size < count) {
             grow(size + count);

@@ -11,6 +11,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +25,15 @@ final class RegisteredRecord implements RegisteredType {
     private final int id;
     private final RecordComponent[] components;
     private final List<String> names;
+    private final String layout;
     private final Class<?>[] boxed;
     private final Method[] accessors;
     private final Constructor<?> constructor;
 
-    /** Threads race for these two. At worst a record is compiled later, or twice. */
+    /** Threads race for these three. At worst a record is compiled later, or twice. */
     private @Nullable CompiledRecord compiled;
 
+    private @Nullable RecordTransposer transposer;
     private int uses;
 
     RegisteredRecord(String name, Class<?> type, int id) {
@@ -39,6 +42,9 @@ final class RegisteredRecord implements RegisteredType {
         this.id = id;
         this.components = type.getRecordComponents();
         this.names = Arrays.stream(components).map(RecordComponent::getName).toList();
+        this.layout = Arrays.stream(components)
+                .map(one -> one.getType().isPrimitive() ? one.getType() + " " + one.getName() : one.getName())
+                .collect(Collectors.joining(", ", "(", ")"));
         this.boxed = Arrays.stream(components)
                 .map(component -> boxed(component.getType()))
                 .toArray(Class<?>[]::new);
@@ -129,6 +135,28 @@ final class RegisteredRecord implements RegisteredType {
             }
         }
         return compiled;
+    }
+
+    /** What two processes must agree on to exchange these records as columns: the names, and the types of primitives. */
+    String layout() {
+        return layout;
+    }
+
+    boolean canBeTransposed() {
+        return components.length <= CompiledRecord.MAX_COMPONENTS;
+    }
+
+    RecordTransposer transposer() {
+        var known = transposer;
+        if (known == null) {
+            try {
+                known = new RecordTransposer(constructor, accessors);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException(type.getName() + " was opened and is not open", e);
+            }
+            transposer = known;
+        }
+        return known;
     }
 
     /** The value of a component. */

@@ -1,6 +1,7 @@
 package dev.gyre.stream.exchange;
 
 import java.util.Arrays;
+import java.util.Objects;
 
 /**
  * Records, column by column: it is filled by one sender, handed on, and not changed after that. Columns rather than objects, as a record costs
@@ -127,6 +128,11 @@ public final class Batch implements Records {
         values[i] = value;
         size = i + 1;
         return i + 1 == values.length;
+    }
+
+    /** Says how many records there are, for who fills the columns themselves. */
+    public void setSize(int records) {
+        size = Objects.checkIndex(records, values.length + 1);
     }
 
     @Override

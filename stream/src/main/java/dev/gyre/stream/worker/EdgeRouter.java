@@ -111,7 +111,8 @@ final class EdgeRouter implements ItemTransport {
         }
         var known = windowsOf(edge);
         int left = known.getOrDefault(sender, ExchangeOutlet.FIRST_WINDOW) - records;
-        int window = inFlight.window(Math.max(1, known.size()));
+        int window =
+                inFlight.window(Math.max(1, known.size()), sender == me ? ExchangeOutlet.WINDOW : port.maxWindow());
         int more = window - left;
         boolean isDue = more >= window / GRANT_SHARE || more <= -window;
         known.put(sender, isDue ? window : left);

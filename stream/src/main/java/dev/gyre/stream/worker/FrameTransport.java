@@ -1,6 +1,7 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.stream.operator.ExchangeOutlet;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
@@ -32,6 +33,11 @@ interface FrameTransport {
 
     /** Records of another worker have been consumed, and need no more memory. */
     void consumed(int edge, int sender, int records);
+
+    /** See {@link WorkerOutput#maxWindow}. */
+    default int maxWindow() {
+        return ExchangeOutlet.WINDOW;
+    }
 
     /** The worker at this node is known in a life. May be said again. */
     void live(long incarnation);

@@ -1,7 +1,5 @@
 package dev.gyre.stream.worker;
 
-import dev.gyre.stream.operator.ExchangeOutlet;
-
 /**
  * How many records may be on their way to a stage from each of its senders: as many as it works off in a moment. A barrier and a marker wait behind them; so snapshots and rescales are soon done also where a
  * function takes long. In Flink this is buffer debloating.
@@ -40,9 +38,12 @@ final class InFlightLimit {
         }
     }
 
-    /** @param senders that share what is worked off, at least 1 */
-    int window(int senders) {
+    /**
+     * @param senders that share what is worked off, at least 1
+     * @param most the window of a stage that is fast
+     */
+    int window(int senders, int most) {
         long each = nanos / Math.max(1, records) * senders;
-        return each == 0 ? ExchangeOutlet.WINDOW : Math.clamp(TARGET_NANOS / each, LEAST, ExchangeOutlet.WINDOW);
+        return each == 0 ? most : Math.clamp(TARGET_NANOS / each, LEAST, most);
     }
 }

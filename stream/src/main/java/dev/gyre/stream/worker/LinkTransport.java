@@ -15,6 +15,7 @@ import dev.gyre.core.link.Output;
 import dev.gyre.core.link.Sent;
 import dev.gyre.core.link.Stamp;
 import dev.gyre.stream.exchange.Records;
+import dev.gyre.stream.operator.ExchangeOutlet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,9 @@ final class LinkTransport implements FrameTransport {
 
     /** That of credit of records, which need not wait behind states that pass: sums may come in any order. */
     private static final String GRANTS = "g";
+
+    /** Credit takes several turns of both nodes to come back, some milliseconds: a sender at full speed needs so much meanwhile. */
+    private static final int WINDOW = 4 * ExchangeOutlet.WINDOW;
 
     private final NodeContext<JobMessage, JobNode.Signal> node;
     private final TransportMode.OverLinks how;
@@ -209,6 +213,11 @@ final class LinkTransport implements FrameTransport {
                 arm(here);
             }
         }
+    }
+
+    @Override
+    public int maxWindow() {
+        return WINDOW;
     }
 
     /** Gives back the credit of something that is in memory no more. */

@@ -34,6 +34,11 @@ record SupervisedOutput(
     }
 
     @Override
+    public int maxWindow() {
+        return carrier.maxWindow();
+    }
+
+    @Override
     public void ready() {
         reports.add("ready", new Report.Ready(generation));
     }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.stream.operator.ExchangeOutlet;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,11 @@ public interface WorkerOutput {
 
     /** Records of another worker have been consumed, and need no more memory. */
     default void consumed(int edge, int sender, int records) {}
+
+    /** How many records another worker may have on their way to a stage here. */
+    default int maxWindow() {
+        return ExchangeOutlet.WINDOW;
+    }
 
     /** The worker has all of the state that its generation begins with. */
     default void ready() {}

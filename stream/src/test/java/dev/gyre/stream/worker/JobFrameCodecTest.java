@@ -143,7 +143,14 @@ class JobFrameCodecTest {
     }
 
     private static Batch batch(Random random, RandomValues values) {
-        int size = random.nextInt(20) == 0 ? Batch.CAPACITY : random.nextInt(8);
+        int size = random.nextInt(10) == 0 ? Batch.CAPACITY : random.nextInt(8);
+        if (random.nextInt(3) == 0) {
+            var batch = Batch.withLongKeys(true);
+            for (int i = 0; i < size; i++) {
+                batch.addLongKey(values.number(), random.nextInt(), values.text(), values.number());
+            }
+            return batch;
+        }
         boolean hasKeys = random.nextBoolean();
         boolean hashed = hasKeys || random.nextBoolean();
         int partials = random.nextInt(3);
