@@ -18,6 +18,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * beginning and the end.
  */
 final class ConnectionManager implements AutoCloseable {
-    /** Sockets cost little beside what the node does with their messages. On a small machine a second thread only adds wake-ups. */
+    /** For clients, and for callers until they have said who they are. On a small machine a second thread only adds wake-ups. */
     private static final int THREADS = Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1;
 
     /** Each node has a connection to each other: no cluster is that large, and a stranger cannot make it so. */
@@ -58,6 +59,7 @@ final class ConnectionManager implements AutoCloseable {
     private final NetSettings settings;
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
             THREADS, new DefaultThreadFactory("gyre-net", true), NioIoHandler.newFactory());
+    private final PeerEventLoop peerLoop;
     private final Channel door;
     private final Optional<Channel> httpDoor;
     private final PeerDialer.Setting calls;
@@ -89,9 +91,10 @@ final class ConnectionManager implements AutoCloseable {
     /**
      * Takes the port; {@link #begin} opens it, and connects to the peers.
      *
+     * @param node the thread that will serve the connections of peers, and call {@link #begin} and {@link #close}
      * @throws IOException when the port cannot be had
      */
-    ConnectionManager(NetSettings settings, InboundSink intake, HttpRequestHandler.Operations operations)
+    ConnectionManager(NetSettings settings, InboundSink intake, HttpRequestHandler.Operations operations, Thread node)
             throws IOException {
         this.settings = settings;
         this.intake = intake;
@@ -109,6 +112,11 @@ final class ConnectionManager implements AutoCloseable {
         this.httpDoor = settings.http().isPresent()
                 ? Optional.of(open(settings.http().get(), channel -> openHttp(channel, operations)))
                 : Optional.empty();
+        this.peerLoop = new PeerEventLoop(node);
+    }
+
+    PeerEventLoop peerLoop() {
+        return peerLoop;
     }
 
     private void openHttp(Channel channel, HttpRequestHandler.Operations operations) {
@@ -171,7 +179,7 @@ final class ConnectionManager implements AutoCloseable {
     }
 
     private PeerLink newLink(String peer, Optional<Address> address) {
-        var link = new PeerLink(peer, new PeerAddresses(address), calls, threads.next(), new Backoff(random.split()));
+        var link = new PeerLink(peer, new PeerAddresses(address), calls, peerLoop, new Backoff(random.split()));
         if (address.isEmpty()) {
             link.awaitCall();
         }
@@ -322,7 +330,7 @@ final class ConnectionManager implements AutoCloseable {
             }
             link.end();
         }
-        open.newCloseFuture().awaitUninterruptibly(END_SECONDS, TimeUnit.SECONDS);
+        peerLoop.end(open.newCloseFuture(), Duration.ofSeconds(END_SECONDS));
         threads.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
         calls.names().close();
     }

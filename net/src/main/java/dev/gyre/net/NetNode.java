@@ -15,6 +15,7 @@ import dev.gyre.core.host.realtime.RealTimeNode;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -57,7 +58,7 @@ public final class NetNode<M, S> implements AutoCloseable {
     private final NetSettings settings;
     private final PayloadTypes<M> types;
     private final ServiceFactory<M, S> factory;
-    private final Inbox<InboundMessage> inbox = new Inbox<>(INBOX_MESSAGES);
+    private final Inbox<InboundMessage> inbox;
     private final Semaphore roomForSignals = new Semaphore(INBOX_MESSAGES);
     private final Door door = new Door();
     private final ConnectionManager wire;
@@ -71,10 +72,12 @@ public final class NetNode<M, S> implements AutoCloseable {
         this.settings = settings;
         this.types = types;
         this.factory = factory;
-        this.wire = new ConnectionManager(settings, door, new Operating());
+        this.thread =
+                new FastThreadLocalThread(this::run, "gyre-" + settings.nodeId()); // has a cache of Netty's buffers
+        this.wire = new ConnectionManager(settings, door, new Operating(), thread);
+        this.inbox = Inbox.polling(INBOX_MESSAGES, wire.peerLoop());
         this.calls = new InProcessCalls<>(settings.nodeId(), types, door);
         this.gauges = new ServiceGauges(settings.nodeId());
-        this.thread = new Thread(this::run, "gyre-" + settings.nodeId());
         thread.setDaemon(true);
     }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>While an attempt to connect is under way, messages wait for its result. When it fails they are dropped: the peer is down, and who wants an answer asks
  * again. Then the next attempt comes after a {@link Backoff}, or at once when the peer calls.
  *
- * <p>All fields but those of {@link SendQueue} belong to the link's event loop.
+ * <p>For the node's thread, which runs the {@link PeerEventLoop}. Any thread may ask for its status, and tell it of a call.
  */
 final class PeerLink extends SendQueue {
     /** What a gigabit a second moves in a quarter of a second: a peer that is further behind needs other messages than these. */
@@ -77,7 +77,7 @@ final class PeerLink extends SendQueue {
 
     /** Begins to connect, and goes on until {@link #end}. */
     void start() {
-        loop.execute(this::connect);
+        connect();
     }
 
     /** Keeps what is sent to a peer without an address until it calls, for a few seconds. To be called before any other method. */
@@ -127,16 +127,14 @@ final class PeerLink extends SendQueue {
 
     @Override
     void send(ByteBuf full, int count) {
-        loop.execute(() -> {
-            var open = channel;
-            if (state == State.UP && open != null) {
-                write(open, full, count);
-            } else if (state == State.CONNECTING || (state == State.AWAITED && waitingBytes() <= AWAITED_MAX_BYTES)) {
-                held.add(new Held(full, count));
-            } else {
-                lose(full, count);
-            }
-        });
+        var open = channel;
+        if (state == State.UP && open != null) {
+            write(open, full, count);
+        } else if (state == State.CONNECTING || (state == State.AWAITED && waitingBytes() <= AWAITED_MAX_BYTES)) {
+            held.add(new Held(full, count));
+        } else {
+            lose(full, count);
+        }
     }
 
     private void write(Channel open, ByteBuf full, int count) {
@@ -254,13 +252,11 @@ final class PeerLink extends SendQueue {
 
     @Override
     void end() {
-        loop.execute(() -> {
-            var open = channel;
-            state = State.ENDED;
-            loseHeld();
-            if (open != null) {
-                Sockets.finish(open);
-            }
-        });
+        var open = channel;
+        state = State.ENDED;
+        loseHeld();
+        if (open != null) {
+            Sockets.finish(open);
+        }
     }
 }

@@ -95,15 +95,22 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                 TlsContexts.requireNode(tls.get(), hello.node());
             }
             wire.heard(hello, ((InetSocketAddress) context.channel().remoteAddress()).getAddress());
-            Sockets.send(context.channel(), wire.own().line());
-            context.pipeline()
-                    .addLast(PeerDialer.idleness())
-                    .addLast(new PeerFrameHandler(wire, hello.node(), new ReadThrottle(context.channel())));
-            context.pipeline().remove(this);
+            admitPeer(context, hello.node());
         } catch (Hello.Refused e) {
             Sockets.send(context.channel(), Hello.refusal(String.valueOf(e.getMessage())));
             refuse(context, in, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** The connection moves to the node's thread, which answers the hello. */
+    private void admitPeer(ChannelHandlerContext context, String peer) {
+        var channel = context.channel();
+        channel.pipeline().addLast("frames", new PeerFrameHandler(wire, peer, new ReadThrottle(channel)));
+        channel.pipeline().remove(this); // hands on what it has read
+        Sockets.move(channel, wire.peerLoop(), () -> {
+            channel.pipeline().addBefore("frames", "idle", PeerDialer.idleness());
+            Sockets.send(channel, wire.own().line());
+        });
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.EventLoop;
 
 /** What is done to a connection without waiting for its end: whatever goes wrong ends the connection, and its handlers are told of that. For any thread. */
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -25,6 +26,19 @@ final class Sockets {
 
     static void send(Channel channel, byte[] bytes) {
         channel.writeAndFlush(Unpooled.wrappedBuffer(bytes));
+    }
+
+    /** Moves a connection to another event loop, and runs something there; unless the connection or that loop has ended. */
+    static void move(Channel channel, EventLoop loop, Runnable arrived) {
+        channel.deregister().addListener(left -> {
+            if (channel.isOpen()) {
+                loop.register(channel).addListener(registered -> {
+                    if (registered.isSuccess() && channel.isOpen()) {
+                        arrived.run();
+                    }
+                });
+            }
+        });
     }
 
     /** Closes a connection when all has left that was sent before. */

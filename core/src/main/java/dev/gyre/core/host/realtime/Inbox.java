@@ -45,6 +45,7 @@ public final class Inbox<E> {
     private final InboxMemory.Part room = InboxMemory.OF_PROCESS.part();
     private final ConcurrentLinkedQueue<Runnable> actions = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isParked = new AtomicBoolean();
+    private final @Nullable Poller poller;
     private @Nullable Thread owner;
     private volatile boolean isStopping;
     private volatile boolean isComplete;
@@ -63,6 +64,16 @@ public final class Inbox<E> {
      *     average only, with 0 for most small ones and more for some
      */
     public Inbox(int capacity, ToIntFunction<? super E> weight) {
+        this(capacity, weight, null);
+    }
+
+    /** An empty one as of {@link #Inbox(int)}, whose node serves sockets itself. */
+    public static <E> Inbox<E> polling(int capacity, Poller poller) {
+        return new Inbox<>(capacity, message -> 0, poller);
+    }
+
+    private Inbox(int capacity, ToIntFunction<? super E> weight, @Nullable Poller poller) {
+        this.poller = poller;
         this.messages = new MpscAtomicArrayQueue<>(capacity);
         this.weight = weight;
     }
@@ -106,7 +117,11 @@ public final class Inbox<E> {
     /** Wakes the node if it sleeps. */
     public void wake() {
         if (isParked.get() && isParked.compareAndSet(true, false)) {
-            LockSupport.unpark(owner);
+            if (poller != null) {
+                poller.wake();
+            } else {
+                LockSupport.unpark(owner);
+            }
         }
     }
 
@@ -157,6 +172,22 @@ public final class Inbox<E> {
         return actions.poll();
     }
 
+    /** Takes in what the node's own sockets have, if it has some. */
+    void fetch() {
+        if (poller != null) {
+            poller.poll();
+        }
+    }
+
+    /** As {@link #isEmpty}, but looks at the node's own sockets before it says so. */
+    boolean staysEmpty() {
+        if (!isEmpty()) {
+            return false;
+        }
+        fetch();
+        return isEmpty();
+    }
+
     /** Whether there is nothing to take. */
     public boolean isEmpty() {
         return messages.isEmpty() && actions.isEmpty();
@@ -178,7 +209,9 @@ public final class Inbox<E> {
         owner = Thread.currentThread(); // published by the flag
         isParked.set(true);
         if (isEmpty() && !mustStayAwake.getAsBoolean()) {
-            if (nanos == Long.MAX_VALUE) {
+            if (poller != null) {
+                poller.await(nanos);
+            } else if (nanos == Long.MAX_VALUE) {
                 LockSupport.park(this);
             } else {
                 LockSupport.parkNanos(this, nanos);

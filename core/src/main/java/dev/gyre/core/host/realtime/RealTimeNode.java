@@ -94,7 +94,7 @@ public final class RealTimeNode implements AutoCloseable {
                 ^ Long.rotateLeft(setup.id.hashCode(), 16));
         this.loop = new NodeLoop(new Port(), setup.id, setup.nodeIds, setup.arguments);
         this.vigil = new AdaptiveSpin(setup.spin.toNanos());
-        this.groupCommit = new GroupCommitDelay(RealTimeNode::nowNanos, inbox::isEmpty);
+        this.groupCommit = new GroupCommitDelay(RealTimeNode::nowNanos, inbox::staysEmpty);
     }
 
     /** Makes the node's service. What the factory throws, this throws. */
@@ -122,6 +122,7 @@ public final class RealTimeNode implements AutoCloseable {
                 leaveIfReady(taken == 0 && inbox.isEmpty() && !isBusy());
             }
             transport.flush();
+            inbox.fetch();
             if (taken > 0 || !inbox.isEmpty()) {
                 hasHeard = true;
             } else if (end == End.LEAVING && !isBusy()) {
@@ -212,7 +213,7 @@ public final class RealTimeNode implements AutoCloseable {
         long endNanos = now + spinNanos * (files.isOnDisk() ? SPINS_WITH_DISK : 1);
         boolean isAwake = true;
         while (isAwake && now - endNanos < 0) {
-            if (!inbox.isEmpty() || mustNotSleep() || now >= deadline) {
+            if (!inbox.staysEmpty() || mustNotSleep() || now >= deadline) {
                 return;
             }
             long before = now;
