@@ -20,9 +20,9 @@ import java.util.function.IntConsumer;
 
 /** {@code bench/run link}: echoes between two nodes, in turn with a bare Netty echo. Both ends are in one JVM. */
 public final class LinkBench {
-    private static final Duration WARM_UP = Duration.ofSeconds(25);
+    private static final Duration WARM_UP = Duration.ofSeconds(15);
     private static final Duration WINDOW = Duration.ofMillis(500);
-    private static final int WINDOWS = 7;
+    private static final int WINDOWS = 15;
 
     private LinkBench() {}
 
@@ -40,9 +40,15 @@ public final class LinkBench {
     public static void main(String[] args) throws IOException, InterruptedException {
         System.out.println(ChildJvm.machine());
         for (var load : List.of(new Load(100, 2_048), new Load(25_000, 64))) {
-            // One after the other: a node that is stopped meanwhile would lose its connection.
-            var ours = rates(new Task(load, false));
-            var bare = rates(new Task(load, true));
+            List<Double> ours = new ArrayList<>();
+            List<Double> bare = new ArrayList<>();
+            var runs = List.of(run(new Task(load, false), ours), run(new Task(load, true), bare));
+            ChildJvm.inTurn(runs, Duration.ofMinutes(1));
+            for (var rates : List.of(ours, bare)) {
+                if (rates.size() < WINDOWS || rates.contains(0.0)) {
+                    throw new IOException("a contender has ended or stalled at " + load + ": " + rates);
+                }
+            }
             System.out.printf(
                     "%,6d B: gyre %,.0f echoes/s, netty %,.0f; gyre / netty = %s%n",
                     load.bytes, median(ours), median(bare), PairedRatio.of(ours, bare));
@@ -53,19 +59,14 @@ public final class LinkBench {
         return rates.stream().sorted().toList().get(rates.size() / 2);
     }
 
-    private static List<Double> rates(Task task) throws IOException, InterruptedException {
-        List<Double> rates = new ArrayList<>();
+    private static ChildJvm.Run run(Task task, List<Double> rates) {
         var options = List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch");
         var command = new ProcessBuilder(ChildJvm.command("link", options, Contender.class, task));
-        ChildJvm.run(command.redirectError(ProcessBuilder.Redirect.INHERIT), Duration.ofMinutes(1), result -> {
+        return new ChildJvm.Run(command.redirectError(ProcessBuilder.Redirect.INHERIT), result -> {
             if (result instanceof Rate rate) {
                 rates.add(rate.echoes);
             }
         });
-        if (rates.size() < WINDOWS || rates.contains(0.0)) {
-            throw new IOException(task + " has ended or stalled: " + rates);
-        }
-        return rates;
     }
 
     /** The JVM of one contender. */
@@ -85,7 +86,7 @@ public final class LinkBench {
             } else {
                 startNodes(task.load, count);
             }
-            Thread.sleep(WARM_UP);
+            ChildJvm.warmUp(WARM_UP, WINDOW, results, Thread::sleep);
             for (int i = 0; i < WINDOWS; i++) {
                 var others = new OtherProcesses();
                 long before = bytes.get();

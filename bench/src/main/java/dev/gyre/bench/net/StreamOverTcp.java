@@ -1,12 +1,14 @@
 package dev.gyre.bench.net;
 
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.PairedRatio;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.stream.Feed;
 import dev.gyre.bench.stream.Reference;
 import dev.gyre.bench.stream.Result;
 import dev.gyre.bench.stream.Tally;
 import dev.gyre.bench.stream.Workload;
+import dev.gyre.bench.stream.flink.FlinkSales;
 import dev.gyre.bench.stream.gyre.GyreSales;
 import dev.gyre.bench.stream.jet.JetSales;
 import java.io.IOException;
@@ -30,8 +32,7 @@ import picocli.CommandLine.Option;
         name = "bench/run stream-tcp",
         sortOptions = false,
         mixinStandardHelpOptions = true,
-        description =
-                "W1 with string keys and five fields: on two processes, on two threads, and on two members of Jet.")
+        description = "W1 with string keys and five fields: on two processes, on two threads, on Flink and on Jet.")
 public final class StreamOverTcp implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -41,6 +42,7 @@ public final class StreamOverTcp implements Callable<Integer> {
     enum Contender {
         PROCESSES,
         THREADS,
+        FLINK,
         JET
     }
 
@@ -59,17 +61,21 @@ public final class StreamOverTcp implements Callable<Integer> {
         }
     }
 
-    @Option(names = "--only", split = ",", description = "processes, threads, jet (default: all).")
+    @Option(names = "--only", split = ",", description = "processes, threads, flink, jet (default: all).")
     private List<Contender> contenders = List.of(Contender.values());
 
-    @Option(names = "--warm-up", description = "Seconds before anything is measured (default: 25).")
-    private int warmUpSeconds = 25;
+    @Option(names = "--warm-up", description = "Seconds before anything is measured (default: 45).")
+    private int warmUpSeconds = 45;
 
-    @Option(names = "--seconds", description = "Length of the measurement (default: 5).")
-    private int seconds = 5;
+    @Option(names = "--seconds", description = "Length of the measurement (default: 10).")
+    private int seconds = 10;
+
+    @Option(names = "--rounds", description = "Measurements of each contender, in turn (default: 3).")
+    private int rounds = 3;
 
     @Option(names = "--jvm", paramLabel = "OPTION", description = "Options of each JVM (default: ${DEFAULT-VALUE}).")
-    private List<String> options = List.of("-Xms512m", "-Xmx512m", "-XX:+UseParallelGC");
+    private List<String> options =
+            List.of("-Xms512m", "-Xmx512m", "-XX:+UseParallelGC", "-XX:+UseTransparentHugePages");
 
     /** Runs the benchmark. */
     public static void main(String[] args) {
@@ -81,21 +87,24 @@ public final class StreamOverTcp implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         System.out.println(ChildJvm.machine());
-        var rates = new LinkedHashMap<String, Double>();
-        for (var contender : contenders) {
-            var name = contender.name().toLowerCase(Locale.ROOT);
-            var all = measure(contender);
-            var expected = Reference.of(Workload.SUM, new long[] {all.first, all.second});
-            if (!expected.equals(new Result(all.records, all.checksum))) {
-                System.out.println("!!! WRONG: " + name + " gives " + all + ", not " + expected);
-                return 1;
+        var rates = new LinkedHashMap<String, List<Double>>();
+        for (int round = 0; round < rounds; round++) {
+            for (var contender : contenders) {
+                var name = contender.name().toLowerCase(Locale.ROOT);
+                var all = measure(contender);
+                var expected = Reference.of(Workload.SUM, new long[] {all.first, all.second});
+                if (!expected.equals(new Result(all.records, all.checksum))) {
+                    System.out.println("!!! WRONG: " + name + " gives " + all + ", not " + expected);
+                    return 1;
+                }
+                System.out.printf("%-10s %,14.0f records/s%n", name, all.rate);
+                rates.computeIfAbsent(name, absent -> new ArrayList<>()).add(all.rate);
             }
-            System.out.printf("%-10s %,14.0f records/s%n", name, all.rate);
-            rates.put(name, all.rate);
         }
         var ours = rates.remove("processes");
         if (ours != null) {
-            rates.forEach((name, rate) -> System.out.printf("processes / %s = %.2f%n", name, ours / rate));
+            rates.forEach(
+                    (name, others) -> System.out.println("processes / " + name + " = " + PairedRatio.of(ours, others)));
         }
         return 0;
     }
@@ -103,7 +112,9 @@ public final class StreamOverTcp implements Callable<Integer> {
     private Share measure(Contender contender) throws IOException, InterruptedException, ExecutionException {
         var ports = Placement.together().ports();
         List<Callable<Share>> members = new ArrayList<>();
-        for (int member = 0; member < (contender == Contender.THREADS ? 1 : 2); member++) {
+        for (int member = 0;
+                member < (contender == Contender.PROCESSES || contender == Contender.JET ? 2 : 1);
+                member++) {
             var task =
                     new Task(contender, member, ports, Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
             members.add(() -> run(task));
@@ -145,6 +156,7 @@ public final class StreamOverTcp implements Callable<Integer> {
                 switch (task.contender) {
                     case PROCESSES -> GyreSales.runMember(task.member, task.ports);
                     case THREADS -> GyreSales.runOnThreads();
+                    case FLINK -> FlinkSales.run();
                     case JET -> JetSales.runMember(task.member, task.ports);
                 }
                 return Tally.result();
