@@ -116,7 +116,7 @@ public final class ChildJvm {
     }
 
     private static boolean endsTurn(Object result) {
-        return result instanceof Window || result instanceof WarmUpTurn;
+        return result instanceof MeasuredInterval || result instanceof WarmUpTurn;
     }
 
     private static String write(Serializable value) {
@@ -162,7 +162,7 @@ public final class ChildJvm {
 
     /** SOFAJRaft brings an old Netty in one jar: that comes first for it, and last for all others. */
     private static String withOneNetty(String contender) {
-        return Stream.of(Baseline.classPath(contender).split(File.pathSeparator))
+        return Stream.of(BaselineCommit.classPath(contender).split(File.pathSeparator))
                 .sorted(Comparator.comparing(entry -> entry.contains("netty-all-") != contender.equals("sofajraft")))
                 .collect(Collectors.joining(File.pathSeparator));
     }
@@ -190,7 +190,7 @@ public final class ChildJvm {
     }
 
     /**
-     * Runs commands by turns, one {@link Window} of each at a time, while the others are stopped by a signal. So all meet the same machine, whose speed changes from minute to minute.
+     * Runs commands by turns, one {@link MeasuredInterval} of each at a time, while the others are stopped by a signal. So all meet the same machine, whose speed changes from minute to minute.
      *
      * @param patience for each of them
      * @return their exit codes

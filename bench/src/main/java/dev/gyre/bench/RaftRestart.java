@@ -19,7 +19,7 @@ public final class RaftRestart implements AutoCloseable {
                 .put(
                         "GYRE_DATA_DIR",
                         scratch.dir()
-                                .resolve("data-" + Executables.folders().indexOf(folder))
+                                .resolve("data-" + ExecutableTimer.folders().indexOf(folder))
                                 .toString());
         node = command.redirectError(ProcessBuilder.Redirect.DISCARD).start();
         send("init", "\"node_id\":\"n0\",\"node_ids\":[\"n0\"]");
@@ -29,12 +29,12 @@ public final class RaftRestart implements AutoCloseable {
     /** Writes the log, and times restarts. */
     public static void main(String[] args) throws IOException, InterruptedException {
         try (var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")))) {
-            for (var folder : Executables.folders()) {
+            for (var folder : ExecutableTimer.folders()) {
                 try (var node = new RaftRestart(folder, scratch)) {
                     node.fill();
                 }
             }
-            Executables.time("restart with %,d entries".formatted(ENTRIES), ROUNDS, folder -> {
+            ExecutableTimer.time("restart with %,d entries".formatted(ENTRIES), ROUNDS, folder -> {
                 try (var node = new RaftRestart(folder, scratch)) {
                     node.awaitLastValue();
                 }

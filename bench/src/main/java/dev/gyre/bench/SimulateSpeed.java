@@ -14,7 +14,7 @@ public final class SimulateSpeed {
     /** Takes names of workloads that have a node of the same name; by default one with Raft and one without. */
     public static void main(String[] args) throws IOException, InterruptedException {
         for (var workload : args.length == 0 ? List.of("lin-kv", "broadcast") : List.of(args)) {
-            Executables.time(workload + ", five nodes, all faults", ROUNDS, folder -> simulate(folder, workload));
+            ExecutableTimer.time(workload + ", five nodes, all faults", ROUNDS, folder -> simulate(folder, workload));
         }
     }
 

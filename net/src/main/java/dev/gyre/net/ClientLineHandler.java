@@ -118,7 +118,7 @@ final class ClientLineHandler extends SimpleChannelInboundHandler<ByteBuf> {
                     wire.own().node(),
                     context.channel().remoteAddress(),
                     cause);
-            Sockets.close(context.channel());
+            AsyncChannelOps.close(context.channel());
         }
     }
 }

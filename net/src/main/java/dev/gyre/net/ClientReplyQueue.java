@@ -40,7 +40,7 @@ final class ClientReplyQueue extends SendQueue {
     @Override
     void overflowed() {
         log.warn("{} closes the connection of {}: it does not read its answers", node, channel.remoteAddress());
-        Sockets.close(channel);
+        AsyncChannelOps.close(channel);
     }
 
     @Override
@@ -50,7 +50,7 @@ final class ClientReplyQueue extends SendQueue {
 
     @Override
     void end() {
-        Sockets.finish(channel);
+        AsyncChannelOps.finish(channel);
     }
 
     /** Answers what does not reach the service, from any thread. */
@@ -58,6 +58,6 @@ final class ClientReplyQueue extends SendQueue {
         var line = new LineWriteBuffer();
         new LineEncoder(line)
                 .encode(node, client, OptionalLong.empty(), msgId, new ErrorBody(code.value(), text), ErrorBody.TYPES);
-        Sockets.send(channel, line.drain());
+        AsyncChannelOps.send(channel, line.drain());
     }
 }

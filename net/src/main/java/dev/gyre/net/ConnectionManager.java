@@ -62,7 +62,7 @@ final class ConnectionManager implements AutoCloseable {
     private final PeerEventLoop peerLoop;
     private final Channel door;
     private final Optional<Channel> httpDoor;
-    private final PeerDialer.Setting calls;
+    private final OutboundPeerHandler.Setting calls;
     private final SplittableRandom random = new SplittableRandom(System.nanoTime());
     private final Map<String, PeerLink> peers = new ConcurrentHashMap<>();
     /** Who wants to know of peers; it and new peers are guarded by the map of peers. */
@@ -108,7 +108,7 @@ final class ConnectionManager implements AutoCloseable {
                 settings.nodeId(),
                 random.nextLong(),
                 address().port());
-        this.calls = new PeerDialer.Setting(own, new HostResolver(), certificates);
+        this.calls = new OutboundPeerHandler.Setting(own, new HostResolver(), certificates);
         this.httpDoor = settings.http().isPresent()
                 ? Optional.of(open(settings.http().get(), channel -> openHttp(channel, operations)))
                 : Optional.empty();
@@ -135,7 +135,7 @@ final class ConnectionManager implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.AUTO_READ, false) // who comes now waits for begin()
-                .childOption(ChannelOption.ALLOCATOR, Sockets.BUFFERS)
+                .childOption(ChannelOption.ALLOCATOR, AsyncChannelOps.BUFFERS)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childHandler(new ChannelInitializer<>() {
@@ -252,7 +252,7 @@ final class ConnectionManager implements AutoCloseable {
     /** Lets nobody in any more; who is there already gets answers still. */
     void takeNoMore() {
         intake.close();
-        Sockets.close(door);
+        AsyncChannelOps.close(door);
     }
 
     /** Tells the log of something that this node does to a connection. */
@@ -317,7 +317,7 @@ final class ConnectionManager implements AutoCloseable {
     @Override
     public void close() {
         door.close().awaitUninterruptibly();
-        httpDoor.ifPresent(Sockets::close);
+        httpDoor.ifPresent(AsyncChannelOps::close);
         synchronized (peers) {
             awaited.values().forEach(PeerLink::end);
         }

@@ -127,7 +127,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     private void ask(ChannelHandlerContext context, FullHttpRequest request) {
         long number = turn;
         var own = wire.own().node();
-        var link = new HttpReplyQueue(
+        var link = new HttpReplyAdapter(
                 (status, body) -> context.executor().execute(() -> reply(context, number, status, JSON, body)));
         long client = wire.admit(link);
         var late = context.executor()
@@ -187,9 +187,9 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
                 !HttpUtil.isKeepAlive(request) || request.decoderResult().isFailure();
         HttpUtil.setKeepAlive(response, !isLast);
         request.release();
-        Sockets.send(context.channel(), response);
+        AsyncChannelOps.send(context.channel(), response);
         if (isLast) {
-            Sockets.finish(context.channel());
+            AsyncChannelOps.finish(context.channel());
         } else if (!waiting.isEmpty()) {
             serve(context, waiting.remove());
         } else {
@@ -200,7 +200,7 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof IdleStateEvent && served == null) {
-            Sockets.close(context.channel());
+            AsyncChannelOps.close(context.channel());
         }
     }
 
@@ -217,6 +217,6 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        Sockets.close(context.channel()); // broken off, most often
+        AsyncChannelOps.close(context.channel()); // broken off, most often
     }
 }

@@ -61,7 +61,7 @@ public final class NetClient<M> implements AutoCloseable {
             1, new DefaultThreadFactory("gyre-client", true), NioIoHandler.newFactory());
     private final EventLoop loop = thread.next();
     private final HostResolver names = new HostResolver();
-    private final List<ClientConnection<M>> routes;
+    private final List<NetClientConnection<M>> routes;
     private final Set<ClientCall<M>> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
     /** Belongs to the event loop, as what follows. */
@@ -71,7 +71,7 @@ public final class NetClient<M> implements AutoCloseable {
         this.types = types;
         var dispatcher = new Dispatching();
         this.routes = nodes.stream()
-                .map(node -> new ClientConnection<>(node, names, loop, dispatcher, tls))
+                .map(node -> new NetClientConnection<>(node, names, loop, dispatcher, tls))
                 .toList();
     }
 
@@ -167,14 +167,14 @@ public final class NetClient<M> implements AutoCloseable {
     }
 
     /** What comes next goes to another node. */
-    private void avoid(ClientConnection<M> route) {
+    private void avoid(NetClientConnection<M> route) {
         if (routes.get(preferred).equals(route)) {
             preferred = (preferred + 1) % routes.size();
         }
     }
 
     /** What comes next goes to the node of this name, or if it is not known yet which that is, to another than the one that has named it. */
-    private void prefer(String leader, ClientConnection<M> namedBy) {
+    private void prefer(String leader, NetClientConnection<M> namedBy) {
         avoid(namedBy);
         for (int i = 0; i < routes.size(); i++) {
             if (routes.get(i).nodeId().equals(leader)) {
@@ -188,7 +188,7 @@ public final class NetClient<M> implements AutoCloseable {
     public void close() {
         isClosed = true;
         loop.submit(() -> {
-                    routes.forEach(ClientConnection::close);
+                    routes.forEach(NetClientConnection::close);
                     List.copyOf(waiting).forEach(ClientCall::expire);
                 })
                 .awaitUninterruptibly();
@@ -197,9 +197,9 @@ public final class NetClient<M> implements AutoCloseable {
     }
 
     /** What becomes of calls at the nodes that they were sent to. */
-    private final class Dispatching implements ClientConnection.Dispatcher<M> {
+    private final class Dispatching implements NetClientConnection.Dispatcher<M> {
         @Override
-        public void unsent(ClientConnection<M> route, ClientCall<M> call, String reason) {
+        public void unsent(NetClientConnection<M> route, ClientCall<M> call, String reason) {
             call.notDone(reason);
             avoid(route);
             if (preferred == 0) {
@@ -210,7 +210,7 @@ public final class NetClient<M> implements AutoCloseable {
         }
 
         @Override
-        public void lost(ClientConnection<M> route, ClientCall<M> call, String reason) {
+        public void lost(NetClientConnection<M> route, ClientCall<M> call, String reason) {
             avoid(route);
             if (call.lost(reason)) {
                 send(call);
@@ -218,7 +218,7 @@ public final class NetClient<M> implements AutoCloseable {
         }
 
         @Override
-        public void answered(ClientConnection<M> route, ClientCall<M> call, JsonNode body) {
+        public void answered(NetClientConnection<M> route, ClientCall<M> call, JsonNode body) {
             var outcome = outcome(body);
             if (outcome instanceof Outcome.Failed<M>(var error)
                     && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
@@ -231,7 +231,7 @@ public final class NetClient<M> implements AutoCloseable {
             }
         }
 
-        private void refused(ClientConnection<M> route, ClientCall<M> call, String text) {
+        private void refused(NetClientConnection<M> route, ClientCall<M> call, String text) {
             call.notDone(text);
             var leader = LEADER.matcher(text);
             if (!leader.matches()) {

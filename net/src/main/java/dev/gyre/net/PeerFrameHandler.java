@@ -30,8 +30,8 @@ final class PeerFrameHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void take(Frame frame, int size) {
         // One that does not fit is counted, and lost: who waits for an answer asks again.
-        var unused =
-                wire.receive(new NetMessage(peer, wire.own().node(), frame, wire.intake()::protocolOf), size, reading);
+        var unused = wire.receive(
+                new InboundPeerMessage(peer, wire.own().node(), frame, wire.intake()::protocolOf), size, reading);
     }
 
     @Override
@@ -42,8 +42,8 @@ final class PeerFrameHandler extends SimpleChannelInboundHandler<ByteBuf> {
                         "{} has not heard {} for {} s: it closes the connection",
                         wire.own().node(),
                         peer,
-                        PeerDialer.SILENCE_SECONDS);
-                Sockets.close(context.channel());
+                        OutboundPeerHandler.SILENCE_SECONDS);
+                AsyncChannelOps.close(context.channel());
             } else if (idle.state() == IdleState.WRITER_IDLE) {
                 frames.trim();
                 var unused = Frame.beat(context);
@@ -54,6 +54,6 @@ final class PeerFrameHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         wire.complain("closes a connection of " + peer + ": " + cause.getMessage());
-        Sockets.close(context.channel());
+        AsyncChannelOps.close(context.channel());
     }
 }

@@ -51,7 +51,7 @@ final class PeerLink extends SendQueue {
     private record Held(ByteBuf batch, int count) {}
 
     private final String peer;
-    private final PeerDialer.Setting setting;
+    private final OutboundPeerHandler.Setting setting;
     private final EventLoop loop;
     private final PeerAddresses addresses;
     private final Backoff backoff;
@@ -66,7 +66,12 @@ final class PeerLink extends SendQueue {
 
     private boolean hasTold;
 
-    PeerLink(String peer, PeerAddresses addresses, PeerDialer.Setting setting, EventLoop loop, Backoff backoff) {
+    PeerLink(
+            String peer,
+            PeerAddresses addresses,
+            OutboundPeerHandler.Setting setting,
+            EventLoop loop,
+            Backoff backoff) {
         super(MAX_WAITING_BYTES);
         this.peer = peer;
         this.addresses = addresses;
@@ -181,10 +186,10 @@ final class PeerLink extends SendQueue {
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                .option(ChannelOption.ALLOCATOR, Sockets.BUFFERS)
+                .option(ChannelOption.ALLOCATOR, AsyncChannelOps.BUFFERS)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .handler(new PeerDialer(this, number, peer, setting))
+                .handler(new OutboundPeerHandler(this, number, peer, setting))
                 .connect(host, port)
                 .addListener((ChannelFuture connected) -> {
                     if (!connected.isSuccess()) {
@@ -196,7 +201,7 @@ final class PeerLink extends SendQueue {
     /** The peer has answered: what waits goes out. */
     void opened(int number, Channel open, Hello hello) {
         if (state != State.CONNECTING || number != attempt) {
-            Sockets.close(open);
+            AsyncChannelOps.close(open);
             return;
         }
         state = State.UP;
@@ -240,7 +245,7 @@ final class PeerLink extends SendQueue {
         var open = channel;
         failed(attempt, reason);
         if (open != null) {
-            Sockets.close(open);
+            AsyncChannelOps.close(open);
         }
         connect();
     }
@@ -256,7 +261,7 @@ final class PeerLink extends SendQueue {
         state = State.ENDED;
         loseHeld();
         if (open != null) {
-            Sockets.finish(open);
+            AsyncChannelOps.finish(open);
         }
     }
 }

@@ -97,7 +97,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             wire.heard(hello, ((InetSocketAddress) context.channel().remoteAddress()).getAddress());
             admitPeer(context, hello.node());
         } catch (Hello.Refused e) {
-            Sockets.send(context.channel(), Hello.refusal(String.valueOf(e.getMessage())));
+            AsyncChannelOps.send(context.channel(), Hello.refusal(String.valueOf(e.getMessage())));
             refuse(context, in, String.valueOf(e.getMessage()));
         }
     }
@@ -107,9 +107,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         var channel = context.channel();
         channel.pipeline().addLast("frames", new PeerFrameHandler(wire, peer, new ReadThrottle(channel)));
         channel.pipeline().remove(this); // hands on what it has read
-        Sockets.move(channel, wire.peerLoop(), () -> {
-            channel.pipeline().addBefore("frames", "idle", PeerDialer.idleness());
-            Sockets.send(channel, wire.own().line());
+        AsyncChannelOps.move(channel, wire.peerLoop(), () -> {
+            channel.pipeline().addBefore("frames", "idle", OutboundPeerHandler.idleness());
+            AsyncChannelOps.send(channel, wire.own().line());
         });
     }
 
@@ -121,12 +121,12 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         } else if (!(cause instanceof IOException)) {
             wire.complain("closes the connection of " + context.channel().remoteAddress() + ": " + cause);
         }
-        Sockets.close(context.channel());
+        AsyncChannelOps.close(context.channel());
     }
 
     private void refuse(ChannelHandlerContext context, ByteBuf in, String reason) {
         wire.complain("refuses a connection of " + context.channel().remoteAddress() + ": " + reason);
         in.skipBytes(in.readableBytes());
-        Sockets.close(context.channel());
+        AsyncChannelOps.close(context.channel());
     }
 }

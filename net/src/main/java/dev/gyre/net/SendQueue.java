@@ -34,7 +34,7 @@ abstract class SendQueue {
     final ByteBuf batch() {
         var open = batch;
         if (open == null) {
-            open = Sockets.BUFFERS.ioBuffer(Math.clamp(lastBytes, FIRST_BYTES, 2 * BATCH_BYTES));
+            open = AsyncChannelOps.BUFFERS.ioBuffer(Math.clamp(lastBytes, FIRST_BYTES, 2 * BATCH_BYTES));
             batch = open;
         }
         return open;

@@ -18,7 +18,7 @@ class FrameDecoderTest {
     private static final PayloadTypes<Text> TYPES = PayloadTypes.of(Text.class);
 
     private final FrameDecoder decoder = new FrameDecoder();
-    private final List<NetMessage> messages = new ArrayList<>();
+    private final List<InboundPeerMessage> messages = new ArrayList<>();
     private final ByteBuf wire = Unpooled.buffer();
 
     private void write(Text text, boolean isReply) {
@@ -29,7 +29,7 @@ class FrameDecoderTest {
     private void read(int bytes) throws Frame.Malformed {
         decoder.read(
                 wire.readSlice(Math.min(bytes, wire.readableBytes())),
-                (frame, length) -> messages.add(new NetMessage("n0", "n1", frame, type -> TYPES)));
+                (frame, length) -> messages.add(new InboundPeerMessage("n0", "n1", frame, type -> TYPES)));
     }
 
     @Test

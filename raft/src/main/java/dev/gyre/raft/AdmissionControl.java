@@ -23,7 +23,7 @@ final class AdmissionControl {
 
     private final GroupMultiplexer part;
     private final String group;
-    private final EventDelivery<?> delivery;
+    private final ApplyAndEventQueue<?> delivery;
     private final long waitMaxNanos;
     private final long backlogMaxBytes;
     /** Committed by the last word of a leader. */
@@ -35,7 +35,7 @@ final class AdmissionControl {
     private long behindSinceNanos;
     private long refusedBefore;
 
-    AdmissionControl(GroupMultiplexer part, RaftOptions<?> options, EventDelivery<?> delivery) {
+    AdmissionControl(GroupMultiplexer part, RaftOptions<?> options, ApplyAndEventQueue<?> delivery) {
         this.part = part;
         this.group = options.group();
         this.delivery = delivery;

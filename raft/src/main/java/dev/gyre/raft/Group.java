@@ -43,7 +43,7 @@ final class Group<E> {
     private final ProposalBatching batching;
     private final AdminOperations changes = new AdminOperations();
     private final PendingReads reads;
-    final EventDelivery<E> delivery;
+    final ApplyAndEventQueue<E> delivery;
     private final LogMemoryBudget.Share memory;
     private final SnapshotManager<E> snapshots;
     final AdmissionControl admission;
@@ -51,9 +51,9 @@ final class Group<E> {
     final Quiescence quiescence;
     private final EarlyMessages early = new EarlyMessages();
     private boolean awaitsTurnEnd;
-    private @Nullable LoadedGroup<E> running;
+    private @Nullable RunningGroupCore<E> running;
 
-    final GroupDeparture departure;
+    final GroupShutdownHandover departure;
 
     Group(RaftOptions<E> options, GroupMultiplexer part, LogStorage<Proposal<E>> log, Consumer<RaftEvent<E>> events) {
         this.options = options;
@@ -72,13 +72,13 @@ final class Group<E> {
         long heartbeatNanos = options.settings().timing().heartbeatIntervalNanos();
         this.ticks = new TickTimer(part, name(), options.settings().timing(), this::tick);
         this.quiescence = new Quiescence(this, part, options.settings().timing());
-        this.delivery = new EventDelivery<>(
+        this.delivery = new ApplyAndEventQueue<>(
                 events::accept,
-                new EventDelivery.World(part, counters, new ApplyRate(heartbeatNanos)),
+                new ApplyAndEventQueue.World(part, counters, new ApplyRate(heartbeatNanos)),
                 () -> loaded().proposals,
                 this::atTurnEnd,
                 snapshots::load);
-        this.departure = new GroupDeparture(this, reads);
+        this.departure = new GroupShutdownHandover(this, reads);
         this.admission = new AdmissionControl(part, options, delivery);
         log.recovered().whenDone(state -> part.vital(() -> start(state.orThrow(), log)));
     }
@@ -88,7 +88,7 @@ final class Group<E> {
         identification.begin(core, state, storage);
         long term = state.hardState().term();
         var proposals = new ProposalRouter<>(options, part, delivery::tell, delivery::tellFirst, counters, term);
-        running = new LoadedGroup<>(core, proposals);
+        running = new RunningGroupCore<>(core, proposals);
         if (state.snapshot().last().index() > 0) {
             delivery.restore(state.snapshot());
         }
@@ -153,7 +153,7 @@ final class Group<E> {
         return changes.begin(target, step(new Input.TransferLeadership<>(target)));
     }
 
-    LoadedGroup<E> loaded() {
+    RunningGroupCore<E> loaded() {
         if (running == null) {
             throw new IllegalStateException(self() + " " + name() + ": the log is still being read");
         }
@@ -264,7 +264,7 @@ final class Group<E> {
         }
     }
 
-    private void atTurnEndIfNeeded(LoadedGroup<E> now) {
+    private void atTurnEndIfNeeded(RunningGroupCore<E> now) {
         if (disk.hasUnsynced() || batching.isDue(now.proposals.queuedCount()) || reads.isAnyWaiting()) {
             atTurnEnd();
         }
@@ -303,7 +303,7 @@ final class Group<E> {
     }
 
     /** Loops, not lambdas: most lists are empty, and without the optimising compiler each lambda costs a call into the JVM. */
-    private void carryOut(LoadedGroup<E> now, Output<Proposal<E>> output) {
+    private void carryOut(RunningGroupCore<E> now, Output<Proposal<E>> output) {
         identification.stepped(output);
         batching.stepped(output);
         sender.sendReady(output);
@@ -328,7 +328,7 @@ final class Group<E> {
         delivery.pumpBehindStep();
     }
 
-    private void deleteOldSnapshots(LoadedGroup<E> now) {
+    private void deleteOldSnapshots(RunningGroupCore<E> now) {
         disk.deleteSnapshotsBut(now.core.snapshotsInUse(), delivery.restoring());
     }
 
@@ -339,7 +339,7 @@ final class Group<E> {
         }
     }
 
-    private void noticed(LoadedGroup<E> now, Notice notice) {
+    private void noticed(RunningGroupCore<E> now, Notice notice) {
         now.proposals.noticed(notice);
         changes.noticed(notice, self(), name());
         switch (notice) {

@@ -58,7 +58,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     /** The same, for the look-up that each message needs. */
     private final Map<String, Group<?>> byName = new LinkedHashMap<>();
 
-    private final Map<String, GroupBootstrap<?>> entrances = new TreeMap<>();
+    private final Map<String, GroupBootstrapOrJoin<?>> entrances = new TreeMap<>();
     private final ArrayDeque<Group<?>> waiting = new ArrayDeque<>();
     private final Map<String, List<Beat>> beats = new LinkedHashMap<>();
     private int groupsBehind;
@@ -162,7 +162,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         return group;
     }
 
-    void add(String group, GroupBootstrap<?> entrance) {
+    void add(String group, GroupBootstrapOrJoin<?> entrance) {
         entrances.put(group, entrance);
     }
 

@@ -12,14 +12,14 @@ final class GroupSender<E> {
     private final WireMessages<E> wire;
     private final GroupIdentityCheck identification;
     private final LogWriter<?> disk;
-    private final CommitNotices<Proposal<E>> commitNotices;
+    private final CommitNoticeCoalescer<Proposal<E>> commitNotices;
 
     GroupSender(GroupMultiplexer part, WireMessages<E> wire, GroupIdentityCheck identification, LogWriter<?> disk) {
         this.part = part;
         this.wire = wire;
         this.identification = identification;
         this.disk = disk;
-        this.commitNotices = new CommitNotices<>(part, this::send);
+        this.commitNotices = new CommitNoticeCoalescer<>(part, this::send);
     }
 
     /** Sends all of a step that need not wait for the disk. */

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
- * What the leader of a group does for nodes that want to come in: see {@link GroupBootstrap}. Whoever wants something asks again and again, so each question is good for one step, and nothing here has to
+ * What the leader of a group does for nodes that want to come in: see {@link GroupBootstrapOrJoin}. Whoever wants something asks again and again, so each question is good for one step, and nothing here has to
  * outlive a leader.
  */
 final class NewcomerAdmission {

@@ -43,7 +43,7 @@ final class ProposalRouter<E> {
     private final String self;
     private final long life;
     private final OpenProposals<E> open;
-    private final ForwardedProposals<E> here;
+    private final ForwardedProposalReceiver<E> here;
     private ArrayDeque<Proposal<E>> queue = new ArrayDeque<>();
     /** The oldest that may have been sent to the present leader and be open: what an earlier one got tells nothing of it. */
     private long sinceLeaderTicket;
@@ -71,7 +71,7 @@ final class ProposalRouter<E> {
         // Both far from those of an earlier life of this node, and exact in any JSON library.
         this.life = node.random().nextLong(1L << 53);
         this.open = new OpenProposals<>(1 + (node.random().nextLong(1L << 30) << 20));
-        this.here = new ForwardedProposals<>(storedTerm);
+        this.here = new ForwardedProposalReceiver<>(storedTerm);
     }
 
     int openCount() {

@@ -98,7 +98,7 @@ public final class RaftGroups<S> {
             return new RaftService<>(part, group, options);
         }
         var entrance =
-                new GroupBootstrap<Proposal<E>>(part, options, first(options), members -> open(options, members));
+                new GroupBootstrapOrJoin<Proposal<E>>(part, options, first(options), members -> open(options, members));
         var group = new Group<>(options, part, entrance.log(), event -> events.send(toSignal.apply(event)));
         part.add(group, options.inspectedBytesPerSecond());
         part.add(options.group(), entrance);

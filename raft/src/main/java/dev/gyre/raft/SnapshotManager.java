@@ -69,7 +69,7 @@ final class SnapshotManager<E> {
      * @param label who this is, for the log
      * @param bytes were applied since the last one
      */
-    void wanted(String label, long bytes, EventDelivery<E> delivery) {
+    void wanted(String label, long bytes, ApplyAndEventQueue<E> delivery) {
         if (underWay != null) {
             return;
         }

@@ -20,7 +20,7 @@ final class ServiceMutants {
                     "if (true) {"),
             new Mutant(
                     "copies of forwards are taken",
-                    "ForwardedProposals",
+                    "ForwardedProposalReceiver",
                     "window.isNew(proposal.ticket())",
                     "window.isNew(proposal.ticket()) || true"),
             new Mutant(
@@ -31,7 +31,7 @@ final class ServiceMutants {
                             + " Input.Persisted<>(write.token()))); });"),
             new Mutant(
                     "failed is told by whoever led the term",
-                    "ForwardedProposals",
+                    "ForwardedProposalReceiver",
                     "return term > ledTerm && term < currentTerm;",
                     "return term < currentTerm;"),
             new Mutant(
@@ -39,9 +39,12 @@ final class ServiceMutants {
                     "ProposalRouter",
                     "return proposal.origin().equals(self) && open.close(proposal.ticket()) != null;",
                     "return open.close(proposal.ticket()) != null || !proposal.origin().equals(self);"),
-            new Mutant("nothing is here", "EventDelivery", "proposals.get().isOwn(proposal)", "false"),
+            new Mutant("nothing is here", "ApplyAndEventQueue", "proposals.get().isOwn(proposal)", "false"),
             new Mutant(
-                    "read before the events before it are taken", "EventDelivery", "if (sent == 0) {", "if (true) {"),
+                    "read before the events before it are taken",
+                    "ApplyAndEventQueue",
+                    "if (sent == 0) {",
+                    "if (true) {"),
             new Mutant(
                     "read that nobody confirmed",
                     "Group",
@@ -55,7 +58,7 @@ final class ServiceMutants {
                     "read.deadlineNanos == 0"),
             new Mutant(
                     "a restored state is not told",
-                    "EventDelivery",
+                    "ApplyAndEventQueue",
                     "Objects.requireNonNull(restored.loaded).run();",
                     ""),
             new Mutant(
@@ -108,7 +111,7 @@ final class ServiceMutants {
                     "}\n delivery.entries(output.committed());\n output.restore().ifPresent(delivery::restore);"),
             new Mutant(
                     "entries are told while a state is still read",
-                    "EventDelivery",
+                    "ApplyAndEventQueue",
                     "&& !isLoading(items.getFirst())) {",
                     "&& (!isLoading(items.getFirst()) || items.add(items.removeFirst()) &&"
                             + " !isLoading(items.getFirst()))) {"),
@@ -125,16 +128,16 @@ final class ServiceMutants {
             new Mutant(
                     "failed is told by whoever led the term in an earlier life",
                     "ProposalRouter",
-                    "new ForwardedProposals<>(storedTerm)",
-                    "new ForwardedProposals<>(0)"),
+                    "new ForwardedProposalReceiver<>(storedTerm)",
+                    "new ForwardedProposalReceiver<>(0)"),
             new Mutant(
                     "a round's last entry is left out",
-                    "EventDelivery",
+                    "ApplyAndEventQueue",
                     "return list.next == list.entries.size();",
                     "list.next += sent >= max ? 1 : 0;\n        return list.next >= list.entries.size();"),
             new Mutant(
                     "a new term does not decide what was handed on before",
-                    "EventDelivery",
+                    "ApplyAndEventQueue",
                     "proposals.get().passedTerm(lastTerm);",
                     ""),
             new Mutant(

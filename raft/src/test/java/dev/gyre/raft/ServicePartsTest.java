@@ -102,7 +102,7 @@ class ServicePartsTest {
 
     @Test
     void forwardedProposalsAreTakenOnceALifeOfTheirSender() {
-        var here = new ForwardedProposals<String>(0);
+        var here = new ForwardedProposalReceiver<String>(0);
         here.lead(1);
         var twice = List.of(proposal("b", 1), proposal("b", 2));
         assertThat(here.fresh("b", 77, twice)).hasSize(2);
@@ -113,7 +113,7 @@ class ServicePartsTest {
 
     @Test
     void onlyWhoNeverLedATermSaysThatNothingWasTakenInIt() {
-        var here = new ForwardedProposals<String>(5);
+        var here = new ForwardedProposalReceiver<String>(5);
         assertThat(here.neverLed(5, 9))
                 .as("it may have led it in an earlier life")
                 .isFalse();

@@ -37,7 +37,7 @@ class SlowStateMachineTest {
     private int entryBytes = 1;
     private boolean goesOn;
     private long lastIndex;
-    private EventDelivery<byte[]> delivery;
+    private ApplyAndEventQueue<byte[]> delivery;
     private AdmissionControl admission;
 
     @BeforeEach
@@ -51,9 +51,9 @@ class SlowStateMachineTest {
         when(node.nodeId()).thenReturn("n2");
         EventSender<RaftEvent<byte[]>> service = event -> signals.add(() -> now += entryNanos);
         var part = new GroupMultiplexer(node);
-        delivery = new EventDelivery<>(
+        delivery = new ApplyAndEventQueue<>(
                 service,
-                new EventDelivery.World(part, new GroupCounters(), new ApplyRate(HEARTBEAT)),
+                new ApplyAndEventQueue.World(part, new GroupCounters(), new ApplyRate(HEARTBEAT)),
                 () -> proposals,
                 () -> goesOn = true,
                 snapshot -> new Promise<>());

@@ -16,9 +16,9 @@ import dev.gyre.stream.worker.JobConsole;
 import dev.gyre.stream.worker.JobControl;
 import dev.gyre.stream.worker.JobMessage;
 import dev.gyre.stream.worker.JobNode;
-import dev.gyre.stream.worker.JobNodes;
 import dev.gyre.stream.worker.JobSettings;
-import dev.gyre.stream.worker.NodeConsole;
+import dev.gyre.stream.worker.MembershipAdminMessage;
+import dev.gyre.stream.worker.MembershipAdminService;
 import dev.gyre.stream.worker.TransportMode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,9 +53,9 @@ import java.util.stream.Stream;
  */
 public final class ClusterJob {
     private final JobNode node;
-    private final NodeConsole nodes;
+    private final MembershipAdminService nodes;
 
-    private ClusterJob(JobNode node, NodeConsole nodes) {
+    private ClusterJob(JobNode node, MembershipAdminService nodes) {
         this.node = node;
         this.nodes = nodes;
     }
@@ -198,8 +198,10 @@ public final class ClusterJob {
         return new ClusterJob(part, nodes(node, groups));
     }
 
-    private static NodeConsole nodes(NodeContext<?, ?> node, RaftGroups<?> groups) {
-        return node.embed(JobNodes.class, (NodeContext<JobNodes, Runnable> own) -> new NodeConsole(own, groups));
+    private static MembershipAdminService nodes(NodeContext<?, ?> node, RaftGroups<?> groups) {
+        return node.embed(
+                MembershipAdminMessage.class,
+                (NodeContext<MembershipAdminMessage, Runnable> own) -> new MembershipAdminService(own, groups));
     }
 
     private static JobNode part(NodeContext<?, ?> node, RaftGroups<?> groups, Job job, Settings settings) {
@@ -282,7 +284,7 @@ public final class ClusterJob {
         return members(nodes.replace(id));
     }
 
-    private Promise<List<String>> members(Promise<JobNodes> change) {
+    private Promise<List<String>> members(Promise<MembershipAdminMessage> change) {
         return change.map(done -> nodes.list().groups().stream()
                 .flatMap(group -> Stream.concat(group.voters().stream(), group.spares().stream()))
                 .distinct()

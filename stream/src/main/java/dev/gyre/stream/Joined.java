@@ -6,7 +6,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.graph.JoinOperators;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.operator.IntervalBounds;
-import dev.gyre.stream.operator.RollbackFunctions;
+import dev.gyre.stream.operator.RollbackOnThrowFunctions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -116,7 +116,7 @@ public final class Joined<K, T, U> {
             var left = joined.left;
             var graph = left.graph();
             boolean keepsLate = lateLeft.isPresent() || lateRight.isPresent();
-            BiFunction<?, ?, ?> called = errors.isPresent() ? RollbackFunctions.pairs(function) : function;
+            BiFunction<?, ?, ?> called = errors.isPresent() ? RollbackOnThrowFunctions.pairs(function) : function;
             var factory = switch (range) {
                 case Range.InWindow(var windows) -> JoinOperators.inWindow(name, windows, called, keepsLate);
                 case Range.Within(long before, long after) ->

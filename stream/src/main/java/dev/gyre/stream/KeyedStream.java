@@ -13,7 +13,7 @@ import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
-import dev.gyre.stream.operator.RollbackFunctions;
+import dev.gyre.stream.operator.RollbackOnThrowFunctions;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -153,7 +153,7 @@ public final class KeyedStream<K, T> {
      * @throws IllegalArgumentException when the initial value may change and cannot be copied: names its class, and says what to do
      */
     public <S> KeyedStream<K, S> fold(String name, S initial, BiFunction<? super S, ? super T, ? extends S> function) {
-        var each = InitialState.each(name, initial);
+        var each = PerKeyInitialValue.each(name, initial);
         graph.begins(name, each.get());
         return folded(name, each, function);
     }
@@ -169,7 +169,8 @@ public final class KeyedStream<K, T> {
     }
 
     private <S> KeyedStream<K, S> folded(String name, Supplier<?> initial, BiFunction<?, ?, ?> function) {
-        return then(keeping(name, Operators.fold(name, initial, tried(function, RollbackFunctions::fold)), here()));
+        return then(
+                keeping(name, Operators.fold(name, initial, tried(function, RollbackOnThrowFunctions::fold)), here()));
     }
 
     /**
@@ -178,7 +179,7 @@ public final class KeyedStream<K, T> {
      * @param name of the state
      */
     public <S, O> KeyedStream<K, O> stateful(String name, KeyedFunction<K, T, S, O> function) {
-        return then(keeping(name, Operators.stateful(name, tried(function, RollbackFunctions::keyed)), here()));
+        return then(keeping(name, Operators.stateful(name, tried(function, RollbackOnThrowFunctions::keyed)), here()));
     }
 
     /**
@@ -201,7 +202,8 @@ public final class KeyedStream<K, T> {
      * @throws IllegalArgumentException when records come from a source without being given a time: names both
      */
     public <S, O> KeyedStream<K, O> stateful(String name, TimedFunction<K, T, S, O> function) {
-        return then(keeping(name, Operators.timers(name, tried(function, RollbackFunctions::timed)), timed(name)));
+        return then(
+                keeping(name, Operators.timers(name, tried(function, RollbackOnThrowFunctions::timed)), timed(name)));
     }
 
     /**
@@ -217,7 +219,7 @@ public final class KeyedStream<K, T> {
             throw new IllegalArgumentException(
                     "what \"" + name + "\" knows of a key lives for a time above zero, not " + life);
         }
-        return stateful(name, new TtlMap<>(EventTime.nanos(life), function));
+        return stateful(name, new TtlStateMapFunction<>(EventTime.nanos(life), function));
     }
 
     /**

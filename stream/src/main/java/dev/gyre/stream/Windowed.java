@@ -6,7 +6,7 @@ import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.Aggregates;
-import dev.gyre.stream.operator.RollbackFunctions;
+import dev.gyre.stream.operator.RollbackOnThrowFunctions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ public final class Windowed<K, T> {
      */
     public <A, R> KeyedStream<K, WindowResult<R>> aggregate(
             String name, Aggregate<? super T, A, ? extends R> aggregate) {
-        Aggregate<?, ?, ?> called = stream.tried(aggregate, RollbackFunctions::aggregate);
+        Aggregate<?, ?, ?> called = stream.tried(aggregate, RollbackOnThrowFunctions::aggregate);
         var factory = cut.operator(name, called, latenessNanos, late.isPresent());
         return split(stream.keeping(name, factory, stream.timed(name)));
     }

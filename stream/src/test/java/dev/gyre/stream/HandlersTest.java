@@ -141,7 +141,7 @@ class HandlersTest {
     }
 
     private static KeyedStateOperator<?> expiring() {
-        var factory = Operators.timers("sums", new TtlMap<>(10, HandlersTest::sum));
+        var factory = Operators.timers("sums", new TtlStateMapFunction<>(10, HandlersTest::sum));
         var operator = (KeyedStateOperator<?>) factory.create(new Vertex.Site(0, 2), new FanOut());
         operator.open(0);
         operator.open(1);

@@ -256,7 +256,7 @@ final class StreamMutants {
     /** Found by whole jobs whose nodes hear of a decision at different times: any latency that varies will do. */
     static final List<Mutant> OF_ENDS = List.of(new Mutant(
             "a job is complete before all have shown what is committed",
-            "control/DecisionPolicy",
+            "control/ControlEntryPlanner",
             "return heard.haveShown(last)",
             "return true"));
 

@@ -2,7 +2,7 @@ package dev.gyre.bench.kafka;
 
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.Scratch;
-import dev.gyre.bench.kafka.Counters.Engine;
+import dev.gyre.bench.kafka.CountingJobs.Engine;
 import dev.gyre.orders.Broker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,18 +62,18 @@ public final class KafkaBench implements Callable<Integer> {
         System.out.printf("%s; writing %,d records%n", ChildJvm.machine(), records);
         try (var broker = new Broker();
                 var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")))) {
-            var input = new Topics(broker.servers(), "records", "");
-            broker.create(input.in(), Topics.PARTITIONS);
+            var input = new TopicNames(broker.servers(), "records", "");
+            broker.create(input.in(), TopicNames.PARTITIONS);
             fill(input);
             countInALoop(input);
             for (int round = 1; round <= rounds; round++) {
                 for (var engine : engines) {
                     var name = engine.name().toLowerCase(Locale.ROOT);
-                    var topics = new Topics(input.servers(), input.in(), name + round);
-                    broker.create(topics.out(), Topics.PARTITIONS);
+                    var topics = new TopicNames(input.servers(), input.in(), name + round);
+                    broker.create(topics.out(), TopicNames.PARTITIONS);
                     measure(
                             name,
-                            new Counters.Task(engine, topics, scratch.next().toString()));
+                            new CountingJobs.Task(engine, topics, scratch.next().toString()));
                 }
             }
         }
@@ -84,7 +84,7 @@ public final class KafkaBench implements Callable<Integer> {
         return 0;
     }
 
-    private void fill(Topics topics) {
+    private void fill(TopicNames topics) {
         var random = new SplittableRandom(1);
         var value = new byte[200];
         try (var producer = topics.producer()) {
@@ -97,12 +97,12 @@ public final class KafkaBench implements Callable<Integer> {
     }
 
     /** The bound: it writes nothing, and keeps nothing. */
-    private void countInALoop(Topics topics) {
+    private void countInALoop(TopicNames topics) {
         long begin = System.nanoTime();
         var counts = new HashMap<String, Integer>();
         try (var consumer = topics.consumer(topics.in(), new ByteArrayDeserializer())) {
             for (int read = 0; read < records && System.nanoTime() - begin < PATIENCE.toNanos(); ) {
-                var batch = consumer.poll(Topics.POLL);
+                var batch = consumer.poll(TopicNames.POLL);
                 batch.forEach(record -> counts.merge(record.key(), 1, Integer::sum));
                 read += batch.count();
             }
@@ -110,21 +110,21 @@ public final class KafkaBench implements Callable<Integer> {
         print("bare consumer", System.nanoTime() - begin, counts.equals(written) ? "" : "not what was written");
     }
 
-    private void measure(String name, Counters.Task task) throws IOException, InterruptedException {
+    private void measure(String name, CountingJobs.Task task) throws IOException, InterruptedException {
         var topics = task.topics();
         long begin = System.nanoTime();
-        var process = new ProcessBuilder(ChildJvm.command(name, options, Counters.class, task))
+        var process = new ProcessBuilder(ChildJvm.command(name, options, CountingJobs.class, task))
                 .inheritIO()
                 .start();
         try (var consumer = topics.consumer(topics.out(), new ByteArrayDeserializer())) {
             // Only offsets are watched, which costs the engine no processor. Ends of transactions have offsets, too.
             long committed = 0;
             long lastNanos = begin;
-            while (committed < records || System.nanoTime() - lastNanos < 3 * Counters.COMMIT_EVERY.toNanos()) {
+            while (committed < records || System.nanoTime() - lastNanos < 3 * CountingJobs.COMMIT_EVERY.toNanos()) {
                 if (!process.isAlive() || System.nanoTime() - begin > PATIENCE.toNanos()) {
                     throw new IOException(topics.out() + " has ended or hangs, after " + committed + " counts");
                 }
-                Thread.sleep(Topics.POLL);
+                Thread.sleep(TopicNames.POLL);
                 long now = consumer.endOffsets(consumer.assignment()).values().stream()
                         .mapToLong(end -> end)
                         .sum();

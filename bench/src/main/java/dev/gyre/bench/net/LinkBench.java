@@ -1,9 +1,9 @@
 package dev.gyre.bench.net;
 
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.PairedRatio;
-import dev.gyre.bench.Window;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.Service;
@@ -31,7 +31,7 @@ public final class LinkBench {
 
     private record Task(Load load, boolean isBare) implements Serializable {}
 
-    private record Rate(double echoes, double others) implements Window {}
+    private record Rate(double echoes, double others) implements MeasuredInterval {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Echo(byte[] bytes) {}

@@ -4,9 +4,9 @@ import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.PairedRatio;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.stream.Feed;
+import dev.gyre.bench.stream.OutputDigest;
+import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.bench.stream.Reference;
-import dev.gyre.bench.stream.Result;
-import dev.gyre.bench.stream.Tally;
 import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.flink.FlinkSales;
 import dev.gyre.bench.stream.gyre.GyreSales;
@@ -93,7 +93,7 @@ public final class StreamOverTcp implements Callable<Integer> {
                 var name = contender.name().toLowerCase(Locale.ROOT);
                 var all = measure(contender);
                 var expected = Reference.of(Workload.SUM, new long[] {all.first, all.second});
-                if (!expected.equals(new Result(all.records, all.checksum))) {
+                if (!expected.equals(new OutputDigest(all.records, all.checksum))) {
                     System.out.println("!!! WRONG: " + name + " gives " + all + ", not " + expected);
                     return 1;
                 }
@@ -159,7 +159,7 @@ public final class StreamOverTcp implements Callable<Integer> {
                     case FLINK -> FlinkSales.run();
                     case JET -> JetSales.runMember(task.member, task.ports);
                 }
-                return Tally.result();
+                return OutputTally.result();
             });
             new Thread(running, "contender").start();
             while (Feed.emitted() == 0 && !running.isDone()) {

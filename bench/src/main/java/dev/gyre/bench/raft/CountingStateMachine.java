@@ -55,20 +55,20 @@ public final class CountingStateMachine {
     }
 
     /** What a snapshot has to hold; called by the thread that applies. */
-    public Applied snapshot() {
-        return new Applied(count, checksum);
+    public AppliedDigest snapshot() {
+        return new AppliedDigest(count, checksum);
     }
 
     /** Continues from a snapshot; called by the thread that applies. */
-    public void install(Applied snapshot) {
+    public void install(AppliedDigest snapshot) {
         count = snapshot.count();
         checksum = snapshot.checksum();
         published = count;
     }
 
     /** What has been applied; the two agree with each other only while nothing is being applied. */
-    public Applied applied() {
+    public AppliedDigest applied() {
         long seenCount = published; // read first: what was written before it is then seen too
-        return new Applied(seenCount, checksum);
+        return new AppliedDigest(seenCount, checksum);
     }
 }

@@ -15,7 +15,7 @@ public interface Group extends AutoCloseable {
     void submit(byte[] value, Completion completion);
 
     /** What each replica that was not stopped has applied. */
-    List<Applied> applied();
+    List<AppliedDigest> applied();
 
     /** The number of the replica that leads and was not stopped, or -1. */
     int leader();

@@ -17,6 +17,6 @@ public record RaftContender(String name, String settings, Starter starter) {
          *
          * @param dir an empty folder for whatever it keeps; deleted by the caller
          */
-        Group start(Mode mode, Timing timing, Path dir, Placement placement) throws Exception;
+        Group start(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws Exception;
     }
 }

@@ -5,7 +5,7 @@ public final class Reference {
     private Reference() {}
 
     /** The result of a workload after each partition has emitted so many records. */
-    public static Result of(Workload workload, long[] emitted) {
+    public static OutputDigest of(Workload workload, long[] emitted) {
         return switch (workload) {
             case SUM, SUM_WITH_SNAPSHOTS -> sums(emitted);
             case WINDOWS, LATENCY -> windows(workload, emitted);
@@ -15,14 +15,14 @@ public final class Reference {
         };
     }
 
-    private static Result sums(long[] emitted) {
+    private static OutputDigest sums(long[] emitted) {
         long[] sums = new long[Feed.KEYS];
         long records = 0;
         for (int partition = 0; partition < emitted.length; partition++) {
             records += emitted[partition];
             addValues(partition, emitted[partition], sums);
         }
-        return new Result(records, hashOfSums(sums));
+        return new OutputDigest(records, hashOfSums(sums));
     }
 
     private static void addValues(int partition, long end, long[] sums) {
@@ -32,7 +32,7 @@ public final class Reference {
         }
     }
 
-    private static Result windows(Workload workload, long[] emitted) {
+    private static OutputDigest windows(Workload workload, long[] emitted) {
         long length = workload.windowMillis() * 1_000_000 / workload.recordNanos();
         long records = 0;
         long checksum = 0;
@@ -47,7 +47,7 @@ public final class Reference {
                 checksum += counts[key] == 0 ? 0 : hash(endMillis, key, counts[key]);
             }
         }
-        return new Result(records, checksum);
+        return new OutputDigest(records, checksum);
     }
 
     private static long countKeys(int partition, long start, long end, long[] counts) {
@@ -57,17 +57,17 @@ public final class Reference {
         return Math.max(0, end - start);
     }
 
-    private static Result numbers(long[] emitted) {
+    private static OutputDigest numbers(long[] emitted) {
         long records = 0;
         long checksum = 0;
         for (int partition = 0; partition < emitted.length; partition++) {
             for (long i = 0; i < emitted[partition]; i++) {
-                long number = Steps.all(Feed.number(Feed.sequence(partition, i)));
-                records += number == Steps.DROPPED ? 0 : 1;
-                checksum += number == Steps.DROPPED ? 0 : number;
+                long number = MapFilterChain.all(Feed.number(Feed.sequence(partition, i)));
+                records += number == MapFilterChain.DROPPED ? 0 : 1;
+                checksum += number == MapFilterChain.DROPPED ? 0 : number;
             }
         }
-        return new Result(records, checksum);
+        return new OutputDigest(records, checksum);
     }
 
     static long hashOfSums(long[] sums) {

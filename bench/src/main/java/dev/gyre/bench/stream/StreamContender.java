@@ -16,7 +16,7 @@ public interface StreamContender {
     }
 
     /**
-     * Runs a workload on two threads: all that {@link Feed} gives, until it ends, with results to {@link Tally}. Returns when all that was emitted has come
+     * Runs a workload on two threads: all that {@link Feed} gives, until it ends, with results to {@link OutputTally}. Returns when all that was emitted has come
      * out.
      */
     void run(Workload workload) throws Exception;

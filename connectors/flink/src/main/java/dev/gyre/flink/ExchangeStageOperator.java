@@ -1,8 +1,8 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.worker.HostedExchange;
-import dev.gyre.stream.worker.HostedStage;
+import dev.gyre.stream.worker.ForeignEngineExchangeStage;
+import dev.gyre.stream.worker.ForeignEngineStage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The operators behind an exchange or a union, with their state by key group. It has an input of Flink's for each edge, so that the end of one is told from that of another. */
 @SuppressWarnings("serial") // see StageOperator
-final class ExchangeStageOperator extends StageOperator<HostedExchange>
-        implements MultipleInputStreamOperator<Cargo>, BoundedMultiInput {
+final class ExchangeStageOperator extends StageOperator<ForeignEngineExchangeStage>
+        implements MultipleInputStreamOperator<StageMessage>, BoundedMultiInput {
     @SuppressWarnings("rawtypes") // as Flink has it
     private final List<Input> inputs = new ArrayList<>();
 
     private @Nullable KeyGroupState groups;
 
-    ExchangeStageOperator(StreamOperatorParameters<Cargo> parameters, PerProcessJob shared, int index) {
+    ExchangeStageOperator(StreamOperatorParameters<StageMessage> parameters, PerProcessJob shared, int index) {
         super(
                 parameters,
                 shared,
@@ -39,12 +39,12 @@ final class ExchangeStageOperator extends StageOperator<HostedExchange>
     }
 
     @Override
-    HostedExchange make(Plan whole, Plan.StagePlan own, HostedStage.Site site) {
-        return new HostedExchange(whole, own, job().types(), site, this::send);
+    ForeignEngineExchangeStage make(Plan whole, Plan.StagePlan own, ForeignEngineStage.Site site) {
+        return new ForeignEngineExchangeStage(whole, own, job().types(), site, this::send);
     }
 
     @Override
-    void restore(HostedExchange made, HostedStage.Site site, StateInitializationContext context) {
+    void restore(ForeignEngineExchangeStage made, ForeignEngineStage.Site site, StateInitializationContext context) {
         var state =
                 new KeyGroupState(context.getKeyedStateStore(), this::setCurrentKey, site.assignment(), site.worker());
         groups = state;
@@ -58,7 +58,7 @@ final class ExchangeStageOperator extends StageOperator<HostedExchange>
         return inputs;
     }
 
-    private void take(int input, Cargo.Sent sent) throws Exception {
+    private void take(int input, StageMessage.Sent sent) throws Exception {
         run(() -> {
             stage().offer(input, sent.sender(), sent.item());
             work();
@@ -92,7 +92,7 @@ final class ExchangeStageOperator extends StageOperator<HostedExchange>
     }
 
     /** One input. Time comes among the records; Flink's watermarks are passed on for people who look at its pages. */
-    private final class Port implements Input<Cargo> {
+    private final class Port implements Input<StageMessage> {
         private final int index;
 
         Port(int index) {
@@ -100,8 +100,8 @@ final class ExchangeStageOperator extends StageOperator<HostedExchange>
         }
 
         @Override
-        public void processElement(StreamRecord<Cargo> element) throws Exception {
-            take(index, (Cargo.Sent) element.getValue());
+        public void processElement(StreamRecord<StageMessage> element) throws Exception {
+            take(index, (StageMessage.Sent) element.getValue());
         }
 
         @Override
@@ -121,6 +121,6 @@ final class ExchangeStageOperator extends StageOperator<HostedExchange>
 
         /** The state at hand is chosen when it is written. */
         @Override
-        public void setKeyContextElement(StreamRecord<Cargo> element) {}
+        public void setKeyContextElement(StreamRecord<StageMessage> element) {}
     }
 }

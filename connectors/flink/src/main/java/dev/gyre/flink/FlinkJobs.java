@@ -3,7 +3,7 @@ package dev.gyre.flink;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
-import dev.gyre.stream.worker.HostedSource;
+import dev.gyre.stream.worker.ForeignEngineSourceStage;
 import java.time.Duration;
 import java.util.TreeMap;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
@@ -41,15 +41,15 @@ public final class FlinkJobs {
     private final PerProcessJob shared;
     private final Job job;
     private final StreamExecutionEnvironment environment;
-    private final CargoType type;
+    private final StageMessageTypeInfo type;
     /** What sends by an edge. */
-    private final TreeMap<Integer, Transformation<Cargo>> senders = new TreeMap<>();
+    private final TreeMap<Integer, Transformation<StageMessage>> senders = new TreeMap<>();
 
     private FlinkJobs(PerProcessJob shared, StreamExecutionEnvironment environment) {
         this.shared = shared;
         this.job = shared.job();
         this.environment = environment;
-        this.type = new CargoType(shared);
+        this.type = new StageMessageTypeInfo(shared);
     }
 
     /**
@@ -103,16 +103,16 @@ public final class FlinkJobs {
     }
 
     /** To the subtask of the same number; never a part of a checkpoint, as with {@link ReceiverPartitioner}. */
-    private static StreamPartitioner<Cargo> toSame() {
-        var partitioner = new ForwardPartitioner<Cargo>();
+    private static StreamPartitioner<StageMessage> toSame() {
+        var partitioner = new ForwardPartitioner<StageMessage>();
         partitioner.disableUnalignedCheckpoints();
         return partitioner;
     }
 
-    private Transformation<Cargo> source(Plan.StagePlan stage) {
+    private Transformation<StageMessage> source(Plan.StagePlan stage) {
         var name = stage.root().name();
-        long drift = HostedSource.maxDrift(job.plan(), stage);
-        var times = WatermarkStrategy.<Cargo>noWatermarks();
+        long drift = ForeignEngineSourceStage.maxDrift(job.plan(), stage);
+        var times = WatermarkStrategy.<StageMessage>noWatermarks();
         if (drift < Long.MAX_VALUE) {
 
             times = times.withWatermarkAlignment(job.name(), Duration.ofNanos(drift), ALIGNMENT_INTERVAL);
@@ -124,7 +124,7 @@ public final class FlinkJobs {
                 .getTransformation();
     }
 
-    private Transformation<Cargo> exchange(Plan.StagePlan stage) {
+    private Transformation<StageMessage> exchange(Plan.StagePlan stage) {
         var operator = new KeyedMultipleInputTransformation<>(
                 stage.root().name(),
                 new StageOperatorFactory(shared, stage.index()),
@@ -141,7 +141,7 @@ public final class FlinkJobs {
     /**
      * Subtasks that exchange nothing would be restarted by Flink one by one. The writers of a sink begin each generation of a job together, as one cleans up what earlier generations have left: so there is an exchange by which nothing ever goes.
      */
-    private void restartTogether(Transformation<Cargo> operator) {
+    private void restartTogether(Transformation<StageMessage> operator) {
         var nothing = new SideOutputTransformation<>(
                 operator, StageSideOutputs.tag(job.plan().edges(), shared));
         new DataStream<>(environment, new PartitionTransformation<>(nothing, new ReceiverPartitioner()))

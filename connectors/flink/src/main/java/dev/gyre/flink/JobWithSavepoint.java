@@ -7,8 +7,8 @@ import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.worker.ForeignEngineRestoredState;
 import dev.gyre.stream.worker.SavepointFolder;
-import dev.gyre.stream.worker.StoredState;
 import java.io.Serializable;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -36,19 +36,19 @@ record JobWithSavepoint(PerProcessJob shared, String folder) implements Serializ
     }
 
     /** Reads on the thread that calls, which does what the store brings back. */
-    private StoredState read(Assignment assignment, int reader) throws InterruptedException {
+    private ForeignEngineRestoredState read(Assignment assignment, int reader) throws InterruptedException {
         var loop = new LinkedBlockingQueue<Runnable>();
-        var outcome = new CompletableFuture<StoredState>();
+        var outcome = new CompletableFuture<ForeignEngineRestoredState>();
         var store = new SavepointFolder(Path.of(folder)).store(work -> {
             var read = new Promise<byte[]>();
             loop.add(() -> read.complete(Outcome.attempt(work)));
             return read;
         });
-        StoredState.read(
+        ForeignEngineRestoredState.read(
                 job().plan(),
                 job().types(),
                 store,
-                new StoredState.Share(snapshot(), assignment, reader),
+                new ForeignEngineRestoredState.Share(snapshot(), assignment, reader),
                 outcome::complete,
                 outcome::completeExceptionally);
         while (!outcome.isDone()) {
@@ -58,18 +58,18 @@ record JobWithSavepoint(PerProcessJob shared, String folder) implements Serializ
     }
 
     /** The share of one of several subtasks: its key groups, and what it has to show of the output that sinks have prepared. */
-    StoredState readShare(int subtask, int subtasks) throws InterruptedException {
+    ForeignEngineRestoredState readShare(int subtask, int subtasks) throws InterruptedException {
         var all = IntStream.range(0, subtasks).boxed().toList();
         return read(Assignment.of(0, job().plan().groups(), all), subtask);
     }
 
     /** How far sources were read, and no key group. */
-    StoredState readPositions() throws InterruptedException {
+    ForeignEngineRestoredState readPositions() throws InterruptedException {
         return read(Assignment.of(0, job().plan().groups(), List.of(0)), 1);
     }
 
     /** What sinks of a stage have prepared, as the operator of that stage keeps it. */
-    List<byte[]> prepared(int index, StoredState state) {
+    List<byte[]> prepared(int index, ForeignEngineRestoredState state) {
         var entries = new ArrayList<byte[]>();
         for (var sink : sinks(stage(index).root())) {
             state.prepared(sink).forEach(one -> entries.add(PreparedOutput.toBytes(job().types(), sink, one)));

@@ -2,7 +2,7 @@ package dev.gyre.flink;
 
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.worker.HostedStage;
+import dev.gyre.stream.worker.ForeignEngineStage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -18,7 +18,7 @@ import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerial
  * The key groups of a stage in Flink's keyed state, so in whatever state backend the user has chosen. For Flink, a key is one of our key groups, and its value the group's state as bytes; {@link KeyGroupMapping} sees to it that Flink has it in
  * its own key group of the same number.
  */
-final class KeyGroupState implements HostedStage.GroupStore {
+final class KeyGroupState implements ForeignEngineStage.GroupStore {
     private final KeyedStateStore store;
     private final Consumer<Object> selector;
     private final Assignment assignment;

@@ -1,8 +1,8 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.worker.HostedStage;
-import dev.gyre.stream.worker.StoredState;
+import dev.gyre.stream.worker.ForeignEngineRestoredState;
+import dev.gyre.stream.worker.ForeignEngineStage;
 import java.io.Serial;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,14 +24,14 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Lon
     /** Of the groups that this subtask has, by operator. */
     private transient @Nullable TreeMap<String, TreeMap<Integer, byte[]>> groups;
 
-    private transient @Nullable StoredState state;
+    private transient @Nullable ForeignEngineRestoredState state;
 
     KeyedStateBootstrap(JobWithSavepoint stored, int stage) {
         this.stored = stored;
         this.stage = stage;
     }
 
-    private StoredState state() throws InterruptedException {
+    private ForeignEngineRestoredState state() throws InterruptedException {
         var read = state;
         if (read == null) {
             var task = getRuntimeContext().getTaskInfo();
@@ -49,7 +49,7 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Lon
     }
 
     /** Takes groups, and has none yet. */
-    private record Copy(TreeMap<String, TreeMap<Integer, byte[]>> into) implements HostedStage.GroupStore {
+    private record Copy(TreeMap<String, TreeMap<Integer, byte[]>> into) implements ForeignEngineStage.GroupStore {
         @Override
         public Optional<byte[]> get(String operator, int group) {
             return Optional.empty();

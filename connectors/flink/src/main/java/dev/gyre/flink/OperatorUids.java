@@ -2,7 +2,7 @@ package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.worker.HostedStage;
+import dev.gyre.stream.worker.ForeignEngineStage;
 
 /** The names under which Flink finds the state of a job's parts in a checkpoint. They stay as long as the names that the user has given do. */
 final class OperatorUids {
@@ -10,7 +10,7 @@ final class OperatorUids {
 
     /** The operators of a stage. Where none of them has state, its number tells it from others. */
     static String of(Job job, Plan.StagePlan stage) {
-        var keyed = HostedStage.keyed(job.plan(), stage);
+        var keyed = ForeignEngineStage.keyed(job.plan(), stage);
         return job.name() + "/"
                 + (keyed.isEmpty() ? stage.index() + " " + stage.root().name() : keyed.getFirst());
     }

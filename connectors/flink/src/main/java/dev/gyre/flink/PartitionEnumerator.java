@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A reader that begins tells which partitions it had in the checkpoint, and gets them again. So a partition is new only if nobody has told of it; and nothing is given before all readers are there.
  */
-final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, SharedPartitions> {
+final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, PartitionEnumeratorState> {
     private final String name;
     private final Source<?> source;
     private final SplitEnumeratorContext<PartitionSplit> context;
@@ -53,7 +53,10 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Share
      * @param before what an earlier life has left
      */
     PartitionEnumerator(
-            String name, Source<?> source, SplitEnumeratorContext<PartitionSplit> context, SharedPartitions before) {
+            String name,
+            Source<?> source,
+            SplitEnumeratorContext<PartitionSplit> context,
+            PartitionEnumeratorState before) {
         this.name = name;
         this.source = source;
         this.context = context;
@@ -136,12 +139,12 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Share
 
     /** What waits is in no reader's part of the checkpoint. */
     @Override
-    public SharedPartitions snapshotState(long checkpoint) {
+    public PartitionEnumeratorState snapshotState(long checkpoint) {
         var given = new TreeSet<>(known);
         var left = new ArrayList<>(free.values());
         waiting.values().forEach(splits -> left.addAll(splits.values()));
         left.forEach(split -> given.remove(split.name()));
-        return new SharedPartitions(given, left);
+        return new PartitionEnumeratorState(given, left);
     }
 
     @Override

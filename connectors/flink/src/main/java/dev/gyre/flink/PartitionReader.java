@@ -24,7 +24,7 @@ import org.apache.flink.core.io.InputStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the partitions that one subtask has, in turn, many records at a time. For the task's thread. */
-final class PartitionReader implements SourceReader<Cargo, PartitionSplit> {
+final class PartitionReader implements SourceReader<StageMessage, PartitionSplit> {
     private static final long NANOS_A_MILLI = 1_000_000;
 
     private final String name;
@@ -35,7 +35,7 @@ final class PartitionReader implements SourceReader<Cargo, PartitionSplit> {
     /** Where partitions were at checkpoints that are not known to be complete. */
     private final TreeMap<Long, Map<String, Object>> positions = new TreeMap<>();
     /** What the operators have yet to be told of partitions. */
-    private final ArrayDeque<Cargo.FromSource> news = new ArrayDeque<>();
+    private final ArrayDeque<StageMessage.FromSource> news = new ArrayDeque<>();
 
     private CompletableFuture<Void> woken = new CompletableFuture<>();
     private int turn;
@@ -49,7 +49,7 @@ final class PartitionReader implements SourceReader<Cargo, PartitionSplit> {
         long wakeAt = Long.MIN_VALUE;
         boolean isPaused;
 
-        @Nullable SourceOutput<Cargo> output;
+        @Nullable SourceOutput<StageMessage> output;
 
         Open(String name, Source.Partition<Object> partition) {
             this.name = name;
@@ -84,7 +84,7 @@ final class PartitionReader implements SourceReader<Cargo, PartitionSplit> {
                 split.position().ifPresent(position -> finished.put(split.name(), position));
             } else {
                 open.add(new Open(split.name(), named(() -> source.open(split.name(), split.position()))));
-                news.add(new Cargo.Comes(split.name()));
+                news.add(new StageMessage.Comes(split.name()));
             }
         }
         woken.complete(null);
@@ -99,7 +99,7 @@ final class PartitionReader implements SourceReader<Cargo, PartitionSplit> {
     @Override
     public void handleSourceEvents(SourceEvent event) {
         if (event instanceof PartitionEnumerator.Listed && open.isEmpty() && news.isEmpty()) {
-            news.add(new Cargo.None());
+            news.add(new StageMessage.None());
             woken.complete(null);
         }
     }
@@ -113,7 +113,7 @@ final class PartitionReader implements SourceReader<Cargo, PartitionSplit> {
     }
 
     @Override
-    public InputStatus pollNext(ReaderOutput<Cargo> out) {
+    public InputStatus pollNext(ReaderOutput<StageMessage> out) {
         for (var event = news.poll(); event != null; event = news.poll()) {
             out.collect(event);
         }
@@ -131,19 +131,19 @@ final class PartitionReader implements SourceReader<Cargo, PartitionSplit> {
         }
         if (!toldQuiet) {
             toldQuiet = true;
-            out.collect(new Cargo.Quiet());
+            out.collect(new StageMessage.Quiet());
         }
         return InputStatus.NOTHING_AVAILABLE;
     }
 
-    private void poll(Open next, long now, ReaderOutput<Cargo> out) {
+    private void poll(Open next, long now, ReaderOutput<StageMessage> out) {
         toldQuiet = false;
         var to = next.output;
         if (to == null) {
             to = out.createOutputForSplit(next.name);
             next.output = to;
         }
-        var asked = new Cargo.Turn(next.name, next.partition);
+        var asked = new StageMessage.Turn(next.name, next.partition);
         to.collect(asked);
         if (asked.reached != Operator.NO_TIME) { // so that Flink can hold back partitions that are ahead
             to.emitWatermark(new Watermark(Math.floorDiv(asked.reached, NANOS_A_MILLI)));
@@ -156,7 +156,7 @@ final class PartitionReader implements SourceReader<Cargo, PartitionSplit> {
                 finished.put(next.name, position(next));
                 next.partition.close();
                 out.releaseOutputForSplit(next.name);
-                out.collect(new Cargo.Goes(next.name));
+                out.collect(new StageMessage.Goes(next.name));
             }
         }
     }

@@ -14,7 +14,7 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 
 /** A source of a job as one of Flink: its partitions are splits. After a failure readers tell which they had, and get them again. */
 final class PartitionSource
-        implements Source<Cargo, PartitionSplit, SharedPartitions>, SupportsSplitReassignmentOnRecovery {
+        implements Source<StageMessage, PartitionSplit, PartitionEnumeratorState>, SupportsSplitReassignmentOnRecovery {
     @Serial
     private static final long serialVersionUID = 1L;
 
@@ -46,19 +46,19 @@ final class PartitionSource
     }
 
     @Override
-    public SourceReader<Cargo, PartitionSplit> createReader(SourceReaderContext context) {
+    public SourceReader<StageMessage, PartitionSplit> createReader(SourceReaderContext context) {
         return new PartitionReader(root().name(), source());
     }
 
     @Override
-    public SplitEnumerator<PartitionSplit, SharedPartitions> createEnumerator(
+    public SplitEnumerator<PartitionSplit, PartitionEnumeratorState> createEnumerator(
             SplitEnumeratorContext<PartitionSplit> context) {
-        return new PartitionEnumerator(root().name(), source(), context, SharedPartitions.NONE);
+        return new PartitionEnumerator(root().name(), source(), context, PartitionEnumeratorState.NONE);
     }
 
     @Override
-    public SplitEnumerator<PartitionSplit, SharedPartitions> restoreEnumerator(
-            SplitEnumeratorContext<PartitionSplit> context, SharedPartitions before) {
+    public SplitEnumerator<PartitionSplit, PartitionEnumeratorState> restoreEnumerator(
+            SplitEnumeratorContext<PartitionSplit> context, PartitionEnumeratorState before) {
         return new PartitionEnumerator(root().name(), source(), context, before);
     }
 
@@ -68,7 +68,7 @@ final class PartitionSource
     }
 
     @Override
-    public SimpleVersionedSerializer<SharedPartitions> getEnumeratorCheckpointSerializer() {
-        return new SharedPartitions.Serializer(new PartitionSplit.Serializer(job));
+    public SimpleVersionedSerializer<PartitionEnumeratorState> getEnumeratorCheckpointSerializer() {
+        return new PartitionEnumeratorState.Serializer(new PartitionSplit.Serializer(job));
     }
 }

@@ -7,10 +7,10 @@ import org.apache.flink.streaming.runtime.partitioner.StreamPartitioner;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 
 /**
- * Gives each {@link Cargo} to the subtask that its sender has chosen by key group. What is on its way cannot be shared out anew by Flink, as it is many records at a time: so it is never a part of a checkpoint, and these wait until it has
+ * Gives each {@link StageMessage} to the subtask that its sender has chosen by key group. What is on its way cannot be shared out anew by Flink, as it is many records at a time: so it is never a part of a checkpoint, and these wait until it has
  * arrived, even where others are taken unaligned.
  */
-final class ReceiverPartitioner extends StreamPartitioner<Cargo> {
+final class ReceiverPartitioner extends StreamPartitioner<StageMessage> {
     @Serial
     private static final long serialVersionUID = 1L;
 
@@ -19,8 +19,9 @@ final class ReceiverPartitioner extends StreamPartitioner<Cargo> {
     }
 
     @Override
-    public int selectChannel(SerializationDelegate<StreamRecord<Cargo>> record) {
-        if (!(record.getInstance().getValue() instanceof Cargo.Sent sent) || sent.receivers() != numberOfChannels) {
+    public int selectChannel(SerializationDelegate<StreamRecord<StageMessage>> record) {
+        if (!(record.getInstance().getValue() instanceof StageMessage.Sent sent)
+                || sent.receivers() != numberOfChannels) {
             throw new IllegalStateException(
                     "a job of Gyre has the same parallelism at all of its operators, and here "
                             + numberOfChannels
@@ -30,7 +31,7 @@ final class ReceiverPartitioner extends StreamPartitioner<Cargo> {
     }
 
     @Override
-    public StreamPartitioner<Cargo> copy() {
+    public StreamPartitioner<StageMessage> copy() {
         return this;
     }
 

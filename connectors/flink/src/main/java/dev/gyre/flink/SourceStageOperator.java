@@ -1,8 +1,8 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.worker.HostedSource;
-import dev.gyre.stream.worker.HostedStage;
+import dev.gyre.stream.worker.ForeignEngineSourceStage;
+import dev.gyre.stream.worker.ForeignEngineStage;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.streaming.api.operators.BoundedOneInput;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
@@ -14,44 +14,44 @@ import org.apache.flink.streaming.runtime.watermarkstatus.WatermarkStatus;
 
 /** The operators right behind a source, in the task that reads it. */
 @SuppressWarnings("serial") // see StageOperator
-final class SourceStageOperator extends StageOperator<HostedSource>
-        implements OneInputStreamOperator<Cargo, Cargo>, BoundedOneInput {
+final class SourceStageOperator extends StageOperator<ForeignEngineSourceStage>
+        implements OneInputStreamOperator<StageMessage, StageMessage>, BoundedOneInput {
     private static final long NANOS_A_MILLI = 1_000_000;
 
     private boolean isWakeDue;
 
-    SourceStageOperator(StreamOperatorParameters<Cargo> parameters, PerProcessJob shared, int index) {
+    SourceStageOperator(StreamOperatorParameters<StageMessage> parameters, PerProcessJob shared, int index) {
         super(parameters, shared, index, 1);
     }
 
     @Override
-    HostedSource make(Plan whole, Plan.StagePlan own, HostedStage.Site site) {
-        return new HostedSource(whole, own, job().types(), site, this::send);
+    ForeignEngineSourceStage make(Plan whole, Plan.StagePlan own, ForeignEngineStage.Site site) {
+        return new ForeignEngineSourceStage(whole, own, job().types(), site, this::send);
     }
 
     @Override
-    void restore(HostedSource made, HostedStage.Site site, StateInitializationContext context) {}
+    void restore(ForeignEngineSourceStage made, ForeignEngineStage.Site site, StateInitializationContext context) {}
 
     @Override
-    public void processElement(StreamRecord<Cargo> element) throws Exception {
-        run(() -> take((Cargo.FromSource) element.getValue()));
+    public void processElement(StreamRecord<StageMessage> element) throws Exception {
+        run(() -> take((StageMessage.FromSource) element.getValue()));
     }
 
-    private void take(Cargo.FromSource cargo) throws InterruptedException {
+    private void take(StageMessage.FromSource cargo) throws InterruptedException {
         switch (cargo) {
-            case Cargo.Comes(var partition) -> stage().comes(partition);
-            case Cargo.Goes(var partition) -> stage().goes(partition);
-            case Cargo.Turn turn -> {
+            case StageMessage.Comes(var partition) -> stage().comes(partition);
+            case StageMessage.Goes(var partition) -> stage().goes(partition);
+            case StageMessage.Turn turn -> {
                 awaitSinks();
                 turn.polled = stage().read(turn.name, turn.partition, System::nanoTime);
                 turn.reached = stage().reached(turn.name);
             }
-            case Cargo.Quiet quiet -> {
+            case StageMessage.Quiet quiet -> {
                 long now = System.nanoTime();
                 stage().quiet(now);
                 wakeInTime(now);
             }
-            case Cargo.None none -> stage().none();
+            case StageMessage.None none -> stage().none();
         }
         flushSoon();
     }
@@ -69,7 +69,7 @@ final class SourceStageOperator extends StageOperator<HostedSource>
                 clock.getCurrentProcessingTime() + millis,
                 time -> run(() -> {
                     isWakeDue = false;
-                    take(new Cargo.Quiet());
+                    take(new StageMessage.Quiet());
                 }));
     }
 
@@ -91,7 +91,7 @@ final class SourceStageOperator extends StageOperator<HostedSource>
 
     /** There is no state by key. */
     @Override
-    public void setKeyContextElement(StreamRecord<Cargo> element) {}
+    public void setKeyContextElement(StreamRecord<StageMessage> element) {}
 
     @Override
     public void processLatencyMarker(LatencyMarker marker) {

@@ -6,7 +6,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.worker.HostedStage;
+import dev.gyre.stream.worker.ForeignEngineStage;
 import java.util.ArrayList;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the stage
  */
 @SuppressWarnings("serial") // Flink makes operators where they run, and serializes none
-abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperatorV2<Cargo> {
+abstract class StageOperator<S extends ForeignEngineStage> extends AbstractStreamOperatorV2<StageMessage> {
     /** What comes of records waits so long for more to go with it. Each stage on the way adds that much at most. */
     private static final long GATHER_MILLIS = 5;
 
@@ -43,14 +43,14 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     private final Plan.StagePlan plan;
     private final MailboxExecutor mailbox;
     private final boolean hasLastCheckpoint;
-    private final TreeMap<Integer, OutputTag<Cargo>> outputs = new TreeMap<>();
+    private final TreeMap<Integer, OutputTag<StageMessage>> outputs = new TreeMap<>();
     private @Nullable S stage;
     private @Nullable ListState<byte[]> prepared;
     private long latestCheckpoint;
     private boolean isFlushDue;
     private boolean isFinished;
 
-    StageOperator(StreamOperatorParameters<Cargo> parameters, PerProcessJob shared, int index, int inputs) {
+    StageOperator(StreamOperatorParameters<StageMessage> parameters, PerProcessJob shared, int index, int inputs) {
         super(parameters, inputs);
         job = shared.job();
         plan = job.plan().stages().get(index);
@@ -63,7 +63,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     }
 
     /** Makes the stage of this subtask. */
-    abstract S make(Plan whole, Plan.StagePlan own, HostedStage.Site site);
+    abstract S make(Plan whole, Plan.StagePlan own, ForeignEngineStage.Site site);
 
     final S stage() {
         return Objects.requireNonNull(stage, "the operator is not open");
@@ -87,7 +87,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         var workers =
                 IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList();
         long generation = (context.getRestoredCheckpointId().orElse(-1) + 1) * ATTEMPTS + task.getAttemptNumber();
-        var site = new HostedStage.Site(
+        var site = new ForeignEngineStage.Site(
                 Assignment.of(0, job.plan().groups(), workers),
                 task.getIndexOfThisSubtask(),
                 generation,
@@ -100,7 +100,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     }
 
     /** Gives the stage its state by key. */
-    abstract void restore(S made, HostedStage.Site site, StateInitializationContext context) throws Exception;
+    abstract void restore(S made, ForeignEngineStage.Site site, StateInitializationContext context) throws Exception;
 
     /** Work of the job's own operators. */
     @FunctionalInterface
@@ -122,7 +122,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     /** Sends what the stage gives. Flink makes it wait while the receiver has no room. */
     final void send(int edge, int worker, Item item) {
         var task = getRuntimeContext().getTaskInfo();
-        var sent = new Cargo.Sent(edge, task.getIndexOfThisSubtask(), worker, task.getNumberOfParallelSubtasks(), item);
+        var sent = new StageMessage.Sent(
+                edge, task.getIndexOfThisSubtask(), worker, task.getNumberOfParallelSubtasks(), item);
         output.collect(Objects.requireNonNull(outputs.get(edge)), new StreamRecord<>(sent));
     }
 

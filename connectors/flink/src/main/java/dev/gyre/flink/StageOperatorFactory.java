@@ -8,8 +8,8 @@ import org.apache.flink.streaming.api.operators.StreamOperator;
 import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
 
 /** Makes the operator of a stage where Flink runs it. */
-final class StageOperatorFactory extends AbstractStreamOperatorFactory<Cargo>
-        implements OneInputStreamOperatorFactory<Cargo, Cargo> {
+final class StageOperatorFactory extends AbstractStreamOperatorFactory<StageMessage>
+        implements OneInputStreamOperatorFactory<StageMessage, StageMessage> {
     @Serial
     private static final long serialVersionUID = 1L;
 
@@ -29,7 +29,8 @@ final class StageOperatorFactory extends AbstractStreamOperatorFactory<Cargo>
     @Override
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"
     }) // Flink says which kind it wants by the class that it was told of
-    public <T extends StreamOperator<Cargo>> T createStreamOperator(StreamOperatorParameters<Cargo> parameters) {
+    public <T extends StreamOperator<StageMessage>> T createStreamOperator(
+            StreamOperatorParameters<StageMessage> parameters) {
         return (T)
                 (isSource()
                         ? new SourceStageOperator(parameters, job, stage)

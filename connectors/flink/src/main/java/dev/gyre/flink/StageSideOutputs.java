@@ -38,7 +38,7 @@ final class StageSideOutputs {
         }
     }
 
-    static OutputTag<Cargo> tag(int edge, PerProcessJob job) {
-        return new OutputTag<>("edge " + edge, new CargoType(job));
+    static OutputTag<StageMessage> tag(int edge, PerProcessJob job) {
+        return new OutputTag<>("edge " + edge, new StageMessageTypeInfo(job));
     }
 }

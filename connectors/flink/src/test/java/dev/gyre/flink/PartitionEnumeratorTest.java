@@ -62,7 +62,7 @@ class PartitionEnumeratorTest {
                 .assignSplits(any());
     }
 
-    private PartitionEnumerator started(SharedPartitions before) {
+    private PartitionEnumerator started(PartitionEnumeratorState before) {
         var enumerator = new PartitionEnumerator("source", source, context, before);
         enumerator.start();
         return enumerator;
@@ -81,7 +81,7 @@ class PartitionEnumeratorTest {
 
     @Test
     void givesNothingBeforeAllReadersAreThere() {
-        var enumerator = started(SharedPartitions.NONE);
+        var enumerator = started(PartitionEnumeratorState.NONE);
 
         comes(enumerator, 0);
         assertThat(given).isEmpty();
@@ -93,7 +93,7 @@ class PartitionEnumeratorTest {
 
     @Test
     void readerGoesOnWithWhatItHadAndNobodyElseGetsIt() {
-        var enumerator = started(SharedPartitions.NONE);
+        var enumerator = started(PartitionEnumeratorState.NONE);
 
         comes(enumerator, 0);
         comes(enumerator, 1, A_AT_7);
@@ -104,9 +104,9 @@ class PartitionEnumeratorTest {
 
     @Test
     void checkpointKeepsWhatNoReaderHasYet() throws Exception {
-        var enumerator = started(SharedPartitions.NONE);
+        var enumerator = started(PartitionEnumeratorState.NONE);
         comes(enumerator, 1, A_AT_7);
-        var serializer = new SharedPartitions.Serializer(
+        var serializer = new PartitionEnumeratorState.Serializer(
                 new PartitionSplit.Serializer(PerProcessJob.of(() -> Sample.WORDS.job("open", "out"))));
 
         var kept = serializer.deserialize(1, serializer.serialize(enumerator.snapshotState(1)));
@@ -123,7 +123,7 @@ class PartitionEnumeratorTest {
 
     @Test
     void partitionThatAReaderHasReadToItsEndIsNotGivenAgain() {
-        var enumerator = started(new SharedPartitions(new TreeSet<>(List.of("b")), List.of()));
+        var enumerator = started(new PartitionEnumeratorState(new TreeSet<>(List.of("b")), List.of()));
 
         comes(enumerator, 0);
         comes(enumerator, 1);

@@ -24,7 +24,7 @@ final class AppendWriter<T> implements Sink.Writer<T> {
     private final CommitTable commits;
     private final ConnectionThread session;
     private final String name = UUID.randomUUID().toString();
-    private final RowBuffer rows = new RowBuffer();
+    private final SerializedRows rows = new SerializedRows();
     private final TreeMap<Long, Batch> prepared = new TreeMap<>();
     private final Future<?> made;
     /** What is committed, until it is written. */
@@ -33,7 +33,7 @@ final class AppendWriter<T> implements Sink.Writer<T> {
     /**
      * The rows that a writer had for a snapshot.
      *
-     * @param rows as {@link RowBuffer} has them
+     * @param rows as {@link SerializedRows} has them
      */
     private record Batch(String writer, long snapshot, List<byte[]> rows) {
         Object toObject() {
@@ -103,7 +103,7 @@ final class AppendWriter<T> implements Sink.Writer<T> {
     private void append(Batch batch) {
         writing.add(new Writing(batch, session.run(connection -> {
             if (commits.begin(connection, batch.writer(), batch.snapshot())) {
-                table.write(connection, RowBuffer.rows(batch.rows()));
+                table.write(connection, SerializedRows.rows(batch.rows()));
             }
             return batch;
         })));

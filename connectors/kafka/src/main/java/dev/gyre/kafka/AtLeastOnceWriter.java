@@ -28,7 +28,8 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
     private long prepared;
 
     /** @param left what others had not been told to be there */
-    AtLeastOnceWriter(RecordEncoder<T> maker, String topic, ProducerThread sender, Collection<Batch> left) {
+    AtLeastOnceWriter(
+            RecordEncoder<T> maker, String topic, ProducerThread sender, Collection<SnapshotRecordBatch> left) {
         this.maker = maker;
         this.topic = topic;
         this.sender = sender;
@@ -48,11 +49,11 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
     public void flush() {
         if (packed.count() > 0) {
             long records = packed.count();
-            send(new Batch("", 1, topic, records, packed.take()));
+            send(new SnapshotRecordBatch("", 1, topic, records, packed.take()));
         }
     }
 
-    private void send(Batch batch) {
+    private void send(SnapshotRecordBatch batch) {
         sentBytes += batch.bytes();
         sent.add(sender.send(batch, ++number));
     }
@@ -86,8 +87,8 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
         if (acknowledged() == number) {
             return Optional.empty();
         }
-        return Optional.of(
-                Batch.toState(sent.stream().map(ProducerThread.Sent::batch).toList()));
+        return Optional.of(SnapshotRecordBatch.toState(
+                sent.stream().map(ProducerThread.Sent::batch).toList()));
     }
 
     @Override
@@ -97,7 +98,7 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
 
     @Override
     public void commit(Object preparedElsewhere) {
-        List.copyOf(Batch.ofState(preparedElsewhere)).forEach(this::send);
+        List.copyOf(SnapshotRecordBatch.ofState(preparedElsewhere)).forEach(this::send);
         committed = number;
     }
 

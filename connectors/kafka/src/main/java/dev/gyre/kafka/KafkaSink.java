@@ -147,19 +147,19 @@ public final class KafkaSink<T> implements Sink<T> {
 
     @Override
     public Writer<T> open(Context context) {
-        var left = new ArrayList<Batch>();
-        context.prepared().forEach(one -> left.addAll(Batch.ofState(one)));
+        var left = new ArrayList<SnapshotRecordBatch>();
+        context.prepared().forEach(one -> left.addAll(SnapshotRecordBatch.ofState(one)));
         var maker = new RecordEncoder<T>(makers.get(), settings.maxBytes());
         return settings.isExact ? transactional(maker, left) : direct(maker, left);
     }
 
-    private Writer<T> transactional(RecordEncoder<T> maker, List<Batch> left) {
+    private Writer<T> transactional(RecordEncoder<T> maker, List<SnapshotRecordBatch> left) {
         var name = settings.prefix + "-" + Uuid.randomUuid();
         var committer = new TransactionCommitter(settings.brokers, settings.topic, name, settings.unknown, left);
         return new TransactionalWriter<>(maker, settings.topic, name, committer);
     }
 
-    private Writer<T> direct(RecordEncoder<T> maker, List<Batch> left) {
+    private Writer<T> direct(RecordEncoder<T> maker, List<SnapshotRecordBatch> left) {
         return new AtLeastOnceWriter<>(maker, settings.topic, new ProducerThread(settings.brokers), left);
     }
 }

@@ -31,7 +31,7 @@ final class ProducerThread {
      * @param number in the order of the writer
      * @param missing how many of its records are not acknowledged
      */
-    record Sent(Batch batch, long number, AtomicLong missing) {
+    record Sent(SnapshotRecordBatch batch, long number, AtomicLong missing) {
         boolean isThere() {
             return missing.get() == 0;
         }
@@ -43,7 +43,7 @@ final class ProducerThread {
         thread.start();
     }
 
-    Sent send(Batch batch, long number) {
+    Sent send(SnapshotRecordBatch batch, long number) {
         var sent = new Sent(batch, number, new AtomicLong(batch.records()));
         due.add(sent);
         return sent;

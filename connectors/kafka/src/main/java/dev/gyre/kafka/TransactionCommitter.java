@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the batches of committed snapshots, one after the other, on a thread of its own: a transaction takes some milliseconds, or as long as a broker is away, and no worker is to wait for that.
  *
- * <p>First come those that other lives of writers have left. Each batch is in the {@link Ledger} of the life that has prepared it, so it is written once, whoever tries.
+ * <p>First come those that other lives of writers have left. Each batch is in the {@link CommittedBatchLedger} of the life that has prepared it, so it is written once, whoever tries.
  */
 final class TransactionCommitter {
     private static final Logger log = LoggerFactory.getLogger(TransactionCommitter.class);
@@ -30,14 +30,14 @@ final class TransactionCommitter {
     private static final long GOODBYE_NANOS = 1_000_000_000L;
 
     /** Behind the last batch; no other has less than no records. */
-    private static final Batch END = new Batch("", 0, "", -1, List.of());
+    private static final SnapshotRecordBatch END = new SnapshotRecordBatch("", 0, "", -1, List.of());
 
     private final ClientProperties brokers;
     private final String topic;
     private final String name;
     private final Unknown unknown;
     /** Bounded by the writer, which takes no more records while much is due. */
-    private final LinkedBlockingQueue<Batch> due = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<SnapshotRecordBatch> due = new LinkedBlockingQueue<>();
 
     private final AtomicInteger unwritten = new AtomicInteger();
     private final Thread thread = new Thread(this::run, "gyre-kafka-committer");
@@ -46,9 +46,9 @@ final class TransactionCommitter {
     private long dueNanos;
 
     /** For the thread alone: that of this life, and the last of another that was used. */
-    private @Nullable Ledger own;
+    private @Nullable CommittedBatchLedger own;
 
-    private @Nullable Ledger other;
+    private @Nullable CommittedBatchLedger other;
 
     /**
      * A committer that begins at once.
@@ -56,7 +56,12 @@ final class TransactionCommitter {
      * @param name of the ledger of this life
      * @param left what others had prepared, of a snapshot that is committed
      */
-    TransactionCommitter(ClientProperties brokers, String topic, String name, Unknown unknown, Collection<Batch> left) {
+    TransactionCommitter(
+            ClientProperties brokers,
+            String topic,
+            String name,
+            Unknown unknown,
+            Collection<SnapshotRecordBatch> left) {
         this.brokers = brokers;
         this.topic = topic;
         this.name = name;
@@ -67,7 +72,7 @@ final class TransactionCommitter {
     }
 
     /** Has batches written that belong to a committed snapshot. */
-    void write(Collection<Batch> batches) {
+    void write(Collection<SnapshotRecordBatch> batches) {
         dueNanos = System.nanoTime();
         unwritten.addAndGet(batches.size());
         due.addAll(batches);
@@ -97,7 +102,7 @@ final class TransactionCommitter {
             while (unwritten.get() > 0) {
                 write(due.take());
             }
-            own = Ledger.begin(name, brokers, topic);
+            own = CommittedBatchLedger.begin(name, brokers, topic);
             isOpen = true;
             while (goesOn(own)) {
                 log.trace("{} has written batches up to {}", name, own.mark());
@@ -114,7 +119,7 @@ final class TransactionCommitter {
     }
 
     /** Does what is due next. Whether there will be more. */
-    private boolean goesOn(Ledger mine) throws InterruptedException {
+    private boolean goesOn(CommittedBatchLedger mine) throws InterruptedException {
         var next = due.poll(REMARK_HOURS, TimeUnit.HOURS);
         if (next == null) {
             mine.remark(mine.mark().orElseThrow());
@@ -124,13 +129,13 @@ final class TransactionCommitter {
         return next == null || next.records() >= 0;
     }
 
-    private static void close(@Nullable Ledger ledger) {
+    private static void close(@Nullable CommittedBatchLedger ledger) {
         if (ledger != null) {
             ledger.close();
         }
     }
 
-    private void write(Batch batch) {
+    private void write(SnapshotRecordBatch batch) {
         var ledger = ledger(batch);
         if (ledger.mark().isEmpty() && isLeftOut(batch)) {
             ledger.remark(batch.number());
@@ -141,7 +146,7 @@ final class TransactionCommitter {
         unwritten.decrementAndGet();
     }
 
-    private Ledger ledger(Batch batch) {
+    private CommittedBatchLedger ledger(SnapshotRecordBatch batch) {
         if (own != null && own.name().equals(batch.ledger())) {
             return own;
         }
@@ -149,13 +154,13 @@ final class TransactionCommitter {
             close(other);
             other = null;
             other = batch.ledger().isEmpty() // of a sink that wrote at once until now
-                    ? Ledger.begin(name + "-" + Uuid.randomUuid(), brokers, batch.topic())
-                    : Ledger.resume(batch.ledger(), brokers, batch.topic());
+                    ? CommittedBatchLedger.begin(name + "-" + Uuid.randomUuid(), brokers, batch.topic())
+                    : CommittedBatchLedger.resume(batch.ledger(), brokers, batch.topic());
         }
         return other;
     }
 
-    private boolean isLeftOut(Batch batch) {
+    private boolean isLeftOut(SnapshotRecordBatch batch) {
         if (unknown == Unknown.REFUSE) {
             throw new PermanentFailure(
                     "topic " + batch.topic(),

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * Keeps records until their snapshot is committed, and has them written then.
  *
  * <p>They wait in memory and are in the snapshot, since a producer can only commit what it has sent itself: a transaction that was open when a worker died is lost. Once the snapshot is committed any worker
- * can write them, and {@link Ledger}s see to it that one does.
+ * can write them, and {@link CommittedBatchLedger}s see to it that one does.
  */
 final class TransactionalWriter<T> implements Sink.Writer<T> {
     /** Above so many bytes since the last snapshot records are taken slowly: the barrier of the next one is behind some, so they cannot be refused. */
@@ -27,7 +27,7 @@ final class TransactionalWriter<T> implements Sink.Writer<T> {
     private final TransactionCommitter committer;
     private final PackedRecords packed = new PackedRecords();
     /** What is prepared and not committed, by snapshot. */
-    private final TreeMap<Long, Batch> prepared = new TreeMap<>();
+    private final TreeMap<Long, SnapshotRecordBatch> prepared = new TreeMap<>();
 
     private long preparedBytes;
     private long number;
@@ -75,11 +75,11 @@ final class TransactionalWriter<T> implements Sink.Writer<T> {
     public Optional<Object> prepare(long snapshot) {
         if (packed.count() > 0) {
             long records = packed.count();
-            var batch = new Batch(ledger, ++number, topic, records, packed.take());
+            var batch = new SnapshotRecordBatch(ledger, ++number, topic, records, packed.take());
             prepared.put(snapshot, batch);
             preparedBytes += batch.bytes();
         }
-        return prepared.isEmpty() ? Optional.empty() : Optional.of(Batch.toState(prepared.values()));
+        return prepared.isEmpty() ? Optional.empty() : Optional.of(SnapshotRecordBatch.toState(prepared.values()));
     }
 
     @Override
@@ -89,7 +89,7 @@ final class TransactionalWriter<T> implements Sink.Writer<T> {
         done.clear();
     }
 
-    private void write(Collection<Batch> batches) {
+    private void write(Collection<SnapshotRecordBatch> batches) {
         if (!batches.isEmpty()) {
             batches.forEach(batch -> preparedBytes -= batch.bytes());
             committer.write(batches);
@@ -98,7 +98,7 @@ final class TransactionalWriter<T> implements Sink.Writer<T> {
 
     @Override
     public void commit(Object preparedElsewhere) {
-        committer.write(Batch.ofState(preparedElsewhere));
+        committer.write(SnapshotRecordBatch.ofState(preparedElsewhere));
     }
 
     @Override

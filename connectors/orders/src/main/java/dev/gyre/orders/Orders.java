@@ -114,7 +114,7 @@ public final class Orders {
             statement.execute(RevenueJob.TABLES);
             broker.create(RevenueJob.TOPIC, PARTITIONS);
             System.out.println("the tables: psql '" + jdbc.replaceFirst("^jdbc:", "") + "'");
-            try (var shop = new Sender(broker.servers(), options.rate)) {
+            try (var shop = new OrderProducer(broker.servers(), options.rate)) {
                 shop.start();
                 if (options.isOnFlink) {
                     runOnFlink(broker.servers(), jdbc, connection);
@@ -132,7 +132,7 @@ public final class Orders {
                 var page = JobServer.start(running, port)) {
             System.out.println(
                     "the job:    " + page.uri() + "/ in a browser, or maelstrom-bin/job status --at " + page.uri());
-            var board = new Board(System.out);
+            var board = new RevenueTablePrinter(System.out);
             while (!running.await(LOOK)) {
                 board.print(tables);
             }
@@ -143,7 +143,7 @@ public final class Orders {
             throws IOException, SQLException, InterruptedException {
         try (var flink = new OnFlink(brokers, jdbc, SNAPSHOT_EVERY)) {
             System.out.println("the job:    " + flink.cluster().getRestAddress().join() + "/jobs/overview");
-            var board = new Board(System.out);
+            var board = new RevenueTablePrinter(System.out);
             while (true) {
                 Thread.sleep(LOOK);
                 flink.requireRunning();

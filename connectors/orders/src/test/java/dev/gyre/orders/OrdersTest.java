@@ -54,7 +54,7 @@ class OrdersTest {
         var sales = Sales.NONE;
         try (var producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", brokers), new StringSerializer(), new StringSerializer())) {
-            var shop = new Shop(7 + from);
+            var shop = new OrderGenerator(7 + from);
             for (int i = from; i < to; i++) {
                 var line = shop.next(OPENED.plusMillis(100L * i));
                 var unused = producer.send(new ProducerRecord<>(RevenueJob.TOPIC, i % PARTITIONS, null, line));
@@ -126,7 +126,7 @@ class OrdersTest {
                 }
                 assertThat(read(connection, "late_orders").orders()).isBetween(1L, ORDERS / 50L);
                 var out = new ByteArrayOutputStream();
-                new Board(new PrintStream(out, true, StandardCharsets.UTF_8)).print(connection);
+                new RevenueTablePrinter(new PrintStream(out, true, StandardCharsets.UTF_8)).print(connection);
                 assertThat(out.toString(StandardCharsets.UTF_8).lines()).hasSizeBetween(5, 7);
             }
         }

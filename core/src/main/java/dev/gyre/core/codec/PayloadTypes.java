@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param <M> the sealed interface
  */
 public final class PayloadTypes<M> {
-    private static final Cache MESSAGES = new Cache(RoundTripCheck.OF_MESSAGES);
-    private static final Cache PARTS = new Cache(RoundTripCheck.OF_PARTS);
+    private static final Cache MESSAGES = new Cache(RoundTripTypeCheck.OF_MESSAGES);
+    private static final Cache PARTS = new Cache(RoundTripTypeCheck.OF_PARTS);
 
     private final Class<M> protocol;
     private final SequencedMap<String, PayloadType<? extends M>> byName = new LinkedHashMap<>();
@@ -72,7 +72,7 @@ public final class PayloadTypes<M> {
         var types = new PayloadTypes<M>(protocol);
         types.add(protocol);
         for (var type : types.byName.values()) {
-            var bound = RoundTripCheck.check(type.payloadClass(), taken);
+            var bound = RoundTripTypeCheck.check(type.payloadClass(), taken);
             types.boundToProcess = types.boundToProcess.or(() -> bound);
         }
         return types;

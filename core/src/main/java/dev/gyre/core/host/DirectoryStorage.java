@@ -137,7 +137,7 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
     public StorageFile open(String name) {
         var file = folder.resolve(Storage.checkName(name));
         try {
-            return new DirectoryFile(this, file, openChannel(file));
+            return new DirectoryStorageFile(this, file, openChannel(file));
         } catch (IOException e) {
             throw failure(file, "cannot be opened", e);
         }

@@ -53,7 +53,7 @@ final class LocalRouter {
      * @param sleepers is told whom to wake
      * @return why it was surely not delivered, if that is known; a message to a node that is down is lost without a word
      */
-    Optional<ErrorBody> deliver(LocalMessage message, PendingWakeUps sleepers) {
+    Optional<ErrorBody> deliver(LocalMessage message, ReceiversToWake sleepers) {
         var inbox = inboxes.get(message.dest());
         if (inbox == null) {
             return places.containsKey(message.dest())

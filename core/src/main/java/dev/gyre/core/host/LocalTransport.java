@@ -17,7 +17,7 @@ final class LocalTransport implements Transport {
     private final LocalNode.World world;
     private final Inbox<LocalMessage> inbox;
     private final boolean syncsInline;
-    private final PendingWakeUps sleepers = new PendingWakeUps();
+    private final ReceiversToWake sleepers = new ReceiversToWake();
 
     LocalTransport(LocalNode.Identity identity, LocalNode.World world, Inbox<LocalMessage> inbox) {
         this.identity = identity;

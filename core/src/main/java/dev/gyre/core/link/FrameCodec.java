@@ -62,7 +62,7 @@ public final class FrameCodec<P> {
      * @throws IllegalArgumentException when it is larger than {@link #maxFrameBytes}: its payload has more bytes than {@link Payloads#sizeBytes} has said
      */
     public ByteBuffer encode(LinkFrame<P> frame) {
-        var writer = new FrameWriter();
+        var writer = new FrameByteBuffer();
         writer.putLong(0); // length and checksum are not known yet
         switch (frame) {
             case LinkFrame.Hello<P> hello -> {
@@ -90,7 +90,7 @@ public final class FrameCodec<P> {
         return bytes.putInt(0, length).putInt(4, checksum(bytes.slice(HEADER_BYTES, length)));
     }
 
-    private FrameWriter begin(FrameWriter writer, int kind, LinkFrame<P> frame) {
+    private FrameByteBuffer begin(FrameByteBuffer writer, int kind, LinkFrame<P> frame) {
         writer.putByte(kind);
         writer.putLong(frame.connection().senderIncarnation());
         writer.putLong(frame.connection().receiverIncarnation());
@@ -98,7 +98,7 @@ public final class FrameCodec<P> {
         return writer;
     }
 
-    private void encodeItem(FrameWriter writer, LinkFrame.Item<P> item) {
+    private void encodeItem(FrameByteBuffer writer, LinkFrame.Item<P> item) {
         int kind = switch (item.body()) {
             case Body.Data<P> data -> item.schema().isPresent() ? DATA_WITH_SCHEMA : DATA;
             case Body.Control<P> control -> CONTROL;
@@ -121,7 +121,7 @@ public final class FrameCodec<P> {
         }
     }
 
-    private void encodeAck(FrameWriter writer, LinkFrame.Ack<P> ack) {
+    private void encodeAck(FrameByteBuffer writer, LinkFrame.Ack<P> ack) {
         begin(writer, ACK, ack);
         writer.putLong(ack.next());
         writer.putLong(ack.gapEnd());

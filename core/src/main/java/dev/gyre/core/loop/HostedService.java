@@ -59,7 +59,8 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
 
     private void step(Event<M, S> event) {
         if (service == null) {
-            throw new IllegalStateException("an event before the service was made: " + ServiceErrorLog.typeOf(event));
+            throw new IllegalStateException(
+                    "an event before the service was made: " + ServiceExceptionLog.typeOf(event));
         }
         service.step(event, network);
     }
@@ -144,8 +145,8 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
             throw e;
         } catch (Exception e) {
             throw new InvariantViolation(
-                    node.nodeId + " failed on what it may not skip, " + ServiceErrorLog.nameOf(signal) + ": "
-                            + ServiceErrorLog.text(e),
+                    node.nodeId + " failed on what it may not skip, " + ServiceExceptionLog.nameOf(signal) + ": "
+                            + ServiceExceptionLog.text(e),
                     e);
         }
     }

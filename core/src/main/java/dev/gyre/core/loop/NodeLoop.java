@@ -64,7 +64,7 @@ public final class NodeLoop {
     final List<String> arguments;
     final TimerQueue timers;
     final PendingCalls calls;
-    private final ServiceErrorLog defects;
+    private final ServiceExceptionLog defects;
     private final Map<String, HostedService<?, ?>> routes = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> signals = new ArrayDeque<>();
     private final Runnable signalDelivery = this::deliverSignals;
@@ -87,7 +87,7 @@ public final class NodeLoop {
         this.nodeIds = List.copyOf(nodeIds);
         this.arguments = List.copyOf(arguments);
         this.timers = new TimerQueue(port::nowNanos, this::requireOwnThread);
-        this.defects = new ServiceErrorLog(log, nodeId);
+        this.defects = new ServiceExceptionLog(log, nodeId);
         this.calls = new PendingCalls(this, new IdCounter(port.firstMessageId()));
     }
 
@@ -155,7 +155,7 @@ public final class NodeLoop {
             log.warn("{}: dropped an error from {} that answers nothing", message.where(), message.src());
             return;
         }
-        var text = nodeId + " knows no message of type \"" + ServiceErrorLog.cut(message.type()) + "\", only "
+        var text = nodeId + " knows no message of type \"" + ServiceExceptionLog.cut(message.type()) + "\", only "
                 + routes.keySet();
         log.warn("{}: from {}: {}", message.where(), message.src(), text);
         answer(new Request(message.src(), message.msgId()), new RpcError(ErrorCode.NOT_SUPPORTED, text));
@@ -243,7 +243,7 @@ public final class NodeLoop {
             throw e;
         } catch (RpcError e) {
             if (request == null) {
-                log.warn("{}: {} was thrown while no request was at hand", nodeId, ServiceErrorLog.text(e));
+                log.warn("{}: {} was thrown while no request was at hand", nodeId, ServiceExceptionLog.text(e));
             } else {
                 answer(request.request(), e);
             }
@@ -253,7 +253,7 @@ public final class NodeLoop {
             if (request != null) {
                 answer(
                         request.request(),
-                        new RpcError(ErrorCode.CRASH, nodeId + " failed: " + ServiceErrorLog.text(e)));
+                        new RpcError(ErrorCode.CRASH, nodeId + " failed: " + ServiceExceptionLog.text(e)));
             }
         } finally {
             current = outer;

@@ -20,7 +20,7 @@ import java.util.Map;
  * received. New elements are sent at once. If the last batch was sent a moment ago, they are collected for the next one: so a quiet node
  * has a low latency, and a busy one sends few messages.
  *
- * <p>An element is written to the node's {@link Disk} before the node acknowledges, returns or forwards it. So a restarted node has
+ * <p>An element is written to the node's {@link DurableElementFile} before the node acknowledges, returns or forwards it. So a restarted node has
  * everything that it acknowledged, and sends it to its neighbours again.
  */
 public final class BroadcastNode implements Service<BroadcastNode.Msg, BroadcastNode.Signal> {
@@ -63,7 +63,7 @@ public final class BroadcastNode implements Service<BroadcastNode.Msg, Broadcast
     private final NodeContext<Msg, Signal> node;
     private final Network<Msg> network;
     private final Options options;
-    private final Disk disk;
+    private final DurableElementFile disk;
     private final Log log = new Log();
     private final Map<String, Link> links = new LinkedHashMap<>();
     /** Runs during the pause after a batch. */
@@ -79,7 +79,7 @@ public final class BroadcastNode implements Service<BroadcastNode.Msg, Broadcast
         this.node = node;
         this.network = node.network();
         this.options = options;
-        this.disk = new Disk(node.storage());
+        this.disk = new DurableElementFile(node.storage());
         disk.recovered().forEach(element -> log.add(element, node.nodeId()));
         this.pause = node.timers().after(options.batch(), new Signal.Flush());
         options.topology().ifPresent(topology -> link(topology.neighbours(node.nodeId(), node.nodeIds())));

@@ -108,8 +108,8 @@ public final class Kv {
             case "add-node/1" -> call(new Operation.AddNode(words.get(1)), Operation.class);
             case "remove-node/1" -> call(new Operation.RemoveNode(words.get(1)), Operation.class);
             case "transfer/1" -> call(new Operation.Transfer(words.get(1)), Operation.class);
-            case "backup/1" -> backUp(new Backup(Path.of(words.get(1))));
-            case "recover/1" -> recover(new Backup(Path.of(words.get(1))));
+            case "backup/1" -> backUp(new BackupFile(Path.of(words.get(1))));
+            case "recover/1" -> recover(new BackupFile(Path.of(words.get(1))));
             default -> {
                 System.err.println(HELP);
                 yield EXIT_MISUSE;
@@ -150,7 +150,7 @@ public final class Kv {
     }
 
     /** From the first node that can: the parts of a copy are all at one node. */
-    private int backUp(Backup backup) {
+    private int backUp(BackupFile backup) {
         for (var node : nodes.split(",", -1)) {
             try (var client = client(node, Copying.class)) {
                 backup.write(part -> copy(client, part));
@@ -168,7 +168,7 @@ public final class Kv {
         return (Copying.CopyOk) node.call(part, PATIENCE).join().orThrow();
     }
 
-    private int recover(Backup backup) {
+    private int recover(BackupFile backup) {
         try (var client = client(nodes, KvMsg.class)) {
             var values = backup.read();
             putAll(values, client);

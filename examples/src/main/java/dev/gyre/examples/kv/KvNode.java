@@ -28,7 +28,8 @@ public final class KvNode extends ReplicatedNode<KvMsg, KvStore> {
     public KvNode(NodeContext<KvMsg, RaftEvent<Command<KvMsg>>> node) {
         super(node, KvMsg.class, KvStore.class, new KvStore(new TreeMap<>()), options -> members(node, options));
         node.<Operation, Void, Operating>embed(Operation.class, part -> new Operating());
-        node.<Copying, Long, CopyingService>embed(Copying.class, part -> new CopyingService(part, this::copyOfState));
+        node.<Copying, Long, BackupDownloadService>embed(
+                Copying.class, part -> new BackupDownloadService(part, this::copyOfState));
     }
 
     private static RaftOptions<Command<KvMsg>> members(NodeContext<?, ?> node, RaftOptions<Command<KvMsg>> options) {

@@ -200,7 +200,7 @@ public final class Rescaling {
         List<Answer> answers = List.of();
         try {
             if (given.port.isPresent()) {
-                serve(new Slowly<>(numbers), sums, given.port.getAsInt(), Rescaling::tell);
+                serve(new SlowedSource<>(numbers), sums, given.port.getAsInt(), Rescaling::tell);
             } else {
                 answers = run(numbers, sums, () -> {});
             }

@@ -122,7 +122,7 @@ class KvNodeTest {
 
     @Test
     void backupHasAllOfOneMomentAndIsPutBack(@TempDir Path folder) throws Exception {
-        var backup = new Backup(folder.resolve("all.json"));
+        var backup = new BackupFile(folder.resolve("all.json"));
         var large = "x".repeat(900_000); // so the copy has several parts
         try (var client = NetClient.to(addresses(), KvMsg.class);
                 var node = NetClient.to(nodes.getLast().address().toString(), Copying.class)) {

@@ -16,7 +16,7 @@ class SessionsTest {
     private final List<Object> tooLate = new ArrayList<>();
 
     private void run(List<String> clicks, int workers) throws InterruptedException {
-        var job = Sessions.job(new Feed(clicks), Sinks.collecting(visits), Sinks.collecting(tooLate));
+        var job = Sessions.job(new LineByLineSource(clicks), Sinks.collecting(visits), Sinks.collecting(tooLate));
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(workers))) {
             running.await();
             assertThat(running.failure()).isEmpty();

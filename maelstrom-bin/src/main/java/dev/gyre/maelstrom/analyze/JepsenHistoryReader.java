@@ -13,7 +13,7 @@ import dev.gyre.maelstrom.edn.EdnValue.Nil;
 import dev.gyre.maelstrom.edn.EdnValue.Text;
 import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.json.Json;
-import dev.gyre.maelstrom.store.TextFileOpener;
+import dev.gyre.maelstrom.store.CharsetDetectingFileOpener;
 import dev.gyre.maelstrom.store.UnreadableFile;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -55,8 +55,8 @@ final class JepsenHistoryReader {
      */
     static List<HistoryLine<EdnValue>> read(Path file) throws UnreadableFile {
         var history = new JepsenHistoryReader(file);
-        try (BufferedReader in = TextFileOpener.open(file)) {
-            history.readAll(HistoryValueReader.of(file, in));
+        try (BufferedReader in = CharsetDetectingFileOpener.open(file)) {
+            history.readAll(EdnOrJsonFileReader.of(file, in));
         } catch (NoSuchFileException e) {
             throw new UnreadableFile(file + ": there is no such file; check the path");
         } catch (CharacterCodingException e) {
@@ -69,7 +69,7 @@ final class JepsenHistoryReader {
         return history.timesAreUsable ? history.lines : history.byPlace();
     }
 
-    private void readAll(HistoryValueReader source) throws IOException, EdnException, UnreadableFile {
+    private void readAll(EdnOrJsonFileReader source) throws IOException, EdnException, UnreadableFile {
         for (var next = source.next(); next.isPresent(); next = source.next()) {
             if (!(next.get() instanceof MapOf operation)) {
                 throw new UnreadableFile(source.where() + ": an operation is a map, not " + ValueText.of(next.get()));

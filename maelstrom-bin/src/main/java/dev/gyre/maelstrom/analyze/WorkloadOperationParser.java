@@ -3,7 +3,7 @@ package dev.gyre.maelstrom.analyze;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.maelstrom.store.UnreadableFile;
 import dev.gyre.maelstrom.workload.MalformedReply;
-import dev.gyre.maelstrom.workload.StoredEvent;
+import dev.gyre.maelstrom.workload.StoredHistoryEvent;
 import dev.gyre.maelstrom.workload.Workload;
 
 /** Reads operations as a workload has written them. */
@@ -26,7 +26,7 @@ record WorkloadOperationParser<I, O>(Workload<I, O> workload) implements Invocat
         }
     }
 
-    private static StoredEvent event(HistoryLine<JsonNode> line) {
-        return new StoredEvent(line.function(), line.value(), line.details());
+    private static StoredHistoryEvent event(HistoryLine<JsonNode> line) {
+        return new StoredHistoryEvent(line.function(), line.value(), line.details());
     }
 }

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.maelstrom.process.RandomSeeds;
+import dev.gyre.maelstrom.process.DefaultSeedSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ final class ChallengeCommand implements Callable<Integer> {
             test.check();
             console.note("challenge " + challenge.id() + ", " + stage.name() + ": maelstrom test "
                     + String.join(" ", arguments));
-            var report = test.runOnce(Optional.ofNullable(seed).orElseGet(RandomSeeds::seed));
+            var report = test.runOnce(Optional.ofNullable(seed).orElseGet(DefaultSeedSource::seed));
             if (report.results().validity() != Validity.VALID) {
                 report.results().sentences().forEach(console::print);
             }

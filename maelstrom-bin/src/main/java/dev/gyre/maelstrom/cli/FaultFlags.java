@@ -40,14 +40,15 @@ final class FaultFlags {
     }
 
     /** The faults that can befall the nodes of a run that is no simulation. */
-    RunPlan.FaultPlan forNodes(NodeLocation nodes) {
+    RunPlan.FaultPlan forNodes(NodeConnectionMode nodes) {
         return plan(
                 switch (nodes) {
-                    case NodeLocation.OnStreams all -> names(Faults.names());
-                    case NodeLocation.OnSockets all -> names(Faults.connectedNames());
-                    case NodeLocation.Elsewhere all when parts().stream().allMatch(Rescaler.NAME::equals) -> List.of();
-                    case NodeLocation.Elsewhere all when nemesis.isBlank() -> List.of();
-                    case NodeLocation.Elsewhere all ->
+                    case NodeConnectionMode.OnStreams all -> names(Faults.names());
+                    case NodeConnectionMode.OnSockets all -> names(Faults.connectedNames());
+                    case NodeConnectionMode.Elsewhere all
+                    when parts().stream().allMatch(Rescaler.NAME::equals) -> List.of();
+                    case NodeConnectionMode.Elsewhere all when nemesis.isBlank() -> List.of();
+                    case NodeConnectionMode.Elsewhere all ->
                         throw new UsageError("--nemesis " + nemesis
                                 + " strikes nodes that somebody else runs: with --connect" + " there is rescale alone");
                 });

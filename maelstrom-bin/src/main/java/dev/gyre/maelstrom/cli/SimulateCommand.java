@@ -56,7 +56,7 @@ final class SimulateCommand implements Callable<Integer> {
     private final TestFlags flags = new TestFlags();
 
     @Mixin
-    private final ServiceFlags service = new ServiceFlags();
+    private final UserServiceFlags service = new UserServiceFlags();
 
     @Option(
             names = "--seeds",

@@ -17,7 +17,7 @@ record SimulatedNodes(String name, Program<?, ?> program) {
      * @param arguments what follows {@code --}
      * @throws UsageError when they name nothing, too much, or what cannot be run
      */
-    static SimulatedNodes of(TestFlags flags, ServiceFlags service, List<String> arguments) {
+    static SimulatedNodes of(TestFlags flags, UserServiceFlags service, List<String> arguments) {
         if (service.isGiven()) {
             if (flags.namesBinary()) {
                 throw new UsageError("--bin and --service both say what nodes run; leave one of them out");

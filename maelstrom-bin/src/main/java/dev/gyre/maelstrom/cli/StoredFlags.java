@@ -61,8 +61,8 @@ final class StoredFlags {
                         ? Path.of(value).toAbsolutePath().normalize().toString()
                         : value;
             case "--nodes-file" -> Path.of(value).toAbsolutePath().normalize().toString();
-            case ServiceFlags.CLASS_PATH ->
-                ServiceFlags.absolute(value).stream()
+            case UserServiceFlags.CLASS_PATH ->
+                UserServiceFlags.absolute(value).stream()
                         .map(Path::toString)
                         .collect(Collectors.joining(File.pathSeparator));
             default -> value;

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.maelstrom.process.RandomSeeds;
+import dev.gyre.maelstrom.process.DefaultSeedSource;
 import dev.gyre.net.NetSettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ final class TestCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        long seed = flags.seed().orElseGet(RandomSeeds::seed);
+        long seed = flags.seed().orElseGet(DefaultSeedSource::seed);
         check();
         if (!loose.isEmpty()) {
             console.note("each node is started with the arguments " + String.join(" ", nodeArguments()));
@@ -106,12 +106,12 @@ final class TestCommand implements Callable<Integer> {
         return flags.settings(nodeArguments(), seed, placement());
     }
 
-    private NodeLocation placement() {
+    private NodeConnectionMode placement() {
         if (connect == null) {
             return transport.placement();
         }
         try {
-            return new NodeLocation.Elsewhere(
+            return new NodeConnectionMode.Elsewhere(
                     NetSettings.of("workbench").withPeers(connect).peers());
         } catch (IllegalArgumentException e) {
             throw new UsageError("--connect: " + e.getMessage());

@@ -157,13 +157,13 @@ final class TestFlags {
      * @param binaryArguments what follows {@code --}
      * @throws UsageError when that cannot be
      */
-    TestSettings settings(List<String> binaryArguments, long runSeed, NodeLocation placement) {
-        if (placement instanceof NodeLocation.OnSockets && nodes.leaveRunning()) {
+    TestSettings settings(List<String> binaryArguments, long runSeed, NodeConnectionMode placement) {
+        if (placement instanceof NodeConnectionMode.OnSockets && nodes.leaveRunning()) {
             throw new UsageError(
                     "--leave-db-running leaves nodes that reach each other through the workbench alone: leave"
                             + " it out, or use --transport stdio");
         }
-        if (placement instanceof NodeLocation.Elsewhere(var places)) {
+        if (placement instanceof NodeConnectionMode.Elsewhere(var places)) {
             if (bin != null) {
                 throw new UsageError("--bin starts nodes, and --connect names some that run: leave one out");
             }

@@ -9,7 +9,7 @@ import dev.gyre.maelstrom.engine.Run;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.engine.RunResult;
 import dev.gyre.maelstrom.journal.JournalEntry;
-import dev.gyre.maelstrom.process.ConnectedHost;
+import dev.gyre.maelstrom.process.ExternalNodeHost;
 import dev.gyre.maelstrom.process.ProcessDriver;
 import dev.gyre.maelstrom.process.ProcessHost;
 import dev.gyre.maelstrom.process.ProcessSpec;
@@ -41,14 +41,14 @@ final class TestRunner {
 
     private final Path store;
     private final Console console;
-    private final NodeLocation placement;
+    private final NodeConnectionMode placement;
 
     TestRunner(Path store, Console console) {
-        this(store, console, new NodeLocation.OnStreams());
+        this(store, console, new NodeConnectionMode.OnStreams());
     }
 
     /** @param placement of nodes that are not simulated */
-    TestRunner(Path store, Console console, NodeLocation placement) {
+    TestRunner(Path store, Console console, NodeConnectionMode placement) {
         this.store = store;
         this.console = console;
         this.placement = placement;
@@ -123,8 +123,8 @@ final class TestRunner {
             TestSettings settings, Workload<I, O> workload, StoreFolder folder, RunObserver observer)
             throws IOException, InterruptedException {
         Run.warmUp();
-        if (placement instanceof NodeLocation.Elsewhere(var places)) {
-            try (var host = new ConnectedHost(places)) {
+        if (placement instanceof NodeConnectionMode.Elsewhere(var places)) {
+            try (var host = new ExternalNodeHost(places)) {
                 return drive(settings, workload, host, host.events(), observer);
             }
         }
@@ -135,7 +135,7 @@ final class TestRunner {
                 folder.resolve(StoreFolder.DATA).toAbsolutePath(),
                 settings.logging().nodeLogs() ? Optional.of(console::note) : Optional.empty());
         var plan = settings.plan();
-        boolean isNetwork = placement instanceof NodeLocation.OnSockets;
+        boolean isNetwork = placement instanceof NodeConnectionMode.OnSockets;
         try (var network = isNetwork ? new ServerNetwork(plan.nodes(), plan.latency()) : null;
                 var host = new ProcessHost(spec, Optional.ofNullable(network))) {
             var result = drive(settings, workload, host, host.events(), observer);

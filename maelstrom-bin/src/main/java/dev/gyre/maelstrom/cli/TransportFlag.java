@@ -19,8 +19,8 @@ final class TransportFlag {
     private String kind = STDIO;
 
     /** Where nodes are that the run starts. */
-    NodeLocation placement() {
-        return isTcp() ? new NodeLocation.OnSockets() : new NodeLocation.OnStreams();
+    NodeConnectionMode placement() {
+        return isTcp() ? new NodeConnectionMode.OnSockets() : new NodeConnectionMode.OnStreams();
     }
 
     /** Whether nodes are servers. */

@@ -6,8 +6,8 @@ import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.demo.WordCountNodes.Status;
-import dev.gyre.maelstrom.engine.DrivenTask;
 import dev.gyre.maelstrom.engine.NodeEvent;
+import dev.gyre.maelstrom.engine.NodeEventDrivenTask;
 import dev.gyre.maelstrom.engine.NodeHost;
 import dev.gyre.maelstrom.engine.Nodes;
 import dev.gyre.maelstrom.engine.Problems;
@@ -72,7 +72,7 @@ public final class Demo {
          *
          * @param progress says what goes on, in a line, for whoever waits
          */
-        void drive(DrivenTask driven, Supplier<String> progress) throws InterruptedException;
+        void drive(NodeEventDrivenTask driven, Supplier<String> progress) throws InterruptedException;
     }
 
     /**
@@ -277,7 +277,7 @@ public final class Demo {
         long deadline = timeline.nowNanos() + PATIENCE_NANOS;
         timeline.at(deadline, () -> {});
         driver.drive(
-                new DrivenTask() {
+                new NodeEventDrivenTask() {
                     @Override
                     public void start() {}
 

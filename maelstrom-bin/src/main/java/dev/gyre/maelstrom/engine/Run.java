@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A driver advances the timeline and delivers node events until the run is done. For one thread.
  */
-public final class Run<I, O> implements DrivenTask {
+public final class Run<I, O> implements NodeEventDrivenTask {
     private final RunPlan plan;
     private final NodeHost host;
     private final Workload<I, O> workload;
@@ -36,7 +36,7 @@ public final class Run<I, O> implements DrivenTask {
     private final List<ClientWorker<I, ?>> workers = new ArrayList<>();
     private Phase phase;
     private Runnable whenFreed = () -> {};
-    private Optional<Schedule> schedule = Optional.empty();
+    private Optional<FaultAndRequestSchedule> schedule = Optional.empty();
     private long workingFromNanos;
     private boolean hadMajority = true;
     private @Nullable RunFailure failure;
@@ -76,16 +76,16 @@ public final class Run<I, O> implements DrivenTask {
     }
 
     /** Sets the faults and operations of the run, in place of those that the plan's chances would draw. Before the start. */
-    public void follow(Schedule given) {
+    public void follow(FaultAndRequestSchedule given) {
         schedule = Optional.of(given);
     }
 
     /** The faults that have struck, and the operations that clients have asked for. Only when the run is done. */
-    public Schedule schedule() {
+    public FaultAndRequestSchedule schedule() {
         var load = plan.load();
-        return new Schedule(
+        return new FaultAndRequestSchedule(
                 nemesis.strikes(),
-                Schedule.requests(
+                FaultAndRequestSchedule.requests(
                         recorder.events(), load.workers(), workingFromNanos, workingFromNanos + load.timeLimitNanos()));
     }
 

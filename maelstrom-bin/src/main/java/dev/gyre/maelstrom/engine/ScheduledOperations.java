@@ -1,16 +1,16 @@
 package dev.gyre.maelstrom.engine;
 
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.maelstrom.engine.Schedule.Request;
+import dev.gyre.maelstrom.engine.FaultAndRequestSchedule.Request;
 import dev.gyre.maelstrom.workload.MalformedReply;
-import dev.gyre.maelstrom.workload.StoredEvent;
+import dev.gyre.maelstrom.workload.StoredHistoryEvent;
 import dev.gyre.maelstrom.workload.Workload;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 
-/** Starts the operations of a {@link Schedule}, each at its time. A worker that is still busy then begins it as soon as it is idle. */
+/** Starts the operations of a {@link FaultAndRequestSchedule}, each at its time. A worker that is still busy then begins it as soon as it is idle. */
 final class ScheduledOperations<I, O> implements OperationSource {
     private final Timeline timeline;
     private final List<ClientWorker<I, ?>> workers;
@@ -41,7 +41,7 @@ final class ScheduledOperations<I, O> implements OperationSource {
 
     private I input(Workload<I, O> workload, Request request) {
         try {
-            return workload.readInput(new StoredEvent(request.function(), request.value(), request.details()));
+            return workload.readInput(new StoredHistoryEvent(request.function(), request.value(), request.details()));
         } catch (MalformedReply e) {
             throw new IllegalArgumentException(
                     "operation " + operations.size() + " of the schedule cannot be read: " + e.problem(), e);

@@ -1,8 +1,8 @@
 package dev.gyre.maelstrom.process;
 
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.maelstrom.engine.DrivenTask;
 import dev.gyre.maelstrom.engine.NodeEvent;
+import dev.gyre.maelstrom.engine.NodeEventDrivenTask;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +45,7 @@ public final class ProcessDriver {
      *
      * @param watcher called periodically meanwhile
      */
-    public void drive(DrivenTask run, Runnable watcher) throws InterruptedException {
+    public void drive(NodeEventDrivenTask run, Runnable watcher) throws InterruptedException {
         timeline.advanceTo(elapsedNanos());
         run.start();
         while (!run.isDone()) {

@@ -1,9 +1,9 @@
 package dev.gyre.maelstrom.shrink;
 
+import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.engine.RunResult;
-import dev.gyre.maelstrom.engine.Schedule;
 import dev.gyre.maelstrom.result.Availability;
 import dev.gyre.maelstrom.result.Results;
 import dev.gyre.maelstrom.simulate.Program;
@@ -80,11 +80,16 @@ public record RunToShrink(
                 options.models());
     }
 
-    private Outcome run(RunPlan runs, Workloads.Settings settings, Optional<Schedule> schedule, RunObserver observer) {
+    private Outcome run(
+            RunPlan runs,
+            Workloads.Settings settings,
+            Optional<FaultAndRequestSchedule> schedule,
+            RunObserver observer) {
         return run(runs, Workloads.create(workload, settings).orElseThrow(), schedule, observer);
     }
 
-    private <I, O> Outcome run(RunPlan runs, Workload<I, O> judged, Optional<Schedule> schedule, RunObserver observer) {
+    private <I, O> Outcome run(
+            RunPlan runs, Workload<I, O> judged, Optional<FaultAndRequestSchedule> schedule, RunObserver observer) {
         var run = Simulator.run(runs, schedule, judged, program, observer);
         return new Outcome(
                 run.result(),

@@ -1,8 +1,8 @@
 package dev.gyre.maelstrom.shrink;
 
+import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
+import dev.gyre.maelstrom.engine.FaultAndRequestSchedule.Request;
 import dev.gyre.maelstrom.engine.RunPlan;
-import dev.gyre.maelstrom.engine.Schedule;
-import dev.gyre.maelstrom.engine.Schedule.Request;
 import dev.gyre.maelstrom.nemesis.Strike;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,8 @@ import java.util.List;
  * @param rescales whether nodes are asked to rescale their job
  * @param schedule the faults, and what clients ask for
  */
-public record Script(List<String> nodes, int workers, long timeLimitNanos, boolean rescales, Schedule schedule) {
+public record Script(
+        List<String> nodes, int workers, long timeLimitNanos, boolean rescales, FaultAndRequestSchedule schedule) {
     /** Rejects a run without nodes or clients. */
     public Script {
         nodes = List.copyOf(nodes);
@@ -27,7 +28,7 @@ public record Script(List<String> nodes, int workers, long timeLimitNanos, boole
     }
 
     /** What a run did that was drawn from its seed. */
-    static Script of(RunPlan plan, Schedule schedule) {
+    static Script of(RunPlan plan, FaultAndRequestSchedule schedule) {
         var load = plan.load();
         return new Script(
                 plan.nodes(),
@@ -42,16 +43,16 @@ public record Script(List<String> nodes, int workers, long timeLimitNanos, boole
         return schedule.faults().size() + schedule.requests().size();
     }
 
-    Script with(Schedule other) {
+    Script with(FaultAndRequestSchedule other) {
         return new Script(nodes, workers, timeLimitNanos, rescales, other);
     }
 
     Script withFaults(List<Strike> faults) {
-        return with(new Schedule(faults, schedule.requests()));
+        return with(new FaultAndRequestSchedule(faults, schedule.requests()));
     }
 
     Script withRequests(List<Request> requests) {
-        return with(new Schedule(schedule.faults(), requests));
+        return with(new FaultAndRequestSchedule(schedule.faults(), requests));
     }
 
     Script withoutRescales() {
@@ -76,7 +77,7 @@ public record Script(List<String> nodes, int workers, long timeLimitNanos, boole
         for (int worker = 0; worker < workers; worker++) {
             left += worker % count == gone ? 0 : 1;
         }
-        return new Script(others, left, timeLimitNanos, rescales, new Schedule(faults, requests));
+        return new Script(others, left, timeLimitNanos, rescales, new FaultAndRequestSchedule(faults, requests));
     }
 
     /** The new number of a worker whose node stays, so that it talks to the same node as before. */
@@ -94,8 +95,8 @@ public record Script(List<String> nodes, int workers, long timeLimitNanos, boole
         return new Script(nodes, Math.min(workers, count), timeLimitNanos, rescales, schedule(requests));
     }
 
-    private Schedule schedule(List<Request> requests) {
-        return new Schedule(schedule.faults(), requests);
+    private FaultAndRequestSchedule schedule(List<Request> requests) {
+        return new FaultAndRequestSchedule(schedule.faults(), requests);
     }
 
     /** The same run, but clients stop earlier, and all faults are repaired then. */
@@ -107,7 +108,7 @@ public record Script(List<String> nodes, int workers, long timeLimitNanos, boole
         var requests = schedule.requests().stream()
                 .filter(request -> request.atNanos() < limitNanos)
                 .toList();
-        return new Script(nodes, workers, limitNanos, rescales, new Schedule(faults, requests));
+        return new Script(nodes, workers, limitNanos, rescales, new FaultAndRequestSchedule(faults, requests));
     }
 
     /** All times at which something begins or is repaired, in order. */
@@ -133,7 +134,11 @@ public record Script(List<String> nodes, int workers, long timeLimitNanos, boole
                 .map(request -> request.by(request.worker(), moved(request.atNanos(), fromNanos, byNanos)))
                 .toList();
         return new Script(
-                nodes, workers, moved(timeLimitNanos, fromNanos, byNanos), rescales, new Schedule(faults, requests));
+                nodes,
+                workers,
+                moved(timeLimitNanos, fromNanos, byNanos),
+                rescales,
+                new FaultAndRequestSchedule(faults, requests));
     }
 
     private static long moved(long nanos, long fromNanos, long byNanos) {

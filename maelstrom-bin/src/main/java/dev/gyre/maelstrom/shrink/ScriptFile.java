@@ -3,8 +3,8 @@ package dev.gyre.maelstrom.shrink;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gyre.maelstrom.engine.Schedule;
-import dev.gyre.maelstrom.engine.Schedule.Request;
+import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
+import dev.gyre.maelstrom.engine.FaultAndRequestSchedule.Request;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.nemesis.Strike;
 import java.util.ArrayList;
@@ -104,7 +104,7 @@ public final class ScriptFile {
                 index(script, "workers"),
                 number(script, "time-limit"),
                 script.path("rescales").asBoolean(),
-                new Schedule(faults, requests));
+                new FaultAndRequestSchedule(faults, requests));
     }
 
     private static JsonNode array(JsonNode object, String field) {

@@ -1,11 +1,11 @@
 package dev.gyre.maelstrom.simulate;
 
 import dev.gyre.core.simulation.Timeline;
+import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
 import dev.gyre.maelstrom.engine.Run;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.engine.RunResult;
-import dev.gyre.maelstrom.engine.Schedule;
 import dev.gyre.maelstrom.workload.Workload;
 import java.util.Optional;
 
@@ -20,7 +20,8 @@ public final class Simulator {
      * @param traceHash the hash of all that happened: the same seed gives the same
      * @param schedule the faults and operations that the seed gave
      */
-    public record Simulated<I, O>(RunResult<I, O> result, long nanos, long traceHash, Schedule schedule) {}
+    public record Simulated<I, O>(
+            RunResult<I, O> result, long nanos, long traceHash, FaultAndRequestSchedule schedule) {}
 
     /** Runs a plan to its end. */
     public static <I, O> Simulated<I, O> run(
@@ -36,7 +37,7 @@ public final class Simulator {
      */
     public static <I, O> Simulated<I, O> run(
             RunPlan plan,
-            Optional<Schedule> schedule,
+            Optional<FaultAndRequestSchedule> schedule,
             Workload<I, O> workload,
             Program<?, ?> program,
             RunObserver observer) {

@@ -78,7 +78,7 @@ public final class UserService {
             throw wrong("is abstract; name a class that can be made");
         }
         var constructor = constructor(type);
-        var payloads = PayloadTypeResolver.of(type)
+        var payloads = ServiceTypeArgumentResolver.of(type)
                 .orElseThrow(
                         () -> wrong("does not say what its payloads are; let it implement Service<M, S> with a sealed"
                                 + " interface of records for M"));

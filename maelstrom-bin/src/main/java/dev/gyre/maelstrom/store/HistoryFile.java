@@ -56,7 +56,7 @@ public final class HistoryFile {
      */
     public static List<HistoryEvent> read(Path file) throws IOException, UnreadableFile {
         var events = new ArrayList<HistoryEvent>();
-        try (BufferedReader in = TextFileOpener.open(file)) {
+        try (BufferedReader in = CharsetDetectingFileOpener.open(file)) {
             for (var text = in.readLine(); text != null; text = in.readLine()) {
                 String where = file + ":" + (events.size() + 1);
                 try {

@@ -99,7 +99,7 @@ final class CounterWorkload implements Workload<CounterInput, CounterOutput> {
     }
 
     @Override
-    public CounterInput readInput(StoredEvent invocation) throws MalformedReply {
+    public CounterInput readInput(StoredHistoryEvent invocation) throws MalformedReply {
         return switch (invocation.function()) {
             case "add" -> new CounterInput.Add(invocation.number());
             case "read" ->
@@ -109,7 +109,7 @@ final class CounterWorkload implements Workload<CounterInput, CounterOutput> {
     }
 
     @Override
-    public CounterOutput readOutput(CounterInput input, StoredEvent answer) throws MalformedReply {
+    public CounterOutput readOutput(CounterInput input, StoredHistoryEvent answer) throws MalformedReply {
         return input instanceof CounterInput.Add ? new CounterOutput.Added() : new CounterOutput.Value(answer.number());
     }
 

@@ -50,12 +50,12 @@ final class EchoWorkload implements Workload<JsonNode, JsonNode> {
     }
 
     @Override
-    public JsonNode readInput(StoredEvent invocation) {
+    public JsonNode readInput(StoredHistoryEvent invocation) {
         return invocation.value();
     }
 
     @Override
-    public JsonNode readOutput(JsonNode input, StoredEvent answer) {
+    public JsonNode readOutput(JsonNode input, StoredHistoryEvent answer) {
         // Maelstrom keeps the whole reply.
         return answer.value().path("echo").isMissingNode()
                 ? answer.value()

@@ -17,7 +17,7 @@ final class KafkaFinalPolls implements Generator<KafkaAction> {
     /** A node that shows a message at a time takes many; one that makes offsets up as it goes must not go on for ever. */
     private static final int POLLS_MAX = 10_000;
 
-    private final KafkaOffsetTracker logs;
+    private final KafkaHighestOffsets logs;
     private final SortedMap<Integer, Reader> readers = new TreeMap<>();
 
     /** The progress of a worker. */
@@ -73,7 +73,7 @@ final class KafkaFinalPolls implements Generator<KafkaAction> {
         }
     }
 
-    KafkaFinalPolls(KafkaOffsetTracker logs) {
+    KafkaFinalPolls(KafkaHighestOffsets logs) {
         this.logs = logs;
     }
 

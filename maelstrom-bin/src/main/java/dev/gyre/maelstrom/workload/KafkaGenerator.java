@@ -21,7 +21,7 @@ final class KafkaGenerator implements Generator<KafkaAction> {
 
     private final RandomGenerator random;
     private final KeyPool pool;
-    private final KafkaOffsetTracker logs;
+    private final KafkaHighestOffsets logs;
     private final BitSet assigned;
     private final double breakChance;
 
@@ -30,7 +30,7 @@ final class KafkaGenerator implements Generator<KafkaAction> {
      *
      * @param assigned workers whose client has an assignment, kept by the workload
      */
-    KafkaGenerator(RandomGenerator random, Workloads.Settings settings, KafkaOffsetTracker logs, BitSet assigned) {
+    KafkaGenerator(RandomGenerator random, Workloads.Settings settings, KafkaHighestOffsets logs, BitSet assigned) {
         this.random = random;
         this.pool = new KeyPool(random, settings.keys());
         this.logs = logs;

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 final class KafkaHistoryParser {
     private KafkaHistoryParser() {}
 
-    static KafkaRequest request(StoredEvent invocation) throws MalformedReply {
+    static KafkaRequest request(StoredHistoryEvent invocation) throws MalformedReply {
         return switch (invocation.function()) {
             case "send" -> {
                 var send = operation(invocation, 3);
@@ -33,7 +33,7 @@ final class KafkaHistoryParser {
         };
     }
 
-    static KafkaRequestReply answer(KafkaRequest request, StoredEvent answer) throws MalformedReply {
+    static KafkaRequestReply answer(KafkaRequest request, StoredHistoryEvent answer) throws MalformedReply {
         return switch (request) {
             case KafkaRequest.Send send -> {
                 var pair = operation(answer, 3).get(2);
@@ -55,7 +55,7 @@ final class KafkaHistoryParser {
     }
 
     /** The one operation in the value, whose parts are as many as said. */
-    private static JsonNode operation(StoredEvent recorded, int parts) throws MalformedReply {
+    private static JsonNode operation(StoredHistoryEvent recorded, int parts) throws MalformedReply {
         var operation = recorded.array(1).get(0);
         if (!operation.isArray() || operation.size() != parts) {
             throw recorded.wrong("one operation of " + parts + " parts in an array");
@@ -63,7 +63,7 @@ final class KafkaHistoryParser {
         return operation;
     }
 
-    private static SortedMap<String, Long> offsets(StoredEvent recorded) throws MalformedReply {
+    private static SortedMap<String, Long> offsets(StoredHistoryEvent recorded) throws MalformedReply {
         var offsets = new TreeMap<String, Long>();
         for (var entry : recorded.details().path(KafkaWorkload.OFFSETS).properties()) {
             offsets.put(entry.getKey(), recorded.number(entry.getValue()));

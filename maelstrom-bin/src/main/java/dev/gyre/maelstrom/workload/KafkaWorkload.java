@@ -27,7 +27,7 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaRequestReply> {
     static final String SEEK_TO_BEGINNING = "seek-to-beginning?";
 
     private final Workloads.Settings settings;
-    private final KafkaOffsetTracker logs = new KafkaOffsetTracker();
+    private final KafkaHighestOffsets logs = new KafkaHighestOffsets();
     private final BitSet assigned = new BitSet();
     private final KafkaFinalPolls finalPolls = new KafkaFinalPolls(logs);
 
@@ -144,12 +144,12 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaRequestReply> {
     }
 
     @Override
-    public KafkaAction readInput(StoredEvent invocation) throws MalformedReply {
+    public KafkaAction readInput(StoredHistoryEvent invocation) throws MalformedReply {
         return new KafkaAction(KafkaHistoryParser.request(invocation), false);
     }
 
     @Override
-    public KafkaRequestReply readOutput(KafkaAction action, StoredEvent answer) throws MalformedReply {
+    public KafkaRequestReply readOutput(KafkaAction action, StoredHistoryEvent answer) throws MalformedReply {
         return KafkaHistoryParser.answer(action.request(), answer);
     }
 

@@ -123,7 +123,7 @@ final class KeyedTotalsWorkload implements Workload<Keyed<String, CounterInput>,
     }
 
     @Override
-    public Keyed<String, CounterInput> readInput(StoredEvent invocation) throws MalformedReply {
+    public Keyed<String, CounterInput> readInput(StoredHistoryEvent invocation) throws MalformedReply {
         var pair = invocation.array(2);
         if (!pair.get(0).isTextual()) {
             throw invocation.wrong("[key, value] with a text as key");
@@ -138,7 +138,8 @@ final class KeyedTotalsWorkload implements Workload<Keyed<String, CounterInput>,
     }
 
     @Override
-    public CounterOutput readOutput(Keyed<String, CounterInput> keyed, StoredEvent answer) throws MalformedReply {
+    public CounterOutput readOutput(Keyed<String, CounterInput> keyed, StoredHistoryEvent answer)
+            throws MalformedReply {
         return keyed.input() instanceof CounterInput.Add
                 ? new CounterOutput.Added()
                 : new CounterOutput.Value(answer.number(answer.array(2).get(1)));

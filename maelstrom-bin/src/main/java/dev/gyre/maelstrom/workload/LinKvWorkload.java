@@ -24,7 +24,7 @@ import java.util.random.RandomGenerator;
 /**
  * {@code lin-kv}: cells that are read, written, and compared and set, each of which must be linearizable. Values are 0 to 4.
  * Half of the operations read; of the rest one in three writes and two compare and set. Which workers share a key, and for how
- * long, is up to {@link KeyAssignment}.
+ * long, is up to {@link LinKvWorkerKeyAssignment}.
  *
  * <p>A read that finds nothing is answered with error 20, so it has failed and is not judged; a node may answer {@code null}
  * instead, which is judged: the cell must never have been written.
@@ -40,11 +40,12 @@ final class LinKvWorkload implements Workload<Keyed<Long, Input<JsonNode>>, Outp
     private static final ReplySchema CAS_OK = ReplySchema.of("cas_ok");
 
     private final long timeoutNanos;
-    private final KeyAssignment keys;
+    private final LinKvWorkerKeyAssignment keys;
 
     LinKvWorkload(Workloads.Settings settings) {
         timeoutNanos = Math.max(LATENCIES * settings.clients().latencyMeanNanos(), TIMEOUT_MIN_NANOS);
-        keys = new KeyAssignment(settings.clients().workers(), settings.nodes().size());
+        keys = new LinKvWorkerKeyAssignment(
+                settings.clients().workers(), settings.nodes().size());
     }
 
     @Override
@@ -149,7 +150,7 @@ final class LinKvWorkload implements Workload<Keyed<Long, Input<JsonNode>>, Outp
     }
 
     @Override
-    public Keyed<Long, Input<JsonNode>> readInput(StoredEvent invocation) throws MalformedReply {
+    public Keyed<Long, Input<JsonNode>> readInput(StoredHistoryEvent invocation) throws MalformedReply {
         var pair = invocation.array(2);
         var value = pair.get(1);
         Input<JsonNode> input = switch (invocation.function()) {
@@ -167,7 +168,8 @@ final class LinKvWorkload implements Workload<Keyed<Long, Input<JsonNode>>, Outp
     }
 
     @Override
-    public Output<JsonNode> readOutput(Keyed<Long, Input<JsonNode>> keyed, StoredEvent answer) throws MalformedReply {
+    public Output<JsonNode> readOutput(Keyed<Long, Input<JsonNode>> keyed, StoredHistoryEvent answer)
+            throws MalformedReply {
         return keyed.input() instanceof Read ? seen(answer.array(2).get(1)) : new RegisterModel.Done<>();
     }
 

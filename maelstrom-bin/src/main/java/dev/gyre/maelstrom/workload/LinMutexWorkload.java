@@ -86,7 +86,7 @@ final class LinMutexWorkload implements Workload<Input, Done> {
     }
 
     @Override
-    public Input readInput(StoredEvent invocation) throws MalformedReply {
+    public Input readInput(StoredHistoryEvent invocation) throws MalformedReply {
         return switch (invocation.function()) {
             case "acquire" -> new Acquire(invocation.number());
             case "release" -> new Release(invocation.number());
@@ -95,7 +95,7 @@ final class LinMutexWorkload implements Workload<Input, Done> {
     }
 
     @Override
-    public Done readOutput(Input input, StoredEvent answer) {
+    public Done readOutput(Input input, StoredHistoryEvent answer) {
         return new Done();
     }
 

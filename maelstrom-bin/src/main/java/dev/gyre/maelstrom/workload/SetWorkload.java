@@ -120,7 +120,7 @@ final class SetWorkload implements Workload<SetInput, SetOutput> {
     }
 
     @Override
-    public SetInput readInput(StoredEvent invocation) throws MalformedReply {
+    public SetInput readInput(StoredHistoryEvent invocation) throws MalformedReply {
         if (invocation.function().equals(words.add)) {
             return new SetInput.Add(invocation.number());
         }
@@ -131,7 +131,7 @@ final class SetWorkload implements Workload<SetInput, SetOutput> {
     }
 
     @Override
-    public SetOutput readOutput(SetInput input, StoredEvent answer) throws MalformedReply {
+    public SetOutput readOutput(SetInput input, StoredHistoryEvent answer) throws MalformedReply {
         if (input instanceof SetInput.Add) {
             return new SetOutput.Added();
         }

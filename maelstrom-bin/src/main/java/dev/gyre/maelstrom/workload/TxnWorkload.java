@@ -118,16 +118,16 @@ final class TxnWorkload<M> implements Workload<List<M>, List<M>> {
     }
 
     @Override
-    public List<M> readInput(StoredEvent invocation) throws MalformedReply {
+    public List<M> readInput(StoredHistoryEvent invocation) throws MalformedReply {
         return parts(invocation);
     }
 
     @Override
-    public List<M> readOutput(List<M> input, StoredEvent answer) throws MalformedReply {
+    public List<M> readOutput(List<M> input, StoredHistoryEvent answer) throws MalformedReply {
         return parts(answer);
     }
 
-    private List<M> parts(StoredEvent recorded) throws MalformedReply {
+    private List<M> parts(StoredHistoryEvent recorded) throws MalformedReply {
         if (!ReplySchema.Kind.TRANSACTION.accepts(recorded.value())) {
             throw recorded.wrong("an array of operations [function, key, value]");
         }

@@ -44,12 +44,12 @@ final class UniqueIdsWorkload implements Workload<UniqueIdsWorkload.Generate, Js
     }
 
     @Override
-    public Generate readInput(StoredEvent invocation) {
+    public Generate readInput(StoredHistoryEvent invocation) {
         return new Generate();
     }
 
     @Override
-    public JsonNode readOutput(Generate input, StoredEvent answer) {
+    public JsonNode readOutput(Generate input, StoredHistoryEvent answer) {
         return answer.value();
     }
 

@@ -142,7 +142,7 @@ final class WindowedTotalsWorkload implements Workload<Keyed<String, WindowInput
     }
 
     @Override
-    public Keyed<String, WindowInput> readInput(StoredEvent invocation) throws MalformedReply {
+    public Keyed<String, WindowInput> readInput(StoredHistoryEvent invocation) throws MalformedReply {
         var pair = invocation.array(2);
         if (!pair.get(0).isTextual()) {
             throw invocation.wrong("[key, value] with a text as key");
@@ -157,7 +157,7 @@ final class WindowedTotalsWorkload implements Workload<Keyed<String, WindowInput
     }
 
     @Override
-    public WindowOutput readOutput(Keyed<String, WindowInput> keyed, StoredEvent answer) throws MalformedReply {
+    public WindowOutput readOutput(Keyed<String, WindowInput> keyed, StoredHistoryEvent answer) throws MalformedReply {
         if (keyed.input() instanceof WindowInput.Add) {
             return new WindowOutput.Added(answer.number(answer.array(3).get(2)));
         }

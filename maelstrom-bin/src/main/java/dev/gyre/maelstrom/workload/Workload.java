@@ -85,14 +85,14 @@ public interface Workload<I, O> {
      *
      * @throws MalformedReply when they can have said no such thing
      */
-    I readInput(StoredEvent invocation) throws MalformedReply;
+    I readInput(StoredHistoryEvent invocation) throws MalformedReply;
 
     /**
      * Reads back what was answered, from what {@link #outputValue} and {@link #outputDetails} have said.
      *
      * @throws MalformedReply when they can have said no such thing
      */
-    O readOutput(I input, StoredEvent answer) throws MalformedReply;
+    O readOutput(I input, StoredHistoryEvent answer) throws MalformedReply;
 
     /** Judges a history. */
     CheckResult check(List<Operation<I, O>> history);

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.maelstrom.engine.DrivenTask;
 import dev.gyre.maelstrom.engine.NodeEvent;
+import dev.gyre.maelstrom.engine.NodeEventDrivenTask;
 import dev.gyre.maelstrom.engine.NodeHost;
 import dev.gyre.maelstrom.json.Json;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class FakeJob implements NodeHost {
     private long read;
     private boolean isStopped;
     private Fault fault = Fault.NONE;
-    private @Nullable DrivenTask driven;
+    private @Nullable NodeEventDrivenTask driven;
 
     /** What is wrong with the nodes. */
     enum Fault {
@@ -72,7 +72,7 @@ final class FakeJob implements NodeHost {
     }
 
     /** Jumps from one thing that is due to the next. */
-    void drive(DrivenTask script, Supplier<String> progress) {
+    void drive(NodeEventDrivenTask script, Supplier<String> progress) {
         driven = script;
         script.start();
         while (!script.isDone()) {

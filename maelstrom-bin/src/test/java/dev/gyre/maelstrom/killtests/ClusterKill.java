@@ -1,6 +1,6 @@
 package dev.gyre.maelstrom.killtests;
 
-import dev.gyre.maelstrom.process.RandomSeeds;
+import dev.gyre.maelstrom.process.DefaultSeedSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +64,7 @@ final class ClusterKill implements Callable<Integer> {
                 List.of(executable.toAbsolutePath().toString()),
                 kills,
                 withoutQuorum,
-                seed.orElseGet(RandomSeeds::seed));
+                seed.orElseGet(DefaultSeedSource::seed));
         var report = ClusterKillRun.run(settings, folder, line -> {
             if (isTerminal) {
                 System.err.print("\r\u001b[K" + line);

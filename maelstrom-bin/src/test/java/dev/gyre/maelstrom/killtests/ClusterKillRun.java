@@ -5,8 +5,8 @@ import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.maelstrom.engine.DrivenTask;
 import dev.gyre.maelstrom.engine.NodeEvent;
+import dev.gyre.maelstrom.engine.NodeEventDrivenTask;
 import dev.gyre.maelstrom.engine.Nodes;
 import dev.gyre.maelstrom.engine.Problems;
 import dev.gyre.maelstrom.json.Json;
@@ -189,7 +189,7 @@ final class ClusterKillRun {
 
     private void drive(BooleanSupplier isOver) throws InterruptedException {
         driver.drive(
-                new DrivenTask() {
+                new NodeEventDrivenTask() {
                     @Override
                     public void start() {}
 

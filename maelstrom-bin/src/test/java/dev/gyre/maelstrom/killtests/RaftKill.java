@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.killtests;
 
+import dev.gyre.maelstrom.process.DefaultSeedSource;
 import dev.gyre.maelstrom.process.ProcessSpec;
-import dev.gyre.maelstrom.process.RandomSeeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +90,7 @@ final class RaftKill implements Callable<Integer> {
         }
         var spec = new ProcessSpec(command, folder, folder, folder.toAbsolutePath(), Optional.empty());
         var settings = new KillRun.Settings(
-                rounds, nodes, secondsARound, entries, clients, rate, seed.orElseGet(RandomSeeds::seed));
+                rounds, nodes, secondsARound, entries, clients, rate, seed.orElseGet(DefaultSeedSource::seed));
         var report = KillRun.run(settings, spec, line -> {
             if (isTerminal) {
                 System.err.print("\r\u001b[K" + line);

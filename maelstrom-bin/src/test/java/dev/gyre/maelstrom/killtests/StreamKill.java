@@ -1,6 +1,6 @@
 package dev.gyre.maelstrom.killtests;
 
-import dev.gyre.maelstrom.process.RandomSeeds;
+import dev.gyre.maelstrom.process.DefaultSeedSource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ final class StreamKill implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         boolean isTerminal = Boolean.getBoolean("gyre.terminal");
         var folder = data.isPresent() ? Files.createDirectories(data.get()) : Files.createTempDirectory("stream-kill");
-        var settings = new StreamKillRun.Settings(kills, files, workers, seed.orElseGet(RandomSeeds::seed));
+        var settings = new StreamKillRun.Settings(kills, files, workers, seed.orElseGet(DefaultSeedSource::seed));
         var report = StreamKillRun.run(settings, program(), folder, line -> {
             if (isTerminal) {
                 System.err.print("\r\u001b[K" + line);

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
+import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.engine.RunPlan;
-import dev.gyre.maelstrom.engine.Schedule;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.nemesis.Faults;
 import dev.gyre.maelstrom.nemesis.Strike;
@@ -51,7 +51,8 @@ class ScheduleTest {
         return Workloads.create(name, settings).orElseThrow();
     }
 
-    private static Simulator.Simulated<?, ?> run(String workload, String node, Optional<Schedule> schedule) {
+    private static Simulator.Simulated<?, ?> run(
+            String workload, String node, Optional<FaultAndRequestSchedule> schedule) {
         return Simulator.run(
                 plan(3),
                 schedule,
@@ -94,16 +95,18 @@ class ScheduleTest {
         refuses(request(0, "dance"), "operation 0 of the schedule cannot be read");
     }
 
-    private static Schedule request(int worker, String function) {
+    private static FaultAndRequestSchedule request(int worker, String function) {
         var value = Json.object().arrayNode().add(1).addNull();
-        return new Schedule(List.of(), List.of(new Schedule.Request(0, worker, false, function, value, Json.object())));
+        return new FaultAndRequestSchedule(
+                List.of(),
+                List.of(new FaultAndRequestSchedule.Request(0, worker, false, function, value, Json.object())));
     }
 
     private static void refuses(Strike strike, String problem) {
-        refuses(new Schedule(List.of(strike), List.of()), problem);
+        refuses(new FaultAndRequestSchedule(List.of(strike), List.of()), problem);
     }
 
-    private static void refuses(Schedule schedule, String problem) {
+    private static void refuses(FaultAndRequestSchedule schedule, String problem) {
         assertThatThrownBy(() -> run("lin-kv", "lin-kv", Optional.of(schedule)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(problem);

@@ -83,15 +83,15 @@ class KeyedTotalsWorkloadTest {
     void whatNoHistoryOfItSaysIsRefused() {
         var numbers = JsonNodeFactory.instance;
         assertThatThrownBy(() -> workload.readInput(
-                        new StoredEvent("add", numbers.arrayNode().add(1).add(2), Json.object())))
+                        new StoredHistoryEvent("add", numbers.arrayNode().add(1).add(2), Json.object())))
                 .isInstanceOf(MalformedReply.class)
                 .hasMessageContaining("with a text as key");
-        assertThatThrownBy(() -> workload.readInput(
-                        new StoredEvent("take", numbers.arrayNode().add("1").add(2), Json.object())))
+        assertThatThrownBy(() -> workload.readInput(new StoredHistoryEvent(
+                        "take", numbers.arrayNode().add("1").add(2), Json.object())))
                 .hasMessageContaining("keyed-totals has no operation \"take\"");
         assertThatThrownBy(() -> workload.readOutput(
                         new Keyed<>("1", new CounterInput.Read(false)),
-                        new StoredEvent("total", numbers.arrayNode().add("1"), Json.object())))
+                        new StoredHistoryEvent("total", numbers.arrayNode().add("1"), Json.object())))
                 .hasMessageContaining("an array of 2");
     }
 }

@@ -66,12 +66,13 @@ class WindowedTotalsWorkloadTest {
     void whatNoHistoryOfItSaysIsRefused() {
         var workload = new WindowedTotalsWorkload(new Workloads.Settings(List.of("n0"), Topology.LINE));
         var values = JsonNodeFactory.instance;
-        assertThatThrownBy(() -> workload.readInput(
-                        new StoredEvent("take", values.arrayNode().add("1").add(2), Json.object())))
+        assertThatThrownBy(() -> workload.readInput(new StoredHistoryEvent(
+                        "take", values.arrayNode().add("1").add(2), Json.object())))
                 .hasMessageContaining("windowed-totals has no operation \"take\"");
         assertThatThrownBy(() -> workload.readOutput(
                         new Keyed<>("1", new WindowInput.Read(false)),
-                        new StoredEvent("windows", values.arrayNode().add("1").add(7), Json.object())))
+                        new StoredHistoryEvent(
+                                "windows", values.arrayNode().add("1").add(7), Json.object())))
                 .hasMessageContaining("[key, [[window, total], …]]");
     }
 }

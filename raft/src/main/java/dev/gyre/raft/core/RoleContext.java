@@ -27,7 +27,7 @@ final class RoleContext<E> {
     private final RaftSettings settings;
     private final ToIntFunction<? super E> sizeOf;
     private final RandomGenerator random;
-    private final Replica<E> replica;
+    private final ReplicaLogState<E> replica;
     private final SnapshotReceiver<E> snapshotReceiver;
 
     /** From 300 ms to ten seconds: more than any disk takes that a node should run on. */
@@ -65,7 +65,7 @@ final class RoleContext<E> {
         this.term = state.hardState().term();
         this.ledTerm = term;
         this.votedFor = state.hardState().votedFor();
-        this.replica = new Replica<>(settings.compaction(), state);
+        this.replica = new ReplicaLogState<>(settings.compaction(), state);
         this.snapshotReceiver = new SnapshotReceiver<>(this);
         // A late answer to a question of an earlier run must not fit one of this run.
         this.readId = random.nextLong();
@@ -106,7 +106,7 @@ final class RoleContext<E> {
     }
 
     /** The log, what of it is committed, and what storage keeps of it. */
-    Replica<E> replica() {
+    ReplicaLogState<E> replica() {
         return replica;
     }
 

@@ -4,7 +4,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
-import dev.gyre.raft.storage.PendingWrites.Extent;
+import dev.gyre.raft.storage.PendingWriteBacks.Extent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class Journal {
     private final BooleanSupplier isWanted;
     private final Runnable startTurn;
     private final LongSupplier random;
-    private final JournalVolumes volumes;
+    private final JournalFileRotation volumes;
     private final JournalCheckpointer checkpointer;
     private final Promise<Storage.Synced> begun;
     private final List<String> damages;
@@ -76,9 +76,9 @@ public final class Journal {
         this.files = files;
         this.isWanted = isWanted;
         this.startTurn = startTurn;
-        this.volumes = new JournalVolumes(files, volumeBytes);
+        this.volumes = new JournalFileRotation(files, volumeBytes);
         this.checkpointer = new JournalCheckpointer(
-                volumes, deferred, () -> JournalVolumes.together(List.of(sync(), files.sync())), startTurn);
+                volumes, deferred, () -> JournalFileRotation.together(List.of(sync(), files.sync())), startTurn);
         var found = new JournalRecovery(files);
         this.begun = found.run();
         this.sequence = found.sequence();

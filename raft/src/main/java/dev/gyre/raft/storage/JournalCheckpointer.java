@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * that takes long, more volumes go in the next round.
  */
 final class JournalCheckpointer {
-    private final JournalVolumes volumes;
+    private final JournalFileRotation volumes;
     private final Map<String, WriteBackLag> deferred;
     private final Supplier<Promise<Storage.Synced>> barrier;
     private final Runnable startTurn;
@@ -28,7 +28,7 @@ final class JournalCheckpointer {
      * @param barrier makes durable the names in the folder, and the journal: its later frames have what made writes of these volumes useless
      */
     JournalCheckpointer(
-            JournalVolumes volumes,
+            JournalFileRotation volumes,
             Map<String, WriteBackLag> deferred,
             Supplier<Promise<Storage.Synced>> barrier,
             Runnable startTurn) {

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One file of the journal, named after its first frame. */
-final class JournalFile implements PendingWrites.Source {
+final class JournalFile implements PendingWriteBacks.Source {
     private static final String PREFIX = "raft-journal-";
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{19}");
 

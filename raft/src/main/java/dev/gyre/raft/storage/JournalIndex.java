@@ -2,8 +2,8 @@ package dev.gyre.raft.storage;
 
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
-import dev.gyre.raft.storage.PendingWrites.Extent;
-import dev.gyre.raft.storage.PendingWrites.Source;
+import dev.gyre.raft.storage.PendingWriteBacks.Extent;
+import dev.gyre.raft.storage.PendingWriteBacks.Source;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,7 +16,7 @@ import java.util.function.Function;
 /** What the journal of an earlier life has for each file. Reading it changes nothing. */
 final class JournalIndex {
     private final Storage files;
-    private final TreeMap<String, PendingWrites> writes = new TreeMap<>();
+    private final TreeMap<String, PendingWriteBacks> writes = new TreeMap<>();
     private final Set<String> created = new HashSet<>();
     private final List<String> damages = new ArrayList<>();
     /** The first frame and the volume of each gap that no later frame has shown to be damage yet. */
@@ -53,8 +53,8 @@ final class JournalIndex {
 
     /** Gives a file what the journal has for it; once. */
     void putBack(String name, StorageFile file) {
-        var pending = writes.getOrDefault(name, new PendingWrites());
-        if (name.endsWith(PledgeFile.NAME)) {
+        var pending = writes.getOrDefault(name, new PendingWriteBacks());
+        if (name.endsWith(DurabilityPledgeFile.NAME)) {
             pending.removeIf(pledge -> !isLater(pledge, file));
         }
         pending.moveTo(file);
@@ -64,10 +64,10 @@ final class JournalIndex {
     private static boolean isLater(Extent write, StorageFile file) {
         var pledge = ByteBuffer.allocate(write.length());
         write.readInto(pledge);
-        var slot = ByteBuffer.allocate(PledgeFile.SLOT_BYTES);
+        var slot = ByteBuffer.allocate(DurabilityPledgeFile.SLOT_BYTES);
         file.read(write.position(), slot);
-        return PledgeFile.read(pledge.flip()).number()
-                > PledgeFile.read(slot.flip()).number();
+        return DurabilityPledgeFile.read(pledge.flip()).number()
+                > DurabilityPledgeFile.read(slot.flip()).number();
     }
 
     private void read(String volume, Source source) {
@@ -125,7 +125,7 @@ final class JournalIndex {
 
             @Override
             public void written(String name, long position, int offset, int length) {
-                writes.computeIfAbsent(name, absent -> new PendingWrites())
+                writes.computeIfAbsent(name, absent -> new PendingWriteBacks())
                         .add(new Extent(position, length, frame.sequence(), source, (long) payloadOffset + offset));
             }
 

@@ -60,7 +60,7 @@ final class JournaledFile implements StorageFile {
         if (!isJournaled) {
             writes++;
             direct().write(position, bytes);
-        } else if (position == size && name.endsWith(PledgeFile.NAME) && isZero(bytes)) {
+        } else if (position == size && name.endsWith(DurabilityPledgeFile.NAME) && isZero(bytes)) {
             direct().write(position, bytes); // only makes room: if it is lost, nothing is missing
         } else {
             close();

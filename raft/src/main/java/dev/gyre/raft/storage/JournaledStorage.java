@@ -45,7 +45,7 @@ record JournaledStorage(Journal journal, Storage all, String prefix) implements 
 
     @Override
     public StorageFile open(String name) {
-        boolean isPledge = name.equals(PledgeFile.NAME); // nobody relies on what it has not told yet
+        boolean isPledge = name.equals(DurabilityPledgeFile.NAME); // nobody relies on what it has not told yet
         boolean isSegment = SegmentScanner.isSegment(name);
         boolean isNew = journal.isOn() && !exists(this, name);
         // A log that was deleted begins anew under the name of its first segment: that one must not find what is left

@@ -30,7 +30,7 @@ final class LogRecords {
 
     private LogRecords() {}
 
-    static void putStart(ByteSink sink, LogPosition mark) {
+    static void putStart(ByteSink sink, LogStateSummary mark) {
         sink.putByte(START);
         put(sink, mark.hardState());
         put(sink, mark.snapshot());

@@ -30,7 +30,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     private long soundBytes;
     private long lastBatchOffset;
     private int segmentsBeforeGap;
-    private Pledge pledge = Pledge.NONE;
+    private DurabilityPledge pledge = DurabilityPledge.NONE;
     private Position lacksUpTo = Position.START;
     private boolean isSnapshotLost;
     private boolean isCut;
@@ -58,7 +58,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     /** Reads all; to be called once, before the accessors. */
     void run() {
         walk.run();
-        pledge = PledgeFile.read(storage);
+        pledge = DurabilityPledgeFile.read(storage);
         var members = replay.membership();
         var promised = promised();
         mend();
@@ -226,9 +226,9 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     }
 
     /** Where the log stands. */
-    LogPosition mark() {
+    LogStateSummary mark() {
         var mark = replay.mark();
-        return mark.with(Pledge.later(mark.hardState(), pledge.hardState()))
+        return mark.with(DurabilityPledge.later(mark.hardState(), pledge.hardState()))
                 .with(mark.identity().learningUpTo(lacksUpTo));
     }
 
@@ -238,7 +238,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     }
 
     /** The latest pledge that was found, and what the log tells now of changes of the members. */
-    Pledge pledge() {
+    DurabilityPledge pledge() {
         return pledge.membersAt(lacksUpTo.equals(Position.START) ? membersIndex() : pledge.membersIndex());
     }
 

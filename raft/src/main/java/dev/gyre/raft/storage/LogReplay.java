@@ -199,8 +199,8 @@ final class LogReplay<E> {
         return base + log.size();
     }
 
-    LogPosition mark() {
-        return new LogPosition(hardState, snapshot, last(), identity);
+    LogStateSummary mark() {
+        return new LogStateSummary(hardState, snapshot, last(), identity);
     }
 
     /** The latest one, committed or not. */

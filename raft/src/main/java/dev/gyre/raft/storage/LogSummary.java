@@ -30,8 +30,8 @@ final class LogSummary implements Consumer<Finding> {
     private final TreeMap<Long, Long> terms = new TreeMap<>();
 
     private Optional<Finding.Torn> torn = Optional.empty();
-    private LogPosition mark =
-            new LogPosition(HardState.INITIAL, Snapshot.initial(Membership.NONE), Position.START, GroupIdentity.NONE);
+    private LogStateSummary mark = new LogStateSummary(
+            HardState.INITIAL, Snapshot.initial(Membership.NONE), Position.START, GroupIdentity.NONE);
     private long base;
     private boolean hasStarted;
 
@@ -177,7 +177,7 @@ final class LogSummary implements Consumer<Finding> {
         return torn;
     }
 
-    LogPosition mark() {
+    LogStateSummary mark() {
         return mark;
     }
 

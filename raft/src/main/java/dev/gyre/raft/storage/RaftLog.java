@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Why a batch is the unit.</b> A batch begins to be written only after the sync of the one before it is done. So a batch on the
  * disk, or as little as its header or the name of its segment, vouches for all batches before it: one of them that is damaged was
- * damaged after it was synced. For the last one a {@link PledgeFile} vouches. If it does not, a damaged last batch was torn by a crash,
+ * damaged after it was synced. For the last one a {@link DurabilityPledgeFile} vouches. If it does not, a damaged last batch was torn by a crash,
  * maybe with holes of zeros, nobody was told that it is durable, and it is cut off, the whole of it. Thus a log is found as it was after
  * some sync, never between. A truncation is a record: it is in force with the entries that follow it, or neither is.
  *
@@ -46,10 +46,10 @@ public final class RaftLog<E> implements LogStorage<E> {
     private final Promise<PersistedState<E>> recovered = new Promise<>();
     private final BatchPool pool;
     private final LogRecovery.Findings findings;
-    private @Nullable PledgeFile pledges;
+    private @Nullable DurabilityPledgeFile pledges;
     private Position lacksUpTo;
     private boolean isAtRest = true;
-    private LogPosition mark;
+    private LogStateSummary mark;
     private WriteBatch batch;
     private long durableToken;
     private Snapshot durableSnapshot;
@@ -88,7 +88,7 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void start(LogRecovery<E> found) {
         isBusy = true;
-        var pledged = new PledgeFile(storage, found.pledge());
+        var pledged = new DurabilityPledgeFile(storage, found.pledge());
         pledges = pledged;
         if (lacksUpTo.equals(Position.START)) {
             open(found);

@@ -48,13 +48,13 @@ public final class RaftLogReader {
      */
     public RaftLogReader(Storage storage, String group) {
         prefix = group.isEmpty() ? "" : group + ".";
-        files = new ReadOnlyGroupFiles(JournalView.of(storage), prefix);
+        files = new ReadOnlyGroupFiles(RecoveredStorageView.of(storage), prefix);
     }
 
     /** The groups of which there are logs, in order; an empty name is that of files without a group. */
     public static List<String> groups(Storage storage) {
         var groups = new TreeSet<String>();
-        for (var name : JournalView.of(storage).list()) {
+        for (var name : RecoveredStorageView.of(storage).list()) {
             var file = FILE.matcher(name);
             if (file.matches() && file.group(2).equals("log")) {
                 var group = file.group(1);

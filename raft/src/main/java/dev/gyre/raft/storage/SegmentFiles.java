@@ -71,7 +71,7 @@ final class SegmentFiles {
      * @param hasSnapshot whether it names a new snapshot. Behind a journal it begins a segment then: the next snapshot covers the last one, mostly before it was ever written
      * @return the syncs that make it durable
      */
-    List<Promise<Storage.Synced>> write(BatchBytes batch, LogPosition before, boolean hasSnapshot) {
+    List<Promise<Storage.Synced>> write(BatchBytes batch, LogStateSummary before, boolean hasSnapshot) {
         if (position >= settings.segmentBytes() || ((isReused || hasSnapshot) && JournaledStorage.isShared(storage))) {
             file().truncate(position);
             file().close();
@@ -91,7 +91,7 @@ final class SegmentFiles {
         return isNew ? List.of(synced, storage.sync()) : List.of(synced);
     }
 
-    private ByteBuffer firstOfSegment(BatchBytes batch, LogPosition before) {
+    private ByteBuffer firstOfSegment(BatchBytes batch, LogStateSummary before) {
         var frame = new BatchBytes();
         LogRecords.putStart(frame.sink(), before);
         frame.sink().putAll(batch.records());

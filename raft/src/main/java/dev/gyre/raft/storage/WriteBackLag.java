@@ -7,7 +7,7 @@ import dev.gyre.core.Storage;
 final class WriteBackLag {
     private final Storage files;
     private final String name;
-    private final PendingWrites pending = new PendingWrites();
+    private final PendingWriteBacks pending = new PendingWriteBacks();
     private boolean isOnDisk;
 
     /** The first frame that has made the file, or has a write that it has got, and that no sync of it covers. */
@@ -37,7 +37,7 @@ final class WriteBackLag {
         return isOnDisk;
     }
 
-    void add(PendingWrites.Extent write) {
+    void add(PendingWriteBacks.Extent write) {
         pending.add(write);
     }
 

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /** What is written with one sync. */
 final class WriteBatch {
     final List<SnapshotFiles.Arrived> arrived = new ArrayList<>();
-    final LogPosition before;
+    final LogStateSummary before;
     long token;
 
     private final BatchPool pool;
     private @Nullable BatchBytes bytes;
 
-    WriteBatch(BatchPool pool, LogPosition before, long token) {
+    WriteBatch(BatchPool pool, LogStateSummary before, long token) {
         this.pool = pool;
         this.before = before;
         this.token = token;
@@ -40,7 +40,8 @@ final class WriteBatch {
     }
 
     /** Adds entries behind a position of the log, and returns the position behind them. */
-    <E> LogPosition append(List<Entry<E>> entries, LogPosition mark, EntryCodec<E> codec, PledgeFile pledges) {
+    <E> LogStateSummary append(
+            List<Entry<E>> entries, LogStateSummary mark, EntryCodec<E> codec, DurabilityPledgeFile pledges) {
         long last = mark.lastIndex();
         var sink = bytes().sink();
         for (var entry : entries) {

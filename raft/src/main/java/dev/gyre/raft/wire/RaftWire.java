@@ -132,7 +132,7 @@ public sealed interface RaftWire {
      */
     record RaftForwardFailed(String group, List<Long> tickets, String reason) implements OfGroup {}
 
-    /** A message between a node that has no log of a group and the others: see {@code GroupBootstrap}. */
+    /** A message between a node that has no log of a group and the others: see {@code GroupBootstrapOrJoin}. */
     sealed interface OfEntrance extends RaftWire {
         /** The group that it belongs to. */
         String group();

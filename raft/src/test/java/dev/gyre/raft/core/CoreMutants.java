@@ -147,7 +147,7 @@ public final class CoreMutants {
                     "if (target != null && !node.replica().isMembershipCommitted()) {\n            return;"),
             new Mutant(
                     "lost proposals are not told",
-                    "core/UnresolvedProposals",
+                    "core/DeposedLeaderProposals",
                     "lost(tenure.term, Math.max(index, tenure.firstIndex), tenure.lastIndex, output);",
                     ""),
             new Mutant(

@@ -217,7 +217,7 @@ final class SimulatedNode {
     }
 
     /** What the core believes to be durable is what a crash would leave. */
-    private void requireDurable(Replica<Long> replica) {
+    private void requireDurable(ReplicaLogState<Long> replica) {
         long index = replica.durability().index();
         require(
                 index <= replica.snapshot().last().index()

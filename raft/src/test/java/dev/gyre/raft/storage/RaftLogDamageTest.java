@@ -123,12 +123,12 @@ class RaftLogDamageTest {
     void lastBatchIsThereWholeOrNotAtAllWhereverTheFileEnds() {
         var log = filledTightly(10);
         int from = bytes(disk, lastSegment()).length;
-        var pledge = bytes(disk, PledgeFile.NAME);
+        var pledge = bytes(disk, DurabilityPledgeFile.NAME);
         model.change(log, new SplittableRandom(1));
         model.change(log, new SplittableRandom(2));
         log.sync();
         var files = files();
-        files.put(PledgeFile.NAME, pledge);
+        files.put(DurabilityPledgeFile.NAME, pledge);
         var whole = get(files, lastSegment());
         assertThat(recovered(with(files))).isEqualTo(model.current());
         assertThat(whole.length).isGreaterThan(from + 100);
@@ -142,12 +142,12 @@ class RaftLogDamageTest {
     void holeOfZerosInTheLastBatchIsATornWrite() {
         var log = filledTightly(10);
         int from = bytes(disk, lastSegment()).length;
-        var pledge = bytes(disk, PledgeFile.NAME);
+        var pledge = bytes(disk, DurabilityPledgeFile.NAME);
         model.change(log, new SplittableRandom(1));
         model.change(log, new SplittableRandom(2));
         log.sync();
         var files = files();
-        files.put(PledgeFile.NAME, pledge);
+        files.put(DurabilityPledgeFile.NAME, pledge);
         var bytes = get(files, lastSegment());
         assertThat(bytes.length).isGreaterThan(from + 10);
         Arrays.fill(bytes, from, from + 10, (byte) 0);
@@ -283,12 +283,12 @@ class RaftLogDamageTest {
     void batchWhoseSyncFailedIsWrittenAgainBeforeItIsReliedOn() {
         var log = filledTightly(10);
         var platter = with(files());
-        var pledge = bytes(disk, PledgeFile.NAME);
+        var pledge = bytes(disk, DurabilityPledgeFile.NAME);
         model.change(log, new SplittableRandom(1));
         model.change(log, new SplittableRandom(2));
         log.sync();
         var cached = files();
-        cached.put(PledgeFile.NAME, pledge);
+        cached.put(DurabilityPledgeFile.NAME, pledge);
         var segment = platter.open(lastSegment());
         segment.append(ByteBuffer.allocate((int) (get(cached, lastSegment()).length - segment.size())));
 

@@ -145,7 +145,7 @@ class RaftLogPrinterTest {
         write(3, "", 0, List.of(entry(7, 3, "x=7")));
         flip("x=7");
         assertThat(print(Selection.LAST)).contains("lacks      entries behind 6 up to 7@3");
-        disk.delete(PledgeFile.NAME);
+        disk.delete(DurabilityPledgeFile.NAME);
         try (var file = disk.open("log-0000000000000000001")) {
             file.truncate(file.size() - 1);
         }

@@ -117,7 +117,7 @@ class RaftLogReaderTest {
         var files = files(disk);
         int all = only(Finding.Batch.class, findings(disk, "")).size();
         int damaged = 0;
-        for (var name : files.headMap(PledgeFile.NAME).keySet()) {
+        for (var name : files.headMap(DurabilityPledgeFile.NAME).keySet()) {
             var content = files.get(name);
             for (int at = 0; content != null && at < content.length; at += 3) {
                 content[at] ^= (byte) (1 << (at % 8));
@@ -150,7 +150,7 @@ class RaftLogReaderTest {
             log.sync();
         }
         var last = only(Finding.Batch.class, findings(disk, "")).getLast();
-        var name = files(disk).headMap(PledgeFile.NAME).lastKey();
+        var name = files(disk).headMap(DurabilityPledgeFile.NAME).lastKey();
         assertThat(last.offset() + Frame.HEADER_BYTES + last.payloadBytes()).isLessThan(bytes(disk, name).length);
         assertThat(only(Finding.Torn.class, findings(disk, ""))).isEmpty();
         assertThat(only(Finding.Damage.class, findings(disk, ""))).isEmpty();
@@ -161,7 +161,7 @@ class RaftLogReaderTest {
         var disk = new MemoryStorage();
         fill(disk, 10, false);
         var files = files(disk);
-        var name = files.headMap(PledgeFile.NAME).lastKey();
+        var name = files.headMap(DurabilityPledgeFile.NAME).lastKey();
         var whole = bytes(disk, name);
         var last = only(Finding.Batch.class, findings(disk, "")).getLast();
         assertThat(last.offset() + Frame.HEADER_BYTES + last.payloadBytes()).isEqualTo(whole.length);

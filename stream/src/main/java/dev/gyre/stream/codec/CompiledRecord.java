@@ -23,7 +23,7 @@ final class CompiledRecord {
 
     private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
 
-    /** Types with methods of their own in {@link ValueWriter} and {@link ComponentReader}, and how the names of those end. */
+    /** Types with methods of their own in {@link ValueWriter} and {@link RecordComponentDecoder}, and how the names of those end. */
     private static final Map<Class<?>, String> DIRECT =
             Map.of(long.class, "Long", int.class, "Int", double.class, "Double", String.class, "Text");
 
@@ -56,7 +56,7 @@ final class CompiledRecord {
         for (int i = 0; i < reads.length; i++) {
             var type = passedAs(declared[i]);
             reads[i] = LOOKUP.bind(
-                            new ComponentReader(form, i),
+                            new RecordComponentDecoder(form, i),
                             "read" + DIRECT.getOrDefault(type, ""),
                             methodType(type, ValueReader.class))
                     .asType(methodType(declared[i], ValueReader.class));

@@ -121,7 +121,7 @@ final class RegisteredRecord implements RegisteredType {
         }
         var values = new @Nullable Object[components.length];
         for (int i = 0; i < values.length; i++) {
-            values[i] = i < written ? new ComponentReader(this, i).read(in) : absent(i);
+            values[i] = i < written ? new RecordComponentDecoder(this, i).read(in) : absent(i);
         }
         return create(values);
     }

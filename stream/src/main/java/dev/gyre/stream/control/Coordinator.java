@@ -24,8 +24,8 @@ public final class Coordinator {
     private final ControlSettings settings;
     private final WorkerReports heard;
     private final PendingRequests desk;
-    private final DecisionPolicy plan;
-    private final ColdStart opening;
+    private final ControlEntryPlanner plan;
+    private final ColdStartGate opening;
     private final SnapshotFailureReporter troubles = new SnapshotFailureReporter();
 
     private boolean isLeading;
@@ -62,8 +62,8 @@ public final class Coordinator {
         this.heard = new WorkerReports(state);
         this.desk = new PendingRequests(state);
         this.opening =
-                new ColdStart(state, together, settings.heartbeatTimeout().toNanos());
-        this.plan = new DecisionPolicy(state, settings, heard, desk, opening);
+                new ColdStartGate(state, together, settings.heartbeatTimeout().toNanos());
+        this.plan = new ControlEntryPlanner(state, settings, heard, desk, opening);
     }
 
     /** Has the job begin with a savepoint, if it never ran. To be called before the first step. */

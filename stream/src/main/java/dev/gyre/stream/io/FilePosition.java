@@ -10,12 +10,12 @@ import java.util.List;
  * @param begin where the last line begins if it was read before its end was written; else {@code offset}
  * @param print a checksum of the first bytes and of the last ones before {@code offset}
  * @param id what the file system calls the file, whatever its name
- * @param breaks how its lines end, see {@link BufferedTextFile}
+ * @param breaks how its lines end, see {@link FileLineScanner}
  * @param seen how long the file was when a line without an end was found there, to see whether it is still written; 0: none was
  */
 record FilePosition(long offset, long begin, long print, long id, long breaks, long seen) {
     /** Nothing was read. */
-    static final FilePosition START = new FilePosition(0, 0, 0, 0, BufferedTextFile.UNKNOWN, 0);
+    static final FilePosition START = new FilePosition(0, 0, 0, 0, FileLineScanner.UNKNOWN, 0);
 
     /** The id of a file that follows one that was rotated, and is not there yet. */
     static final long TO_COME = -1;
@@ -34,12 +34,7 @@ record FilePosition(long offset, long begin, long print, long id, long breaks, l
     static FilePosition of(Object position, Path file) {
         if (position instanceof Long offset && offset >= 0) {
             return new FilePosition(
-                    offset,
-                    offset,
-                    NO_PRINT,
-                    0,
-                    offset == 0 ? BufferedTextFile.UNKNOWN : BufferedTextFile.LINE_FEEDS,
-                    0);
+                    offset, offset, NO_PRINT, 0, offset == 0 ? FileLineScanner.UNKNOWN : FileLineScanner.LINE_FEEDS, 0);
         }
         if (position instanceof List<?> all && all.size() == 6 && all.stream().allMatch(Long.class::isInstance)) {
             return new FilePosition(at(all, 0), at(all, 1), at(all, 2), at(all, 3), at(all, 4), at(all, 5));

@@ -37,9 +37,9 @@ public final class TextFiles implements Source<String> {
     private static final Path NOTHING = Path.of("/dev/null");
 
     private final Path path;
-    private final LineReader.How how;
+    private final FileSourcePartition.How how;
 
-    private TextFiles(Path path, LineReader.How how) {
+    private TextFiles(Path path, FileSourcePartition.How how) {
         this.path = path;
         this.how = how;
     }
@@ -48,14 +48,16 @@ public final class TextFiles implements Source<String> {
     public static TextFiles in(Path folder) {
         return new TextFiles(
                 folder,
-                new LineReader.How(false, new TextFileFolder(folder), Optional.empty(), Optional.empty(), false));
+                new FileSourcePartition.How(
+                        false, new TextFileFolder(folder), Optional.empty(), Optional.empty(), false));
     }
 
     /** One file. */
     public static TextFiles file(Path file) {
         var parent = file.toAbsolutePath().getParent();
         var folder = new TextFileFolder(parent == null ? file.toAbsolutePath() : parent);
-        return new TextFiles(file, new LineReader.How(true, folder, Optional.empty(), Optional.empty(), false));
+        return new TextFiles(
+                file, new FileSourcePartition.How(true, folder, Optional.empty(), Optional.empty(), false));
     }
 
     /**
@@ -89,7 +91,8 @@ public final class TextFiles implements Source<String> {
     }
 
     private TextFiles with(Optional<Duration> following, Optional<Charset> charset, boolean hasWholeLines) {
-        return new TextFiles(path, new LineReader.How(how.isAlone(), how.folder(), following, charset, hasWholeLines));
+        return new TextFiles(
+                path, new FileSourcePartition.How(how.isAlone(), how.folder(), following, charset, hasWholeLines));
     }
 
     @Override
@@ -135,7 +138,7 @@ public final class TextFiles implements Source<String> {
         if (how.isAlone() && position.isEmpty() && FileStat.at(file).isEmpty()) {
             throw SinkFileSystem.failure(file, "read", new NoSuchFileException(file.toString()));
         }
-        return new LineReader(
+        return new FileSourcePartition(
                 file, position.map(known -> FilePosition.of(known, file)).orElse(FilePosition.START), how);
     }
 

@@ -42,7 +42,7 @@ public final class AlignedWindows extends WindowOperator<AlignedWindowState> imp
         if (cover.length == 0) {
             late(key, hash, value, time);
         }
-        if (aggregate instanceof RollbackFunctions.Adding && cover.length > 1) {
+        if (aggregate instanceof RollbackOnThrowFunctions.Adding && cover.length > 1) {
             tryEach(cover, key, hash, value);
         }
         for (var pane : cover) {

@@ -7,7 +7,7 @@ import dev.gyre.stream.exchange.Numbers;
 import java.util.Optional;
 
 /** Lets records go at which the function of the operator behind it throws. What operators behind that one throw is none of its business. */
-public final class FailedRecordSkipper extends Operator implements NoticeProvider {
+public final class FailedRecordSkipper extends Operator implements OperatorWarningProvider {
     private final Operator behind;
     private final boolean isOfAll;
     private final Losses losses;
@@ -106,7 +106,7 @@ public final class FailedRecordSkipper extends Operator implements NoticeProvide
     }
 
     /** Finds those that have failed among what an operator gives on, where no record is at fault alone: pairs of a join. */
-    public static final class Sieve extends Operator implements NoticeProvider {
+    public static final class Sieve extends Operator implements OperatorWarningProvider {
         private final Losses losses;
 
         /** @param sends see {@link FailedRecordSkipper#of} */

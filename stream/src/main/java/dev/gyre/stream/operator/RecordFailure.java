@@ -30,7 +30,7 @@ public final class RecordFailure extends RuntimeException {
         return thrown instanceof RecordFailure known ? known : new RecordFailure(null, record, false, thrown);
     }
 
-    /** What a function of {@link RollbackFunctions} has thrown: the operator that has called it stands right behind a {@link FailedRecordSkipper}. */
+    /** What a function of {@link RollbackOnThrowFunctions} has thrown: the operator that has called it stands right behind a {@link FailedRecordSkipper}. */
     static RecordFailure ofFunction(Object record, Throwable thrown) {
         return new RecordFailure(null, record, true, thrown);
     }

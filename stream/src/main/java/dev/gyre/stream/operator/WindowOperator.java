@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param <G> the state of a group
  */
 public abstract class WindowOperator<G extends WindowOperator.Timed> extends KeyedStateOperator<G>
-        implements NoticeProvider {
+        implements OperatorWarningProvider {
     /** How long a window that is over can be added to, in nanoseconds. */
     protected final long lateness;
 

@@ -41,29 +41,29 @@ final class ObjectTable {
     /**
      * Applies an entry.
      *
-     * @return of a {@link StoreEntry.Begin} its index, of a {@link StoreEntry.Seal} and a {@link StoreEntry.Whole} the size, of a {@link StoreEntry.Delete} and {@link StoreEntry.Drop} whether there was
+     * @return of a {@link SnapshotStoreCommand.Begin} its index, of a {@link SnapshotStoreCommand.Seal} and a {@link SnapshotStoreCommand.Whole} the size, of a {@link SnapshotStoreCommand.Delete} and {@link SnapshotStoreCommand.Drop} whether there was
      *     something (1 or 0); or why nothing has changed
      */
-    Outcome<Long> apply(long index, StoreEntry entry) {
+    Outcome<Long> apply(long index, SnapshotStoreCommand entry) {
         return switch (entry) {
-            case StoreEntry.Begin begin -> begin(index, begin);
-            case StoreEntry.Chunk(var ticket, var put, var number, var piece) -> add(put, number, piece);
-            case StoreEntry.Seal(var ticket, var put, var checksum) -> seal(put, checksum);
-            case StoreEntry.Whole whole -> store(whole);
-            case StoreEntry.Drop(var ticket, var put, var name) -> {
+            case SnapshotStoreCommand.Begin begin -> begin(index, begin);
+            case SnapshotStoreCommand.Chunk(var ticket, var put, var number, var piece) -> add(put, number, piece);
+            case SnapshotStoreCommand.Seal(var ticket, var put, var checksum) -> seal(put, checksum);
+            case SnapshotStoreCommand.Whole whole -> store(whole);
+            case SnapshotStoreCommand.Drop(var ticket, var put, var name) -> {
                 fence = put < 0 ? index : fence;
                 yield StoreOutcomes.ok(drop(put, name) ? 1L : 0L);
             }
-            case StoreEntry.Delete(var ticket, var name) -> StoreOutcomes.ok(delete(name) ? 1L : 0L);
+            case SnapshotStoreCommand.Delete(var ticket, var name) -> StoreOutcomes.ok(delete(name) ? 1L : 0L);
         };
     }
 
-    private Outcome<Long> begin(long index, StoreEntry.Begin begin) {
+    private Outcome<Long> begin(long index, SnapshotStoreCommand.Begin begin) {
         var object = new ReplicatedObject(begin.name(), index, begin.size(), begin.chunkBytes());
         return entered(object, begin.maxBytes()).map(ok -> index);
     }
 
-    private Outcome<Long> store(StoreEntry.Whole whole) {
+    private Outcome<Long> store(SnapshotStoreCommand.Whole whole) {
         if (whole.fence() < fence) {
             return StoreOutcomes.failed(
                     ErrorCode.ABORT,
@@ -104,7 +104,7 @@ final class ObjectTable {
                         + " in a folder that all nodes reach (ClusterJob.Settings.snapshotsIn)");
     }
 
-    private Outcome<Long> add(long put, int number, StoreEntry.Piece piece) {
+    private Outcome<Long> add(long put, int number, SnapshotStoreCommand.Piece piece) {
         var object = open.get(put);
         if (object == null) {
             return gone(put);

@@ -2,7 +2,7 @@ package dev.gyre.stream.snapshot;
 
 import dev.gyre.core.Storage;
 import dev.gyre.raft.storage.SnapshotWriter;
-import dev.gyre.stream.snapshot.StoreEntry.Piece;
+import dev.gyre.stream.snapshot.SnapshotStoreCommand.Piece;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;

@@ -16,7 +16,7 @@ import java.util.function.LongFunction;
 final class OngoingUpload {
     /** Proposes the entry that is made for a ticket, and tells what came of it. */
     interface Proposer {
-        Promise<Long> propose(LongFunction<StoreEntry> entry);
+        Promise<Long> propose(LongFunction<SnapshotStoreCommand> entry);
     }
 
     /**
@@ -32,7 +32,7 @@ final class OngoingUpload {
     private final String name;
     private final long size;
     private final ArrayList<ByteBuffer> rest = new ArrayList<>();
-    private final List<StoreEntry.Piece> pieces = new ArrayList<>();
+    private final List<SnapshotStoreCommand.Piece> pieces = new ArrayList<>();
     private final Promise<SnapshotStore.Stored> stored = new Promise<>();
     private final Consumer<Long> onAbandoned;
     private long put;
@@ -57,12 +57,12 @@ final class OngoingUpload {
 
     /** In one entry, as it must {@linkplain #fitsAnEntry fit}. */
     Promise<SnapshotStore.Stored> run(AtOnce how) {
-        var encoded = encoded(StoreEntryCodec.wholeHead(name), (int) size);
-        proposer.propose(
-                        ticket -> StoreEntryCodec.whole(ticket, how.put, how.fence, name, settings.maxBytes(), encoded))
+        var encoded = encoded(SnapshotStoreCommandCodec.wholeHead(name), (int) size);
+        proposer.propose(ticket ->
+                        SnapshotStoreCommandCodec.whole(ticket, how.put, how.fence, name, settings.maxBytes(), encoded))
                 .whenDone(outcome -> {
                     if (isRefusedByFence(outcome)) {
-                        rest.add(ByteBuffer.wrap(encoded).position(StoreEntryCodec.wholeHead(name)));
+                        rest.add(ByteBuffer.wrap(encoded).position(SnapshotStoreCommandCodec.wholeHead(name)));
                         left = size;
                         run();
                         return;
@@ -87,7 +87,8 @@ final class OngoingUpload {
 
     /** In as many entries as it needs. */
     Promise<SnapshotStore.Stored> run() {
-        proposer.propose(ticket -> new StoreEntry.Begin(ticket, name, size, settings.chunkBytes(), settings.maxBytes()))
+        proposer.propose(ticket ->
+                        new SnapshotStoreCommand.Begin(ticket, name, size, settings.chunkBytes(), settings.maxBytes()))
                 .whenDone(outcome -> {
                     if (outcome instanceof Outcome.Ok<Long>(var index)) {
                         put = index;
@@ -105,8 +106,8 @@ final class OngoingUpload {
             proposer.propose(this::nextChunk).whenDone(this::chunkDone);
         }
         if (left == 0 && underWay == 0) {
-            int checksum = StoreEntry.checksum(pieces);
-            proposer.propose(ticket -> new StoreEntry.Seal(ticket, put, checksum))
+            int checksum = SnapshotStoreCommand.checksum(pieces);
+            proposer.propose(ticket -> new SnapshotStoreCommand.Seal(ticket, put, checksum))
                     .whenDone(this::end);
         }
     }
@@ -123,9 +124,9 @@ final class OngoingUpload {
         }
     }
 
-    private StoreEntry nextChunk(long ticket) {
-        var encoded = encoded(StoreEntryCodec.CHUNK_HEAD, (int) Math.min(left, settings.chunkBytes()));
-        var chunk = StoreEntryCodec.chunk(ticket, put, pieces.size(), encoded);
+    private SnapshotStoreCommand nextChunk(long ticket) {
+        var encoded = encoded(SnapshotStoreCommandCodec.CHUNK_HEAD, (int) Math.min(left, settings.chunkBytes()));
+        var chunk = SnapshotStoreCommandCodec.chunk(ticket, put, pieces.size(), encoded);
         pieces.add(chunk.piece());
         return chunk;
     }

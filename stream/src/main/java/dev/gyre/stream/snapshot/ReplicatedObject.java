@@ -1,6 +1,6 @@
 package dev.gyre.stream.snapshot;
 
-import dev.gyre.stream.snapshot.StoreEntry.Piece;
+import dev.gyre.stream.snapshot.SnapshotStoreCommand.Piece;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +100,7 @@ final class ReplicatedObject {
     /** Whether all chunks are there, and are those that their writer wrote. */
     boolean isSealedBy(int checksum) {
         return isWhole()
-                && StoreEntry.checksum(Arrays.asList(pieces).stream()
+                && SnapshotStoreCommand.checksum(Arrays.asList(pieces).stream()
                                 .map(ReplicatedObject::there)
                                 .toList())
                         == checksum;

@@ -131,7 +131,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     /** The part of the node that is told what the group decides. */
     private static final class Part implements Service<NoSnapshotMessage, Runnable> {
         private final NodeContext<NoSnapshotMessage, Runnable> node;
-        private final RaftService<StoreEntry> raft;
+        private final RaftService<SnapshotStoreCommand> raft;
         private final ReplicatedSnapshots store;
 
         Part(NodeContext<NoSnapshotMessage, Runnable> node, SnapshotStores.Home home, Settings settings) {
@@ -152,7 +152,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
         }
     }
 
-    private static RaftOptions<StoreEntry> options(SnapshotStores.Home home, Settings settings) {
+    private static RaftOptions<SnapshotStoreCommand> options(SnapshotStores.Home home, Settings settings) {
         var defaults = RaftSettings.defaults();
         // The log keeps deleted objects in memory. Behind a large Raft snapshot it grows to four times this.
         var compaction = new Compaction(
@@ -160,7 +160,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
                 settings.maxBytes() / 32,
                 defaults.compaction().chunkBytes());
         var proposing = RaftOptions.Proposing.defaults();
-        var options = RaftOptions.of(new StoreEntryCodec())
+        var options = RaftOptions.of(new SnapshotStoreCommandCodec())
                 .named(GROUP)
                 .members(home.members())
                 .admitting()
@@ -202,7 +202,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
 
     @Override
     public Promise<Deleted> delete(String name) {
-        return part.node.guarded(propose(ticket -> new StoreEntry.Delete(ticket, name))
+        return part.node.guarded(propose(ticket -> new SnapshotStoreCommand.Delete(ticket, name))
                 .map(wasThere -> new Deleted(name, wasThere > 0)));
     }
 
@@ -236,7 +236,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
         };
     }
 
-    private Promise<Long> propose(LongFunction<StoreEntry> entry) {
+    private Promise<Long> propose(LongFunction<SnapshotStoreCommand> entry) {
         var promise = new Promise<Long>();
         proposed.put(++lastTicket, promise);
         part.raft.propose(entry.apply(lastTicket));
@@ -245,28 +245,29 @@ public final class ReplicatedSnapshots implements SnapshotStore {
 
     // ---- what the group has to tell
 
-    private void follow(RaftEvent<StoreEntry> event) {
+    private void follow(RaftEvent<SnapshotStoreCommand> event) {
         switch (event) {
-            case RaftEvent.Committed<StoreEntry>(var index, var term, var entry, var here) -> {
+            case RaftEvent.Committed<SnapshotStoreCommand>(var index, var term, var entry, var here) -> {
                 var outcome = table.apply(index, entry);
                 if (here) {
                     done(entry, outcome);
                 }
             }
-            case RaftEvent.ProposalFailed<StoreEntry>(var entry, var reason) ->
+            case RaftEvent.ProposalFailed<SnapshotStoreCommand>(var entry, var reason) ->
                 done(entry, StoreOutcomes.failed(ErrorCode.TEMPORARILY_UNAVAILABLE, reason));
-            case RaftEvent.ProposalUnknown<StoreEntry>(var entry, var reason) ->
+            case RaftEvent.ProposalUnknown<SnapshotStoreCommand>(var entry, var reason) ->
                 done(entry, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, reason)));
-            case RaftEvent.LeaderChanged<StoreEntry>(var role, var term, var leader) -> leads = role == RoleName.LEADER;
-            case RaftEvent.SnapshotRequested<StoreEntry>(var index) ->
+            case RaftEvent.LeaderChanged<SnapshotStoreCommand>(var role, var term, var leader) ->
+                leads = role == RoleName.LEADER;
+            case RaftEvent.SnapshotRequested<SnapshotStoreCommand>(var index) ->
                 part.raft.snapshot(index, ObjectTableSnapshot.of(table));
-            case RaftEvent.RestoreSnapshot<StoreEntry> never ->
+            case RaftEvent.RestoreSnapshot<SnapshotStoreCommand> never ->
                 throw new InvariantViolation("an image of replicated snapshots is read as a stream");
-            case RaftEvent.MembershipChanged<StoreEntry> changed -> {}
+            case RaftEvent.MembershipChanged<SnapshotStoreCommand> changed -> {}
         }
     }
 
-    private void done(StoreEntry entry, Outcome<Long> outcome) {
+    private void done(SnapshotStoreCommand entry, Outcome<Long> outcome) {
         var promise = proposed.remove(entry.ticket());
         if (promise == null) {
             throw new InvariantViolation("nobody waits for " + entry);
@@ -282,7 +283,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     }
 
     private void drop(long put, String name) {
-        propose(ticket -> new StoreEntry.Drop(ticket, put, name)).whenDone(outcome -> {
+        propose(ticket -> new SnapshotStoreCommand.Drop(ticket, put, name)).whenDone(outcome -> {
             if (outcome instanceof Outcome.Ok) {
                 abandoned.remove(put);
             }

@@ -16,8 +16,8 @@ import dev.gyre.stream.operator.FailedRecordSkipper;
 import dev.gyre.stream.operator.FanOut;
 import dev.gyre.stream.operator.ItemTransport;
 import dev.gyre.stream.operator.KeyedStateOperator;
-import dev.gyre.stream.operator.NoticeProvider;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.operator.OperatorWarningProvider;
 import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.operator.WatermarkOperator;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ record OperatorChain(
         List<SinkOperator> sinks,
         List<WatermarkOperator> tellers,
         Map<Operator, String> names,
-        List<NoticeProvider> counting) {
+        List<OperatorWarningProvider> counting) {
     /** A sink does not say when it is ready again: it is asked this often, which a thousand records a second do not notice. */
     static final long SINK_POLL_NANOS = 1_000_000;
 
@@ -276,7 +276,7 @@ record OperatorChain(
             if (operator instanceof FailedRecordSkipper) {
                 note(FailedRecordSkipper.behind(operator), vertex, chain);
             }
-            if (operator instanceof NoticeProvider counting && !chain.counting.contains(counting)) {
+            if (operator instanceof OperatorWarningProvider counting && !chain.counting.contains(counting)) {
                 chain.counting.add(counting);
             }
             if (operator instanceof KeyedStateOperator<?> grouped

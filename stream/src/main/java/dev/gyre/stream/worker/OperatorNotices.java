@@ -1,7 +1,7 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.stream.api.EventTime;
-import dev.gyre.stream.operator.NoticeProvider;
+import dev.gyre.stream.operator.OperatorWarningProvider;
 import dev.gyre.stream.operator.WatermarkOperator;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class OperatorNotices {
      *
      * @param operator its name, or that of the source for which it tells time
      */
-    public record Told(String operator, NoticeProvider.Notice notice) {}
+    public record Told(String operator, OperatorWarningProvider.Notice notice) {}
 
     OperatorNotices(String node, int me, JobSettings.Watcher watcher) {
         this.node = node;

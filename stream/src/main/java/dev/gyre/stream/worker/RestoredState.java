@@ -46,7 +46,7 @@ public final class RestoredState {
     /** A group of each operator, of whatever worker: what types it has tells of a snapshot that does not say itself. */
     private final TreeMap<String, byte[]> examples = new TreeMap<>();
 
-    private final KeyGroupLocations origins = new KeyGroupLocations();
+    private final RestoredKeyGroupSections origins = new RestoredKeyGroupSections();
     private boolean isOfAnotherLife;
     /** Operators that have to do with what another life has left. */
     private final List<KeyedStateOperator<?>> expecting = new ArrayList<>();
@@ -216,7 +216,7 @@ public final class RestoredState {
     }
 
     /** Where the groups are that were {@linkplain #open opened}. */
-    KeyGroupLocations origins() {
+    RestoredKeyGroupSections origins() {
         return origins;
     }
 

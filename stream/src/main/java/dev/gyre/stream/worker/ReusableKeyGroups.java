@@ -52,7 +52,7 @@ final class ReusableKeyGroups {
     }
 
     /** A generation begins with groups that are in a committed snapshot: they are where its workers wrote them. */
-    void restored(KeyGroupLocations origins) {
+    void restored(RestoredKeyGroupSections origins) {
         for (var chain : origins.own()) {
             var section = chain.getFirst().section();
             latest.computeIfAbsent(section.operator(), first -> new LinkedHashMap<>())

@@ -50,7 +50,7 @@ final class SnapshotParticipant {
     }
 
     /** The generation begins with groups that need not be written again until they change. */
-    void restored(KeyGroupLocations origins) {
+    void restored(RestoredKeyGroupSections origins) {
         references.restored(origins);
     }
 

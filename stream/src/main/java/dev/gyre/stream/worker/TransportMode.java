@@ -23,7 +23,7 @@ public sealed interface TransportMode {
             implements TransportMode {
         /** Over links between processes, as bytes. For one node: it is used on its thread. */
         public static OverLinks asBytes(LinkSettings settings, Plan plan, Types types) {
-            var frames = new SerializedFrameSizes(new JobFrameCodec(plan, types), FrameSplitter.maxBytes(settings));
+            var frames = new CachingFrameCodec(new JobFrameCodec(plan, types), FrameSplitter.maxBytes(settings));
             return new OverLinks(settings, frames, frames);
         }
 

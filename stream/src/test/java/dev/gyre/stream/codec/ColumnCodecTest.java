@@ -136,7 +136,8 @@ class ColumnCodecTest {
     void recordTakesLittleMoreThanWhatTellsItFromTheOthers() {
         var details = primitives(new Random(1));
         var keys = column(1000, row -> "k" + row % 10);
-        var purchases = column(1000, row -> new Purchase((String) keys[row], 1_000_000 + row % 100, "", details, List.of()));
+        var purchases =
+                column(1000, row -> new Purchase((String) keys[row], 1_000_000 + row % 100, "", details, List.of()));
 
         // A key is 2 bytes and is written once, the cents are 1, the empty list is 2.
         assertThat(write(TYPES, keys, purchases).length).isBetween(5000, 5300);

@@ -20,34 +20,39 @@ class ObjectTableTest {
     private static final long BOUND = 10_000;
 
     private final ObjectTable table = new ObjectTable();
-    private final StoreEntryCodec codec = new StoreEntryCodec();
+    private final SnapshotStoreCommandCodec codec = new SnapshotStoreCommandCodec();
 
     /** Applies an entry as another node has it: from its bytes. */
-    private Outcome<Long> apply(long index, StoreEntry entry) {
+    private Outcome<Long> apply(long index, SnapshotStoreCommand entry) {
         return table.apply(index, codec.decode(codec.encode(entry)));
     }
 
     private void begin(long put, String name, int size) {
-        assertThat(apply(put, new StoreEntry.Begin(1, name, size, CHUNK, BOUND)))
+        assertThat(apply(put, new SnapshotStoreCommand.Begin(1, name, size, CHUNK, BOUND)))
                 .isEqualTo(new Outcome.Ok<>(put));
     }
 
-    private static List<StoreEntry.Chunk> chunks(long put, byte[] bytes) {
-        var chunks = new ArrayList<StoreEntry.Chunk>();
+    private static List<SnapshotStoreCommand.Chunk> chunks(long put, byte[] bytes) {
+        var chunks = new ArrayList<SnapshotStoreCommand.Chunk>();
         for (int from = 0; from < bytes.length; from += CHUNK) {
-            var encoded = new byte[StoreEntryCodec.CHUNK_HEAD + Math.min(CHUNK, bytes.length - from)];
+            var encoded = new byte[SnapshotStoreCommandCodec.CHUNK_HEAD + Math.min(CHUNK, bytes.length - from)];
             System.arraycopy(
-                    bytes, from, encoded, StoreEntryCodec.CHUNK_HEAD, encoded.length - StoreEntryCodec.CHUNK_HEAD);
-            chunks.add(StoreEntryCodec.chunk(7, put, chunks.size(), encoded));
+                    bytes,
+                    from,
+                    encoded,
+                    SnapshotStoreCommandCodec.CHUNK_HEAD,
+                    encoded.length - SnapshotStoreCommandCodec.CHUNK_HEAD);
+            chunks.add(SnapshotStoreCommandCodec.chunk(7, put, chunks.size(), encoded));
         }
         return chunks;
     }
 
-    private static StoreEntry seal(long put, List<StoreEntry.Chunk> chunks) {
-        return new StoreEntry.Seal(
+    private static SnapshotStoreCommand seal(long put, List<SnapshotStoreCommand.Chunk> chunks) {
+        return new SnapshotStoreCommand.Seal(
                 3,
                 put,
-                StoreEntry.checksum(chunks.stream().map(StoreEntry.Chunk::piece).toList()));
+                SnapshotStoreCommand.checksum(
+                        chunks.stream().map(SnapshotStoreCommand.Chunk::piece).toList()));
     }
 
     private void put(long put, String name, int size) {
@@ -79,7 +84,8 @@ class ObjectTableTest {
         assertThat(error(apply(8, seal(5, chunks))).code()).isEqualTo(SnapshotStore.DAMAGED);
         begin(9, "a", 300);
         chunks(9, random(300)).forEach(chunk -> apply(10, chunk).orThrow());
-        assertThat(error(apply(11, new StoreEntry.Seal(1, 9, 12345))).code()).isEqualTo(SnapshotStore.DAMAGED);
+        assertThat(error(apply(11, new SnapshotStoreCommand.Seal(1, 9, 12345))).code())
+                .isEqualTo(SnapshotStore.DAMAGED);
         assertThat(table.names()).isEmpty();
         assertThat(table.counted()).as("room is given back").isZero();
     }
@@ -92,7 +98,7 @@ class ObjectTableTest {
         apply(10, chunks.getFirst()).orThrow();
         assertThat(error(apply(11, seal(5, chunks))).code()).isEqualTo(ErrorCode.KEY_ALREADY_EXISTS);
         assertThat(table.get("a").orThrow()).isEqualTo(random(200));
-        assertThat(error(apply(12, new StoreEntry.Begin(1, "a", 1, CHUNK, BOUND)))
+        assertThat(error(apply(12, new SnapshotStoreCommand.Begin(1, "a", 1, CHUNK, BOUND)))
                         .code())
                 .isEqualTo(ErrorCode.KEY_ALREADY_EXISTS);
         assertThat(table.open()).isEmpty();
@@ -102,21 +108,23 @@ class ObjectTableTest {
     void whatWasDroppedStaysAway() {
         var chunks = chunks(5, random(100));
         begin(5, "a", 100);
-        assertThat(apply(6, new StoreEntry.Drop(1, 5, "a"))).isEqualTo(new Outcome.Ok<>(1L));
+        assertThat(apply(6, new SnapshotStoreCommand.Drop(1, 5, "a"))).isEqualTo(new Outcome.Ok<>(1L));
         assertThat(error(apply(7, chunks.getFirst())).code()).isEqualTo(ErrorCode.ABORT);
         assertThat(error(apply(8, seal(5, chunks))).code()).isEqualTo(ErrorCode.ABORT);
         put(10, "a", 100);
-        assertThat(apply(13, new StoreEntry.Drop(1, 5, "a"))).as("another put").isEqualTo(new Outcome.Ok<>(0L));
-        assertThat(apply(14, new StoreEntry.Drop(1, 10, "a"))).isEqualTo(new Outcome.Ok<>(1L));
+        assertThat(apply(13, new SnapshotStoreCommand.Drop(1, 5, "a")))
+                .as("another put")
+                .isEqualTo(new Outcome.Ok<>(0L));
+        assertThat(apply(14, new SnapshotStoreCommand.Drop(1, 10, "a"))).isEqualTo(new Outcome.Ok<>(1L));
         assertThat(table.names()).isEmpty();
         assertThat(table.counted()).isZero();
     }
 
-    private static StoreEntry whole(long put, long fence, String name, int size, long maxBytes) {
-        int head = StoreEntryCodec.wholeHead(name);
+    private static SnapshotStoreCommand whole(long put, long fence, String name, int size, long maxBytes) {
+        int head = SnapshotStoreCommandCodec.wholeHead(name);
         var encoded = new byte[head + size];
         System.arraycopy(random(size), 0, encoded, head, size);
-        return StoreEntryCodec.whole(3, put, fence, name, maxBytes, encoded);
+        return SnapshotStoreCommandCodec.whole(3, put, fence, name, maxBytes, encoded);
     }
 
     @Test
@@ -140,8 +148,10 @@ class ObjectTableTest {
     @Test
     void whatWasPutAtOnceIsWithdrawnWhereverItsEntryIs() {
         apply(5, whole(-9, 0, "a", 90, BOUND)).orThrow();
-        assertThat(apply(6, new StoreEntry.Drop(1, -8, "a"))).as("another put").isEqualTo(new Outcome.Ok<>(0L));
-        assertThat(apply(7, new StoreEntry.Drop(1, -9, "a"))).isEqualTo(new Outcome.Ok<>(1L));
+        assertThat(apply(6, new SnapshotStoreCommand.Drop(1, -8, "a")))
+                .as("another put")
+                .isEqualTo(new Outcome.Ok<>(0L));
+        assertThat(apply(7, new SnapshotStoreCommand.Drop(1, -9, "a"))).isEqualTo(new Outcome.Ok<>(1L));
         var late = whole(-7, 6, "b", 90, BOUND);
         assertThat(error(apply(8, late)).code()).isEqualTo(ErrorCode.ABORT);
         var other = new ObjectTable();
@@ -155,10 +165,10 @@ class ObjectTableTest {
     @Test
     void boundOfTheEntryIsHeldWithWhatIsOnlySetAside() {
         begin(5, "a", 5_000);
-        var refused = error(apply(6, new StoreEntry.Begin(1, "b", 1_000, CHUNK, BOUND)));
+        var refused = error(apply(6, new SnapshotStoreCommand.Begin(1, "b", 1_000, CHUNK, BOUND)));
         assertThat(refused.code()).isEqualTo(ErrorCode.TEMPORARILY_UNAVAILABLE);
         assertThat(refused.text()).contains("8456 bytes, 8456 of them in objects that are being put");
-        assertThat(apply(7, new StoreEntry.Begin(1, "b", 1_000, CHUNK, 2 * BOUND)))
+        assertThat(apply(7, new SnapshotStoreCommand.Begin(1, "b", 1_000, CHUNK, 2 * BOUND)))
                 .isEqualTo(new Outcome.Ok<>(7L));
     }
 
@@ -195,7 +205,7 @@ class ObjectTableTest {
         assertThat(error(table.get("a")).text()).isEqualTo("a is damaged at offset 300: a chunk has another checksum");
         assertThat(table.read("a", 0, 300).orThrow()).hasSize(300);
         var chunk = codec.encode(chunks(5, random(100)).getFirst());
-        chunk[StoreEntryCodec.CHUNK_HEAD + 50] ^= 1;
+        chunk[SnapshotStoreCommandCodec.CHUNK_HEAD + 50] ^= 1;
         assertThatThrownBy(() -> codec.decode(chunk)).hasMessageContaining("chunk 0 of put 5, 100 bytes, has another");
         assertThatThrownBy(() -> codec.decode(new byte[] {2, 0})).hasMessageContaining("cut off after 2 bytes");
         assertThatThrownBy(() -> codec.decode(new byte[30])).hasMessageContaining("kind 0");

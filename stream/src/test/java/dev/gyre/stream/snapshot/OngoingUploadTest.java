@@ -24,12 +24,12 @@ class OngoingUploadTest {
     private static final OngoingUpload.AtOnce AT_ONCE = new OngoingUpload.AtOnce(-5, 0);
 
     private final ObjectTable table = new ObjectTable();
-    private final List<StoreEntry> entries = new ArrayList<>();
+    private final List<SnapshotStoreCommand> entries = new ArrayList<>();
     private final List<Long> abandoned = new ArrayList<>();
     private final ArrayDeque<Promise<Long>> waiting = new ArrayDeque<>();
     private boolean isUnknown;
 
-    private Promise<Long> propose(LongFunction<StoreEntry> entry) {
+    private Promise<Long> propose(LongFunction<SnapshotStoreCommand> entry) {
         var promise = new Promise<Long>();
         entries.add(entry.apply(entries.size()));
         waiting.add(promise);
@@ -64,7 +64,7 @@ class OngoingUploadTest {
 
     @Test
     void behindAWithdrawalItIsPutInSeveral() {
-        propose(ticket -> new StoreEntry.Drop(ticket, -7, "b"));
+        propose(ticket -> new SnapshotStoreCommand.Drop(ticket, -7, "b"));
         assertThat(put(100)).isEqualTo(new Outcome.Ok<>(new SnapshotStore.Stored("a", 100)));
         assertThat(kinds()).containsExactly("Drop", "Whole", "Begin", "Chunk", "Seal");
         assertThat(table.get("a").orThrow()).isEqualTo(random(100));

@@ -70,7 +70,7 @@ class JobMessageTest {
         return json.decode(json.encode(message));
     }
 
-    private static SerializedFrameSizes frames() {
+    private static CachingFrameCodec frames() {
         var job = Job.named(
                 "job",
                 flow -> flow.source("words", Sources.of(List.of("a")))
@@ -78,7 +78,7 @@ class JobMessageTest {
                         .fold("count", 0L, (count, word) -> count + 1)
                         .entries()
                         .sink("out", Sinks.forEach(entry -> {})));
-        return new SerializedFrameSizes(new JobFrameCodec(job.plan(), job.types()), 1000);
+        return new CachingFrameCodec(new JobFrameCodec(job.plan(), job.types()), 1000);
     }
 
     @Test

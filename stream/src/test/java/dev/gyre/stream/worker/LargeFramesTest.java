@@ -150,7 +150,7 @@ class LargeFramesTest extends TwoCarriers {
 
     @Test
     void whatCannotBeReadIsHandedOnAsThat() {
-        var frames = new SerializedFrameSizes(new JobFrameCodec(JOB.plan(), JOB.types()), 1000);
+        var frames = new CachingFrameCodec(new JobFrameCodec(JOB.plan(), JOB.types()), 1000);
         assertThat(frames.decode(ByteBuffer.wrap(new byte[] {99, 2}))).isInstanceOf(Frame.Unreadable.class);
     }
 }

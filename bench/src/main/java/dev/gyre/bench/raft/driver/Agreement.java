@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Group;
 import java.time.Duration;
 import java.util.List;
@@ -13,13 +13,13 @@ import java.util.function.Supplier;
  * @param behind how many operations the slowest replica was behind the fastest when the load ended
  * @param found what each replica had applied in the end
  */
-record Agreement(boolean holds, long behind, List<Applied> found) {
+record Agreement(boolean holds, long behind, List<AppliedDigest> found) {
     /** Waits until the replicas agree, not longer than a while. */
-    static Agreement await(Supplier<List<Applied>> replicas, LoadClient load, Duration patience)
+    static Agreement await(Supplier<List<AppliedDigest>> replicas, LoadClient load, Duration patience)
             throws InterruptedException {
         var applied = replicas.get();
-        long behind = applied.stream().mapToLong(Applied::count).max().orElse(0)
-                - applied.stream().mapToLong(Applied::count).min().orElse(0);
+        long behind = applied.stream().mapToLong(AppliedDigest::count).max().orElse(0)
+                - applied.stream().mapToLong(AppliedDigest::count).min().orElse(0);
         long deadline = System.nanoTime() + patience.toNanos();
         while (!holds(applied, load)) {
             if (System.nanoTime() > deadline) {
@@ -31,7 +31,7 @@ record Agreement(boolean holds, long behind, List<Applied> found) {
         return new Agreement(true, behind, applied);
     }
 
-    private static boolean holds(List<Applied> applied, LoadClient load) {
+    private static boolean holds(List<AppliedDigest> applied, LoadClient load) {
         if (applied.size() != Group.REPLICAS || applied.stream().distinct().count() != 1) {
             return false;
         }

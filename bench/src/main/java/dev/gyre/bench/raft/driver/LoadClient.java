@@ -25,7 +25,7 @@ final class LoadClient implements AutoCloseable {
 
     private final Group group;
     private final byte[] template;
-    private final int outstanding;
+    private volatile int outstanding;
     private final Thread thread = new Thread(this::run, "client");
     private final AtomicLong completed = new AtomicLong();
     private final LongAdder failed = new LongAdder();
@@ -49,7 +49,7 @@ final class LoadClient implements AutoCloseable {
     }
 
     /** Lets the load run for some time, and tells how it went. */
-    RaftWindow measure(Duration duration) throws InterruptedException {
+    RaftIntervalStats measure(Duration duration) throws InterruptedException {
         var others = new OtherProcesses();
         long failedBefore = failed.sum();
         var counted = newHistogram();
@@ -58,12 +58,16 @@ final class LoadClient implements AutoCloseable {
         Thread.sleep(duration);
         latencies = newHistogram();
         double seconds = (System.nanoTime() - from) / 1e9;
-        return new RaftWindow(
+        return new RaftIntervalStats(
                 counted.getTotalCount() / seconds,
                 counted.getValueAtPercentile(50) / 1e3,
                 counted.getValueAtPercentile(99) / 1e3,
                 failed.sum() - failedBefore,
                 others.processors());
+    }
+
+    void setOutstanding(int operations) {
+        outstanding = operations;
     }
 
     long submitted() {
@@ -99,9 +103,10 @@ final class LoadClient implements AutoCloseable {
         long sent = 0;
         long failedSeen = 0;
         while (!stopped) {
-            long free = outstanding - (sent - completed.get());
+            int most = outstanding;
+            long free = most - (sent - completed.get());
             if (free <= 0) {
-                await(sent - outstanding);
+                await(sent - most);
                 continue;
             }
             long failedNow = failed.sum();

@@ -1,11 +1,11 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.Baseline;
+import dev.gyre.bench.BaselineCommit;
+import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.Scratch;
-import dev.gyre.bench.Window;
 import dev.gyre.bench.raft.CountingStateMachine;
-import dev.gyre.bench.raft.Mode;
+import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
 import dev.gyre.bench.raft.gyre.GyreRaft;
@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -57,7 +57,7 @@ public final class RaftBench implements Callable<Integer> {
     private Transport transport = Transport.LOCAL;
 
     @Option(names = "--mode", split = ",", description = "memory, durable (default: both).")
-    private List<Mode> modes = List.of(Mode.values());
+    private List<DurabilityMode> modes = List.of(DurabilityMode.values());
 
     @Option(names = "--payload", split = ",", description = "Bytes an operation (default: 16,256).")
     private List<Integer> payloads = List.of(16, 256);
@@ -132,13 +132,14 @@ public final class RaftBench implements Callable<Integer> {
         if (runs < 1) {
             throw new ParameterException(spec.commandLine(), "--runs is 1 or more, not " + runs);
         }
-        if (transport == Transport.TCP && (countsForces || Baseline.given().isPresent())) {
+        if (transport == Transport.TCP
+                && (countsForces || BaselineCommit.given().isPresent())) {
             throw new ParameterException(spec.commandLine(), "--count-forces and --beside need --transport local");
         }
         var contenders = contenders();
         var table = new RaftTable(System.out);
         try (var scratch = new Scratch(dir)) {
-            if (modes.contains(Mode.DURABLE) && !scratch.isDisk()) {
+            if (modes.contains(DurabilityMode.DURABLE) && !scratch.isDisk()) {
                 System.err.println(
                         dir + " is on " + scratch.fileSystem() + ", which is no disk; name a folder with --dir");
                 return 2;
@@ -146,8 +147,8 @@ public final class RaftBench implements Callable<Integer> {
             table.header(contenders, heap, scratch.fileSystem(), transport == Transport.TCP);
             boolean sound = true;
             if (parts.contains(Part.LOAD)) {
-                for (var cell : cells()) {
-                    sound &= row(cell, contenders, scratch, table);
+                for (var cells : cellsOfEachStart()) {
+                    sound &= rows(cells, contenders, scratch, table);
                 }
             }
             if (parts.contains(Part.FAIL_OVER) && transport == Transport.LOCAL) {
@@ -157,67 +158,92 @@ public final class RaftBench implements Callable<Integer> {
         }
     }
 
-    private List<Cell> cells() {
-        List<Cell> cells = new ArrayList<>();
+    /** Three JVMs on two cores compile for a minute, so over TCP one start serves all numbers of outstanding operations. */
+    private List<List<LoadParameters>> cellsOfEachStart() {
+        List<List<LoadParameters>> starts = new ArrayList<>();
         for (var mode : modes) {
             for (int payload : payloads) {
-                for (int outstanding : outstandings) {
-                    cells.add(new Cell(mode, payload, outstanding));
+                var cells = outstandings.stream()
+                        .map(outstanding -> new LoadParameters(mode, payload, outstanding))
+                        .toList();
+                if (transport == Transport.TCP) {
+                    starts.add(cells);
+                } else {
+                    cells.forEach(cell -> starts.add(List.of(cell)));
                 }
             }
         }
-        return cells;
+        return starts;
     }
 
-    private boolean row(Cell cell, List<RaftContender> contenders, Scratch scratch, RaftTable table)
+    /** Prints the first row as its contenders finish, and then the others. */
+    private boolean rows(List<LoadParameters> cells, List<RaftContender> contenders, Scratch scratch, RaftTable table)
             throws IOException, InterruptedException {
-        table.startRow(cell);
-        boolean sound = true;
-        var outcomes = new HashMap<String, RaftOutcome>();
-        for (int last = runs - 1; last >= 0; last--) {
+        table.startRow(cells.getFirst());
+        var found = new LinkedHashMap<String, List<RaftOutcome>>();
+        for (int round = 1; round <= runs; round++) {
             for (var contender : contenders) {
                 var twins = contender.equals(GyreRaft.CONTENDER)
-                        ? Baseline.withTwin(contender.name())
+                        ? BaselineCommit.withTwin(contender.name())
                         : List.of(contender.name());
                 var jobs = twins.stream()
-                        .map(name -> job(name, RaftJob.Kind.LOAD, cell, Timing.DEFAULT, scratch))
+                        .map(name -> job(name, RaftJob.Kind.LOAD, cells, Timing.DEFAULT, scratch))
                         .toList();
-                var found = transport == Transport.TCP
+                var outcomes = transport == Transport.TCP
                         ? List.of(launcher().runApart(jobs.getFirst()))
-                        : launcher().runInTurn(jobs, runs - last);
+                        : launcher().runInTurn(jobs, round);
                 for (int i = 0; i < twins.size(); i++) {
-                    var outcome = outcomes.computeIfAbsent(twins.get(i), absent -> new RaftOutcome());
-                    outcome.add(found.get(i));
-                    if (last == 0) {
-                        sound &= outcome.fault().isEmpty();
-                        table.add(twins.get(i), outcome);
+                    var all = found.computeIfAbsent(twins.get(i), absent -> new ArrayList<>());
+                    all.add(outcomes.get(i));
+                    if (round == runs) {
+                        table.add(twins.get(i), ofLoad(all, 0));
                     }
                 }
             }
         }
-        if (cell.mode() == Mode.DURABLE) {
+        endRow(cells.getFirst(), scratch, table);
+        for (int load = 1; load < cells.size(); load++) {
+            table.startRow(cells.get(load));
+            for (var contender : found.entrySet()) {
+                table.add(contender.getKey(), ofLoad(contender.getValue(), load));
+            }
+            endRow(cells.get(load), scratch, table);
+        }
+        return found.values().stream()
+                .flatMap(List::stream)
+                .allMatch(run -> run.fault().isEmpty());
+    }
+
+    private RaftOutcome ofLoad(List<RaftOutcome> allRuns, int load) {
+        var outcome = new RaftOutcome();
+        allRuns.forEach(run -> outcome.add(run.ofLoad(load, windows)));
+        return outcome;
+    }
+
+    private void endRow(LoadParameters cell, Scratch scratch, RaftTable table)
+            throws IOException, InterruptedException {
+        if (cell.mode() == DurabilityMode.DURABLE) {
             for (boolean preallocated : new boolean[] {false, true}) {
                 var raw = RawDisk.measure(
-                        cell, scratch.dir(), preallocated, Duration.ofSeconds(1), Window.length(seconds));
+                        cell, scratch.dir(), preallocated, Duration.ofSeconds(1), MeasuredInterval.length(seconds));
                 table.addRaw(preallocated ? "raw, preallocated" : "raw append + force", raw);
             }
         }
         table.endRow();
-        return sound;
     }
 
     private boolean failOver(List<RaftContender> contenders, Scratch scratch, RaftTable table)
             throws IOException, InterruptedException {
-        var cell = new Cell(Mode.MEMORY, FAIL_OVER_PAYLOAD, FAIL_OVER_OUTSTANDING);
+        var cells = List.of(new LoadParameters(DurabilityMode.MEMORY, FAIL_OVER_PAYLOAD, FAIL_OVER_OUTSTANDING));
         boolean sound = true;
         table.startFailOver();
         for (var contender : contenders) {
             for (var timing : Timing.values()) {
-                var outcome = run(job(contender.name(), RaftJob.Kind.FAIL_OVER, cell, timing, scratch));
+                var outcome = run(job(contender.name(), RaftJob.Kind.FAIL_OVER, cells, timing, scratch));
                 sound &= outcome.error().isEmpty() && outcome.failedTrials().isEmpty();
                 table.addFailOver(contender.name(), "silent, " + timing, outcome);
             }
-            var outcome = run(job(contender.name(), RaftJob.Kind.TRANSFER, cell, Timing.DEFAULT, scratch));
+            var outcome = run(job(contender.name(), RaftJob.Kind.TRANSFER, cells, Timing.DEFAULT, scratch));
             sound &= outcome.error().isEmpty() && outcome.failedTrials().isEmpty();
             table.addFailOver(contender.name(), "transfer", outcome);
         }
@@ -238,14 +264,15 @@ public final class RaftBench implements Callable<Integer> {
         return new RaftLauncher(options, countsForces, log);
     }
 
-    private RaftJob job(String contender, RaftJob.Kind kind, Cell cell, Timing timing, Scratch scratch) {
+    private RaftJob job(
+            String contender, RaftJob.Kind kind, List<LoadParameters> cells, Timing timing, Scratch scratch) {
         return new RaftJob(
                 contender,
                 kind,
-                cell,
+                cells,
                 timing,
                 Duration.ofSeconds(warmUpSeconds),
-                Window.length(seconds),
+                MeasuredInterval.length(seconds),
                 kind == RaftJob.Kind.LOAD ? windows : failOvers,
                 scratch.next().toString());
     }

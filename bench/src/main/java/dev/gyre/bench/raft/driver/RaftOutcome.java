@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.Window;
+import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.raft.driver.RaftProcess.Ended;
 import dev.gyre.bench.raft.driver.RaftProcess.FailedTrial;
 import java.util.ArrayList;
@@ -9,7 +9,7 @@ import java.util.List;
 
 /** What a {@link RaftProcess} has found; or several of them, in which case a fault of one is a fault of all. */
 final class RaftOutcome {
-    private final List<RaftWindow> windows = new ArrayList<>();
+    private final List<RaftIntervalStats> windows = new ArrayList<>();
     private final List<Double> millis = new ArrayList<>();
     private final List<String> failedTrials = new ArrayList<>();
     private String error = "";
@@ -19,7 +19,7 @@ final class RaftOutcome {
     /** Takes in a result. */
     synchronized void add(Object result) {
         switch (result) {
-            case RaftWindow window -> windows.add(window);
+            case RaftIntervalStats window -> windows.add(window);
             case Double time -> millis.add(time);
             case FailedTrial(var message) -> failedTrials.add(message);
             case Ended how ->
@@ -41,6 +41,15 @@ final class RaftOutcome {
         windows.addAll(run.windows);
         add(run.ended);
         forces = forces.isEmpty() ? run.forces : forces + ", " + run.forces;
+    }
+
+    /** The outcome of one of the loads of a run. A fault of the run is a fault of each. */
+    RaftOutcome ofLoad(int number, int windowsEach) {
+        var part = new RaftOutcome();
+        part.add(this);
+        part.windows.clear();
+        windows.stream().skip((long) number * windowsEach).limit(windowsEach).forEach(part.windows::add);
+        return part;
     }
 
     void fail(String message) {
@@ -65,19 +74,19 @@ final class RaftOutcome {
     }
 
     /** The median window. There must be one. */
-    RaftWindow window() {
+    RaftIntervalStats window() {
         var sorted = sorted();
         return sorted.get(sorted.size() / 2);
     }
 
     /** The windows that count, from the least rate to the most. */
-    List<RaftWindow> sorted() {
-        return Window.counted(windows, Comparator.comparingDouble(RaftWindow::rate));
+    List<RaftIntervalStats> sorted() {
+        return MeasuredInterval.counted(windows, Comparator.comparingDouble(RaftIntervalStats::rate));
     }
 
     /** The rate of each window, in the order of time. */
     List<Double> series() {
-        return windows.stream().map(RaftWindow::rate).toList();
+        return windows.stream().map(RaftIntervalStats::rate).toList();
     }
 
     List<Double> millis() {

@@ -1,7 +1,7 @@
 package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Group;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
@@ -103,12 +103,15 @@ public final class RaftProcess {
         }
     }
 
-    private void load(Group group, Supplier<List<Applied>> applied) throws InterruptedException {
+    private void load(Group group, Supplier<List<AppliedDigest>> applied) throws InterruptedException {
         var cell = job.cell();
         try (var load = new LoadClient(group, cell.payload(), cell.outstanding())) {
-            ChildJvm.warmUp(job.warmUp(), job.window(), results, load::measure);
-            for (int i = 0; i < job.times(); i++) {
-                results.accept(load.measure(job.window()));
+            for (int number = 0; number < job.cells().size(); number++) {
+                load.setOutstanding(job.cells().get(number).outstanding());
+                ChildJvm.warmUp(job.warmUpOf(number), job.window(), results, load::measure);
+                for (int i = 0; i < job.times(); i++) {
+                    results.accept(load.measure(job.window()));
+                }
             }
             boolean ended = load.stop(DRAIN_PATIENCE);
             var agreement = Agreement.await(applied, load, AGREEMENT_PATIENCE);

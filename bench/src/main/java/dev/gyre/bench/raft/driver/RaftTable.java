@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.Baseline;
+import dev.gyre.bench.BaselineCommit;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.PairedRatio;
@@ -25,14 +25,14 @@ final class RaftTable {
     void header(List<RaftContender> contenders, String heap, String fileSystem, boolean isApart) {
         out.println(ChildJvm.machine() + ", heap " + heap + ", disk " + fileSystem);
         out.println((isApart
-                        ? "Three replicas in three JVMs, the client in that of the leader"
-                        : "Three replicas in one JVM")
-                + ", new for each contender and row; one client thread; others: processors that other"
+                        ? "Three replicas in three JVMs, the client in that of the leader, new for each contender"
+                        : "Three replicas in one JVM, new for each contender and row")
+                + "; one client thread; others: processors that other"
                 + " processes kept busy (! above " + OtherProcesses.NOISY + ": discard).");
         contenders.forEach(contender -> out.printf("  %s: %s%n", contender.name(), contender.settings()));
     }
 
-    void startRow(Cell cell) {
+    void startRow(LoadParameters cell) {
         results.clear();
         out.printf("%n%s%n", cell);
         out.printf(
@@ -50,7 +50,7 @@ final class RaftTable {
         print(name, window, Long.toString(outcome.behind()), spread(outcome.sorted()) + forces);
     }
 
-    private static String spread(List<RaftWindow> sorted) {
+    private static String spread(List<RaftIntervalStats> sorted) {
         return sorted.size() == 1
                 ? ""
                 : String.format(
@@ -60,11 +60,11 @@ final class RaftTable {
                         sorted.getLast().rate());
     }
 
-    void addRaw(String name, RaftWindow window) {
+    void addRaw(String name, RaftIntervalStats window) {
         print(name, window, "", "");
     }
 
-    private void print(String name, RaftWindow window, String behind, String more) {
+    private void print(String name, RaftIntervalStats window, String behind, String more) {
         out.printf(
                 "  %-20s %,12.0f %,10.0f %,10.0f %10s %8s %7.2f%s%s%n",
                 name,
@@ -84,7 +84,7 @@ final class RaftTable {
                 .filter(result -> !result.name().startsWith(RaftContenders.OURS))
                 .max(Comparator.comparingDouble(Result::rate));
         for (var ours : results) {
-            if (Baseline.isTwin(ours.name()) && results.getFirst().name().equals(RaftContenders.OURS)) {
+            if (BaselineCommit.isTwin(ours.name()) && results.getFirst().name().equals(RaftContenders.OURS)) {
                 out.printf(
                         "  %s / %s = %s%n",
                         RaftContenders.OURS,

@@ -23,8 +23,8 @@ final class RawDisk {
     private RawDisk() {}
 
     /** Measures appending to a file that grows, or writing into one whose blocks are there and written. */
-    static RaftWindow measure(Cell cell, Path dir, boolean preallocated, Duration warmUp, Duration window)
-            throws IOException {
+    static RaftIntervalStats measure(
+            LoadParameters cell, Path dir, boolean preallocated, Duration warmUp, Duration window) throws IOException {
         var file = dir.resolve("raw");
         var group = ByteBuffer.allocateDirect(cell.payload() * cell.outstanding());
         try (var channel =
@@ -39,7 +39,7 @@ final class RawDisk {
             long from = System.nanoTime();
             var forces = writer.run(window);
             double seconds = (System.nanoTime() - from) / 1e9;
-            return new RaftWindow(
+            return new RaftIntervalStats(
                     forces.getTotalCount() * cell.outstanding() / seconds,
                     forces.getValueAtPercentile(50) / 1e3,
                     forces.getValueAtPercentile(99) / 1e3,

@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Group;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,15 +51,15 @@ final class Rendezvous {
     }
 
     /** What all replicas have applied, a moment from now. */
-    List<Applied> applied(Group group) {
+    List<AppliedDigest> applied(Group group) {
         try {
             Files.writeString(dir.resolve("asked"), "");
             Thread.sleep(POLL.multipliedBy(2));
             report(group);
-            List<Applied> all = new ArrayList<>();
+            List<AppliedDigest> all = new ArrayList<>();
             for (int replica = 0; replica < Group.REPLICAS; replica++) {
                 var bytes = ByteBuffer.wrap(Files.readAllBytes(reportOf(replica)));
-                all.add(new Applied(bytes.getLong(), bytes.getLong()));
+                all.add(new AppliedDigest(bytes.getLong(), bytes.getLong()));
             }
             return all;
         } catch (IOException | InterruptedException e) {

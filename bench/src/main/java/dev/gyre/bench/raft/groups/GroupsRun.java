@@ -1,9 +1,9 @@
 package dev.gyre.bench.raft.groups;
 
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.Scratch;
-import dev.gyre.bench.Window;
 import dev.gyre.bench.raft.groups.GroupsNode.Call;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.LocalClient;
@@ -51,7 +51,7 @@ public final class GroupsRun {
     /** @param idleProcessors of the whole JVM */
     record Start(double ledAfterSeconds, long elections, double idleProcessors) implements Serializable {}
 
-    record Writes(int outstanding, double perSecond, long elections, double others) implements Window {}
+    record Writes(int outstanding, double perSecond, long elections, double others) implements MeasuredInterval {}
 
     private final LocalClient<Call> client;
     private final Task task;

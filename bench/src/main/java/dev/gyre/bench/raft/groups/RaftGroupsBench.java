@@ -1,8 +1,8 @@
 package dev.gyre.bench.raft.groups;
 
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.PairedRatio;
-import dev.gyre.bench.Window;
 import dev.gyre.bench.raft.groups.GroupsRun.Start;
 import dev.gyre.bench.raft.groups.GroupsRun.Task;
 import dev.gyre.bench.raft.groups.GroupsRun.Writes;
@@ -122,7 +122,7 @@ public final class RaftGroupsBench implements Callable<Integer> {
         }
 
         double median(int row) {
-            var sorted = Window.counted(windows(row), Comparator.comparingDouble(Writes::perSecond));
+            var sorted = MeasuredInterval.counted(windows(row), Comparator.comparingDouble(Writes::perSecond));
             return sorted.get(sorted.size() / 2).perSecond();
         }
 

@@ -1,9 +1,9 @@
 package dev.gyre.bench.raft.gyre;
 
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
+import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.Group;
-import dev.gyre.bench.raft.Mode;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
 import dev.gyre.core.host.LocalHost;
@@ -40,14 +40,14 @@ public final class GyreRaft {
 
     private GyreRaft() {}
 
-    static RaftOptions<Replica.Op> options(Mode mode, Timing timing) {
+    static RaftOptions<Replica.Op> options(DurabilityMode mode, Timing timing) {
         var defaults = RaftSettings.defaults();
         var times = timing == Timing.TIGHT
                 ? dev.gyre.raft.core.Timing.of(Duration.ofMillis(40), Duration.ofMillis(80), Duration.ofMillis(10))
                 : defaults.timing();
         var options = RaftOptions.of(new Replica.OpCodec())
                 .settings(new RaftSettings(times, defaults.limits(), COMPACTION, defaults.leaseDrift()));
-        return mode == Mode.MEMORY ? options.inMemory() : options;
+        return mode == DurabilityMode.MEMORY ? options.inMemory() : options;
     }
 
     private static final class Replicas implements Group {
@@ -58,7 +58,7 @@ public final class GyreRaft {
         private final ConcurrentHashMap.KeySetView<Integer, Boolean> stopped = ConcurrentHashMap.newKeySet();
         private volatile int leader;
 
-        Replicas(Mode mode, Timing timing, Path dir) {
+        Replicas(DurabilityMode mode, Timing timing, Path dir) {
             host = LocalHost.of(REPLICAS, LocalSettings.defaults().dataIn(dir));
             sender = host.sender("client", Replica.Command.class);
             for (var view : views) {
@@ -84,7 +84,7 @@ public final class GyreRaft {
         }
 
         @Override
-        public List<Applied> applied() {
+        public List<AppliedDigest> applied() {
             return alive().stream().map(view -> view.tally().applied()).toList();
         }
 

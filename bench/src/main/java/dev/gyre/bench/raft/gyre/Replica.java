@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.gyre;
 
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.core.Event;
@@ -132,6 +132,6 @@ final class Replica implements Service<Replica.Command, RaftEvent<Replica.Op>> {
     }
 
     private void restore(ByteBuffer state) {
-        view.tally.install(new Applied(state.getLong(), state.getLong()));
+        view.tally.install(new AppliedDigest(state.getLong(), state.getLong()));
     }
 }

@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.gyre;
 
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.Group;
 import dev.gyre.bench.raft.Placement;
@@ -90,7 +90,7 @@ final class ServerReplica implements Group {
     }
 
     @Override
-    public List<Applied> applied() {
+    public List<AppliedDigest> applied() {
         return List.of(view.tally().applied());
     }
 

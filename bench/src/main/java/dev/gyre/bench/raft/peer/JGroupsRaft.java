@@ -1,9 +1,9 @@
 package dev.gyre.bench.raft.peer;
 
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
-import dev.gyre.bench.raft.Mode;
+import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
@@ -59,7 +59,7 @@ public final class JGroupsRaft {
     private JGroupsRaft() {}
 
     private static final class Replicas extends PeerGroup<Replica> {
-        Replicas(Mode mode, Timing timing, Path dir, Placement placement) throws Exception {
+        Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws Exception {
             var cluster = "bench-" + placement.ports().hashCode(); // in-memory logs are static, by name
 
             for (int i : placement.here()) {
@@ -69,8 +69,8 @@ public final class JGroupsRaft {
                         .maxLogSize(MAX_LOG_BYTES)
                         .logDir(dir.toString())
                         .logPrefix(cluster + "-" + i)
-                        .logClass((mode == Mode.DURABLE ? FileBasedLog.class : InMemoryLog.class).getName())
-                        .logUseFsync(mode == Mode.DURABLE);
+                        .logClass((mode == DurabilityMode.DURABLE ? FileBasedLog.class : InMemoryLog.class).getName())
+                        .logUseFsync(mode == DurabilityMode.DURABLE);
                 var replica = new Replica(
                         new JChannel(stack(raft, placement.ports(), i, timing)), raft, new CountingStateMachine(i));
                 raft.stateMachine(replica);
@@ -178,7 +178,7 @@ public final class JGroupsRaft {
 
         @Override
         public void readContentFrom(DataInput in) throws IOException {
-            tally.install(new Applied(in.readLong(), in.readLong()));
+            tally.install(new AppliedDigest(in.readLong(), in.readLong()));
         }
 
         @Override

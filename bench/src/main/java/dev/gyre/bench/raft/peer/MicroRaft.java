@@ -1,9 +1,9 @@
 package dev.gyre.bench.raft.peer;
 
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
-import dev.gyre.bench.raft.Mode;
+import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
@@ -56,7 +56,7 @@ public final class MicroRaft {
     }
 
     private static final class Replicas extends PeerGroup<Replica> {
-        Replicas(Mode mode, Timing timing, Path dir, Placement placement) throws IOException {
+        Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws IOException {
             List<RaftEndpoint> members = IntStream.range(0, REPLICAS)
                     .<RaftEndpoint>mapToObj(Endpoint::new)
                     .toList();
@@ -69,7 +69,7 @@ public final class MicroRaft {
                         .setConfig(config(timing))
                         .setTransport(placement.isApart() ? new MicroRaftSockets(placement, replica::receive) : replica)
                         .setStateMachine(replica);
-                if (mode == Mode.DURABLE) {
+                if (mode == DurabilityMode.DURABLE) {
                     var models = new DefaultRaftModelFactory();
                     var file = dir.resolve("replica-" + i + ".db").toFile();
                     builder.setStore(RaftSqliteStore.create(file, models, new MicroRaftSerializer()));
@@ -164,7 +164,7 @@ public final class MicroRaft {
 
         @Override
         public void installSnapshot(long commitIndex, List<Object> snapshotChunks) {
-            tally.install((Applied) snapshotChunks.get(0));
+            tally.install((AppliedDigest) snapshotChunks.get(0));
         }
 
         @Override

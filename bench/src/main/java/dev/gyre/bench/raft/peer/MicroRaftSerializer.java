@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.peer;
 
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
@@ -24,7 +24,7 @@ final class MicroRaftSerializer implements RaftStoreSerializer {
     private static byte[] bytes(Object operation) {
         return switch (operation) {
             case byte[] value -> value;
-            case Applied applied ->
+            case AppliedDigest applied ->
                 ByteBuffer.allocate(2 * Long.BYTES)
                         .putLong(applied.count())
                         .putLong(applied.checksum())

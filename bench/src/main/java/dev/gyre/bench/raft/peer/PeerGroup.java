@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.peer;
 
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.Group;
@@ -43,7 +43,7 @@ abstract class PeerGroup<R extends PeerGroup.Member> implements Group {
     }
 
     @Override
-    public final List<Applied> applied() {
+    public final List<AppliedDigest> applied() {
         return alive().map(replica -> replica.tally.applied()).toList();
     }
 

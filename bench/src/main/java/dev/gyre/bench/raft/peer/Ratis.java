@@ -2,7 +2,7 @@ package dev.gyre.bench.raft.peer;
 
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
-import dev.gyre.bench.raft.Mode;
+import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
@@ -53,12 +53,12 @@ public final class Ratis {
 
     private Ratis() {}
 
-    private static RaftProperties properties(Mode mode, Timing timing, Path dir, int port) {
+    private static RaftProperties properties(DurabilityMode mode, Timing timing, Path dir, int port) {
         var properties = new RaftProperties();
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(properties, port);
         RaftServerConfigKeys.setStorageDir(properties, List.of(dir.toFile()));
-        RaftServerConfigKeys.Log.setUseMemory(properties, mode == Mode.MEMORY);
+        RaftServerConfigKeys.Log.setUseMemory(properties, mode == DurabilityMode.MEMORY);
         // By default an appender rests a millisecond between any two messages.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         if (timing == Timing.TIGHT) {
@@ -74,7 +74,7 @@ public final class Ratis {
         private volatile int firstLeader = -1;
         private long calls;
 
-        Replicas(Mode mode, Timing timing, Path dir, Placement placement) throws IOException {
+        Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws IOException {
             var ports = placement.ports();
             List<RaftPeer> peers = new ArrayList<>();
             for (int i = 0; i < REPLICAS; i++) {

@@ -16,7 +16,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
-import dev.gyre.bench.raft.Mode;
+import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.Timing;
@@ -45,7 +45,7 @@ public final class SofaJRaft {
     private SofaJRaft() {}
 
     private static final class Replicas extends PeerGroup<Replica> {
-        Replicas(Mode mode, Timing timing, Path dir, Placement placement) throws IOException {
+        Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws IOException {
             var peers = placement.ports().stream()
                     .map(port -> new PeerId("127.0.0.1", port))
                     .toList();
@@ -61,17 +61,17 @@ public final class SofaJRaft {
             }
         }
 
-        private static NodeOptions options(Mode mode, Timing timing, Path dir) {
+        private static NodeOptions options(DurabilityMode mode, Timing timing, Path dir) {
             var raft = new RaftOptions();
             raft.setOpenStatistics(false);
             raft.setSync(true);
-            raft.setSyncMeta(mode == Mode.DURABLE);
+            raft.setSyncMeta(mode == DurabilityMode.DURABLE);
             var options = new NodeOptions();
             options.setRaftOptions(raft);
             options.setLogUri(dir.resolve("log").toString());
             options.setRaftMetaUri(dir.resolve("meta").toString());
             options.setSnapshotUri(dir.resolve("snapshot").toString());
-            if (mode == Mode.MEMORY) {
+            if (mode == DurabilityMode.MEMORY) {
                 options.setSnapshotIntervalSecs(MEMORY_SNAPSHOT_SECONDS);
                 options.setServiceFactory(new InMemory());
             }
@@ -140,7 +140,7 @@ public final class SofaJRaft {
             try {
                 var client = AbstractClientService.class.getDeclaredField("rpcClient");
                 client.setAccessible(true);
-                client.set(((NodeImpl) node).getRpcService(), new Mute());
+                client.set(((NodeImpl) node).getRpcService(), new DisconnectedRpcClient());
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("this version keeps its client elsewhere", e);
             }

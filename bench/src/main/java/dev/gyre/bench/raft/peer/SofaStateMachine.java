@@ -7,7 +7,7 @@ import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotReader;
 import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
-import dev.gyre.bench.raft.Applied;
+import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.CountingStateMachine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,7 +53,7 @@ final class SofaStateMachine extends StateMachineAdapter {
     public boolean onSnapshotLoad(SnapshotReader reader) {
         try {
             var bytes = ByteBuffer.wrap(Files.readAllBytes(Path.of(reader.getPath(), FILE)));
-            tally.install(new Applied(bytes.getLong(), bytes.getLong()));
+            tally.install(new AppliedDigest(bytes.getLong(), bytes.getLong()));
             return true;
         } catch (IOException e) {
             return false;

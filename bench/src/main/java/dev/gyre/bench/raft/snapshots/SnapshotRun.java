@@ -1,9 +1,9 @@
 package dev.gyre.bench.raft.snapshots;
 
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.Scratch;
-import dev.gyre.bench.Window;
 import dev.gyre.bench.raft.snapshots.LargeNode.Entry;
 import dev.gyre.bench.raft.snapshots.LargeNode.Msg;
 import dev.gyre.bench.raft.snapshots.LargeNode.View;
@@ -46,7 +46,7 @@ final class SnapshotRun implements AutoCloseable {
      * @param others processors that other processes kept busy
      */
     record Seen(Duration longest, Duration usual, int unknown, long elections, double others, Duration time)
-            implements Window {}
+            implements MeasuredInterval {}
 
     /**
      * What is done.

@@ -38,9 +38,10 @@ public final class HandWritten implements StreamContender {
         var link = new Worker.Link();
         switch (workload) {
             case SUM, SUM_WITH_SNAPSHOTS ->
-                Threads.run(index -> isPrimitive ? new PrimitiveSumWorker(index, link) : new SumWorker(index, link));
-            case WINDOWS, LATENCY -> Threads.run(index -> new WindowWorker(index, link));
-            case STATELESS -> Threads.run(index -> new StatelessWorker(index, isPrimitive));
+                ThreadPerPartition.run(
+                        index -> isPrimitive ? new PrimitiveSumWorker(index, link) : new SumWorker(index, link));
+            case WINDOWS, LATENCY -> ThreadPerPartition.run(index -> new WindowWorker(index, link));
+            case STATELESS -> ThreadPerPartition.run(index -> new StatelessWorker(index, isPrimitive));
             case Q0, Q1, Q2, Q3, Q5, Q7, Q8 -> throw new IllegalArgumentException(workload + " is not written");
         }
     }

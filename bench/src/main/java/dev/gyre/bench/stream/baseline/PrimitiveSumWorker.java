@@ -2,12 +2,12 @@ package dev.gyre.bench.stream.baseline;
 
 import dev.gyre.bench.stream.Feed;
 import dev.gyre.bench.stream.LongTable;
-import dev.gyre.bench.stream.Tally;
+import dev.gyre.bench.stream.OutputTally;
 
 /** W1 with numbers alone: keys and values lie in turn in arrays, which travel. */
 final class PrimitiveSumWorker extends Worker {
     private final LongTable sums = new LongTable();
-    private final Tally tally = Tally.open();
+    private final OutputTally tally = OutputTally.open();
 
     PrimitiveSumWorker(int index, Link link) {
         super(index, link);

@@ -1,7 +1,7 @@
 package dev.gyre.bench.stream.baseline;
 
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.Snapshots;
+import dev.gyre.bench.stream.SnapshotDurations;
 import dev.gyre.bench.stream.Workload;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,7 +22,7 @@ final class SnapshotClock {
 
     void written() {
         if (written.incrementAndGet() % Feed.PARTITIONS == 0) {
-            Snapshots.completed();
+            SnapshotDurations.completed();
         }
     }
 }

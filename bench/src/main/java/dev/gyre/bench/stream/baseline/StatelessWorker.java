@@ -1,16 +1,16 @@
 package dev.gyre.bench.stream.baseline;
 
 import dev.gyre.bench.stream.Feed;
+import dev.gyre.bench.stream.MapFilterChain;
+import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.bench.stream.Partition;
-import dev.gyre.bench.stream.Steps;
-import dev.gyre.bench.stream.Tally;
 import java.util.concurrent.Callable;
 
 /** W4: a loop; the two threads need nothing of each other. */
 final class StatelessWorker implements Callable<Boolean> {
     private final Partition feed;
     private final boolean isPrimitive;
-    private final Tally tally = Tally.open();
+    private final OutputTally tally = OutputTally.open();
 
     StatelessWorker(int index, boolean isPrimitive) {
         feed = Feed.open(index, 0);
@@ -33,9 +33,9 @@ final class StatelessWorker implements Callable<Boolean> {
 
     private void numbers(int count) {
         for (int i = 0; i < count; i++) {
-            long number = Steps.all(Feed.number(feed.sequence()));
+            long number = MapFilterChain.all(Feed.number(feed.sequence()));
             feed.advance();
-            if (number != Steps.DROPPED) {
+            if (number != MapFilterChain.DROPPED) {
                 tally.number(number);
             }
         }
@@ -48,11 +48,11 @@ final class StatelessWorker implements Callable<Boolean> {
             feed.advance();
         }
         for (Long number : batch) {
-            Long shrunk = Steps.shrink(number);
-            if (Steps.isNoMultipleOf16(shrunk)) {
-                Long scrambled = Steps.scramble(shrunk);
-                if (Steps.isNoMultipleOf5(scrambled)) {
-                    tally.number(Steps.fold(scrambled));
+            Long shrunk = MapFilterChain.shrink(number);
+            if (MapFilterChain.isNoMultipleOf16(shrunk)) {
+                Long scrambled = MapFilterChain.scramble(shrunk);
+                if (MapFilterChain.isNoMultipleOf5(scrambled)) {
+                    tally.number(MapFilterChain.fold(scrambled));
                 }
             }
         }

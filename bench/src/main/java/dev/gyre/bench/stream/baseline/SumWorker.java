@@ -1,8 +1,8 @@
 package dev.gyre.bench.stream.baseline;
 
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.Snapshots;
-import dev.gyre.bench.stream.Tally;
+import dev.gyre.bench.stream.OutputTally;
+import dev.gyre.bench.stream.SnapshotDurations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
 /** W1 and W2 with keys and values that are objects. */
 final class SumWorker extends Worker {
     private final BoxedLongTable sums = new BoxedLongTable();
-    private final Tally tally = Tally.open();
+    private final OutputTally tally = OutputTally.open();
     private final SnapshotClock clock;
     private final boolean hasSnapshots = Feed.workload().hasSnapshots();
     private final AtomicReference<Snapshot> snapshot = new AtomicReference<>(new Snapshot(0, new BoxedLongTable()));
@@ -56,7 +56,7 @@ final class SumWorker extends Worker {
     @Override
     protected void between() {
         if (hasSnapshots && (hasMetBarrier() || clock.isDue())) {
-            Snapshots.began();
+            SnapshotDurations.began();
             if (align()) {
                 snapshot.set(new Snapshot(feed.position(), sums.copy()));
                 clock.written();

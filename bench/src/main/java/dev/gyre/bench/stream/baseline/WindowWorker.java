@@ -1,14 +1,14 @@
 package dev.gyre.bench.stream.baseline;
 
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.Tally;
+import dev.gyre.bench.stream.OutputTally;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
 /** W3 and W6: each thread counts what it reads, for all keys; at the end of a window it sends the other's counts, all at once. */
 final class WindowWorker extends Worker {
-    private final Tally tally = Tally.open();
+    private final OutputTally tally = OutputTally.open();
     private final long lengthMillis = Feed.workload().windowMillis();
     private final TreeMap<Long, BoxedLongTable> open = new TreeMap<>();
     private BoxedLongTable counts = new BoxedLongTable();

@@ -1,8 +1,8 @@
 package dev.gyre.bench.stream.driver;
 
-import dev.gyre.bench.Baseline;
+import dev.gyre.bench.BaselineCommit;
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.Window;
+import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
 import java.io.IOException;
@@ -86,7 +86,7 @@ public final class StreamBench implements Callable<Integer> {
         }
         var contenders = contenders();
         var workloads = workloads();
-        var table = new StreamTable(System.out);
+        var table = new StreamResultPrinter(System.out);
         table.header(contenders, options);
         boolean isSound = true;
         for (var workload : workloads) {
@@ -97,7 +97,7 @@ public final class StreamBench implements Callable<Integer> {
         return isSound ? 0 : 1;
     }
 
-    private boolean measure(List<StreamContender> contenders, Workload workload, StreamTable table)
+    private boolean measure(List<StreamContender> contenders, Workload workload, StreamResultPrinter table)
             throws IOException, InterruptedException {
         boolean isSound = true;
         var runs = new HashMap<String, List<StreamOutcome>>();
@@ -112,7 +112,7 @@ public final class StreamBench implements Callable<Integer> {
                     continue;
                 }
                 boolean isOurs = StreamContenders.engine(contender.name()).equals(StreamContenders.OURS);
-                var twins = isOurs ? Baseline.withTwin(contender.name()) : List.of(contender.name());
+                var twins = isOurs ? BaselineCommit.withTwin(contender.name()) : List.of(contender.name());
                 var outcomes = run(twins, workload, round).iterator();
                 for (var name : twins) {
                     var those = runs.computeIfAbsent(name, absent -> new ArrayList<>());
@@ -131,8 +131,8 @@ public final class StreamBench implements Callable<Integer> {
     private List<StreamOutcome> run(List<String> twins, Workload workload, int round)
             throws IOException, InterruptedException {
         var warmUp = warmUpSeconds.map(Duration::ofSeconds).orElse(workload.warmUp());
-        var window = seconds.map(Window::length).orElse(workload.window());
-        var job = new StreamJob(twins.getFirst(), workload, warmUp, window, windows);
+        var window = seconds.map(MeasuredInterval::length).orElse(workload.window());
+        var job = new StreamRunSpec(twins.getFirst(), workload, warmUp, window, windows);
         var memory = heap.orElse(workload.heap());
         var all = new ArrayList<>(List.of("-Xms" + memory, "-Xmx" + memory));
         all.addAll(options);

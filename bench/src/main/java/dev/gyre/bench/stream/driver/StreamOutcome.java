@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.driver;
 
-import dev.gyre.bench.Window;
+import dev.gyre.bench.MeasuredInterval;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.DoubleSummaryStatistics;
@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /** What a {@link StreamProcess} has found; or several, one after another. */
 final class StreamOutcome {
-    private final List<StreamWindow> windows = new ArrayList<>();
+    private final List<StreamIntervalStats> windows = new ArrayList<>();
     private String fault = "";
     private boolean isChecked;
     private long results;
@@ -31,7 +31,7 @@ final class StreamOutcome {
     /** Takes in a result. */
     void add(Object result) {
         switch (result) {
-            case StreamWindow window -> windows.add(window);
+            case StreamIntervalStats window -> windows.add(window);
             case StreamProcess.Right(long records) -> {
                 isChecked = true;
                 results = records;
@@ -59,7 +59,7 @@ final class StreamOutcome {
     }
 
     /** The median window, by latency if there is one, and by rate. There must be one. */
-    StreamWindow window() {
+    StreamIntervalStats window() {
         var sorted = sorted();
         return sorted.get(sorted.size() / 2);
     }
@@ -69,16 +69,19 @@ final class StreamOutcome {
         var sorted = sorted();
         return sorted.size() == 1
                 ? Optional.empty()
-                : Optional.of(sorted.stream().mapToDouble(StreamWindow::rate).summaryStatistics());
+                : Optional.of(
+                        sorted.stream().mapToDouble(StreamIntervalStats::rate).summaryStatistics());
     }
 
     /** The rate of each window, in the order of time. */
     List<Double> series() {
-        return windows.stream().map(StreamWindow::rate).toList();
+        return windows.stream().map(StreamIntervalStats::rate).toList();
     }
 
-    private List<StreamWindow> sorted() {
-        return Window.counted(
-                windows, Comparator.comparingDouble(StreamWindow::p99Millis).thenComparingDouble(StreamWindow::rate));
+    private List<StreamIntervalStats> sorted() {
+        return MeasuredInterval.counted(
+                windows,
+                Comparator.comparingDouble(StreamIntervalStats::p99Millis)
+                        .thenComparingDouble(StreamIntervalStats::rate));
     }
 }

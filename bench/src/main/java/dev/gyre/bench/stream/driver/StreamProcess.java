@@ -3,10 +3,10 @@ package dev.gyre.bench.stream.driver;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.stream.Feed;
+import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.bench.stream.Reference;
-import dev.gyre.bench.stream.Snapshots;
+import dev.gyre.bench.stream.SnapshotDurations;
 import dev.gyre.bench.stream.StreamContender;
-import dev.gyre.bench.stream.Tally;
 import dev.gyre.bench.stream.nexmark.PlainNexmark;
 import java.io.Serializable;
 import java.time.Duration;
@@ -22,11 +22,11 @@ public final class StreamProcess {
     /** For engines that take long to start, and to stop, on a busy machine. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private final StreamJob job;
+    private final StreamRunSpec job;
     private final Consumer<Serializable> results;
     private final FutureTask<Boolean> running;
 
-    private StreamProcess(StreamJob job, Consumer<Serializable> results) {
+    private StreamProcess(StreamRunSpec job, Consumer<Serializable> results) {
         this.job = job;
         this.results = results;
         var contender = StreamContenders.named(job.contender()).getFirst();
@@ -45,7 +45,7 @@ public final class StreamProcess {
 
     /** Runs one job. */
     public static void main(String[] args) {
-        ChildJvm.<StreamJob>measure((job, results) -> new StreamProcess(job, results).run(), args);
+        ChildJvm.<StreamRunSpec>measure((job, results) -> new StreamProcess(job, results).run(), args);
     }
 
     private void run() throws InterruptedException, ExecutionException, TimeoutException {
@@ -81,9 +81,9 @@ public final class StreamProcess {
         }
     }
 
-    private StreamWindow measure() throws InterruptedException, ExecutionException {
-        Tally.latencies();
-        Snapshots.drainNanos();
+    private StreamIntervalStats measure() throws InterruptedException, ExecutionException {
+        OutputTally.latencies();
+        SnapshotDurations.drainNanos();
         var others = new OtherProcesses();
         long before = Feed.emitted();
         long from = System.nanoTime();
@@ -92,10 +92,11 @@ public final class StreamProcess {
         long records = Feed.emitted() - before;
         double own = others.ownProcessors();
         double busy = others.processors();
-        var latencies = Tally.latencies();
-        var snapshots =
-                Snapshots.drainNanos().stream().mapToLong(nanos -> nanos).summaryStatistics();
-        return new StreamWindow(
+        var latencies = OutputTally.latencies();
+        var snapshots = SnapshotDurations.drainNanos().stream()
+                .mapToLong(nanos -> nanos)
+                .summaryStatistics();
+        return new StreamIntervalStats(
                 records / seconds,
                 latencies.getValueAtPercentile(50) / 1e6,
                 latencies.getValueAtPercentile(99) / 1e6,
@@ -112,7 +113,7 @@ public final class StreamProcess {
         }
         var workload = job.workload();
         var expected = workload.isNexmark() ? PlainNexmark.of(workload, emitted) : Reference.of(workload, emitted);
-        var found = Tally.result();
+        var found = OutputTally.result();
         results.accept(
                 found.equals(expected)
                         ? new Right(found.records())

@@ -1,9 +1,9 @@
 package dev.gyre.bench.stream.flink;
 
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.Maker;
+import dev.gyre.bench.stream.FeedRecordFactory;
 import dev.gyre.bench.stream.Partition;
-import dev.gyre.bench.stream.Snapshots;
+import dev.gyre.bench.stream.SnapshotDurations;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -20,14 +20,14 @@ final class FeedReader<T> implements SourceReader<T, FeedSplit> {
     private static final long IDLE_MICROS = 100;
     private static final Executor LATER = CompletableFuture.delayedExecutor(IDLE_MICROS, TimeUnit.MICROSECONDS);
 
-    private final Maker<T> maker;
+    private final FeedRecordFactory<T> maker;
     private final boolean hasTimes;
     private final CompletableFuture<Void> hasSplit = new CompletableFuture<>();
     private @Nullable Partition feed;
     private int index;
     private long windowEnd;
 
-    FeedReader(Maker<T> maker, boolean hasTimes) {
+    FeedReader(FeedRecordFactory<T> maker, boolean hasTimes) {
         this.maker = maker;
         this.hasTimes = hasTimes;
     }
@@ -93,13 +93,13 @@ final class FeedReader<T> implements SourceReader<T, FeedSplit> {
 
     @Override
     public List<FeedSplit> snapshotState(long checkpoint) {
-        Snapshots.began();
+        SnapshotDurations.began();
         return feed == null ? List.of() : List.of(new FeedSplit(index, feed.position()));
     }
 
     @Override
     public void notifyCheckpointComplete(long checkpoint) {
-        Snapshots.completed();
+        SnapshotDurations.completed();
     }
 
     @Override

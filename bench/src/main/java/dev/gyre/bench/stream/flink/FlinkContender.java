@@ -1,7 +1,7 @@
 package dev.gyre.bench.stream.flink;
 
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.Steps;
+import dev.gyre.bench.stream.MapFilterChain;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
 import java.time.Duration;
@@ -26,7 +26,8 @@ public final class FlinkContender implements StreamContender {
     private static final Duration BUFFER_TIMEOUT = Duration.ofMillis(100);
     private static final Duration BUFFER_TIMEOUT_PACED = Duration.ofMillis(1);
 
-    private static final OwnType<FlinkEvent> EVENT_TYPE = new OwnType<>(FlinkEvent.class, new FlinkEventSerializer());
+    private static final CustomSerializerTypeInfo<FlinkEvent> EVENT_TYPE =
+            new CustomSerializerTypeInfo<>(FlinkEvent.class, new FlinkEventSerializer());
 
     private static final TypeInformation<Tuple3<Long, Long, Long>> WINDOW =
             Types.TUPLE(Types.LONG, Types.LONG, Types.LONG);
@@ -95,13 +96,13 @@ public final class FlinkContender implements StreamContender {
         var source = new FlinkFeed<>((sequence, millis) -> Feed.number(sequence), false);
         environment
                 .fromSource(source, WatermarkStrategy.noWatermarks(), "feed", Types.LONG)
-                .map(number -> Steps.shrink(number))
+                .map(number -> MapFilterChain.shrink(number))
                 .returns(Types.LONG)
-                .filter(number -> Steps.isNoMultipleOf16(number))
-                .map(number -> Steps.scramble(number))
+                .filter(number -> MapFilterChain.isNoMultipleOf16(number))
+                .map(number -> MapFilterChain.scramble(number))
                 .returns(Types.LONG)
-                .filter(number -> Steps.isNoMultipleOf5(number))
-                .map(number -> Steps.fold(number))
+                .filter(number -> MapFilterChain.isNoMultipleOf5(number))
+                .map(number -> MapFilterChain.fold(number))
                 .returns(Types.LONG)
                 .sinkTo(new FlinkTally<Long>((tally, number) -> tally.number(number)));
     }

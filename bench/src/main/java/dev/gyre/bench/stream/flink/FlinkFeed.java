@@ -1,7 +1,7 @@
 package dev.gyre.bench.stream.flink;
 
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.Maker;
+import dev.gyre.bench.stream.FeedRecordFactory;
 import org.apache.flink.api.connector.source.Boundedness;
 import org.apache.flink.api.connector.source.Source;
 import org.apache.flink.api.connector.source.SourceReader;
@@ -14,11 +14,11 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 final class FlinkFeed<T> implements Source<T, FeedSplit, Boolean> {
     private static final long serialVersionUID = 1;
 
-    private final Maker<T> maker;
+    private final FeedRecordFactory<T> maker;
     private final boolean hasTimes;
 
     /** Always the same event. */
-    static final class Events implements Maker<FlinkEvent> {
+    static final class Events implements FeedRecordFactory<FlinkEvent> {
         private static final long serialVersionUID = 1;
 
         private transient FlinkEvent event = new FlinkEvent();
@@ -35,7 +35,7 @@ final class FlinkFeed<T> implements Source<T, FeedSplit, Boolean> {
         }
     }
 
-    FlinkFeed(Maker<T> maker, boolean hasTimes) {
+    FlinkFeed(FeedRecordFactory<T> maker, boolean hasTimes) {
         this.maker = maker;
         this.hasTimes = hasTimes;
     }

@@ -37,7 +37,7 @@ public final class FlinkSales {
                 .set(TaskManagerOptions.MINI_CLUSTER_NUM_TASK_MANAGERS, Feed.PARTITIONS)
                 .set(TaskManagerOptions.NUM_TASK_SLOTS, 1);
         var environment = StreamExecutionEnvironment.createLocalEnvironment(Feed.PARTITIONS, configuration);
-        var type = new OwnType<>(Sale.class, new Serializer());
+        var type = new CustomSerializerTypeInfo<>(Sale.class, new Serializer());
         environment
                 .fromSource(new FlinkFeed<>(Sale::of, false), WatermarkStrategy.noWatermarks(), "feed", type)
                 .keyBy(Sale::key, Types.STRING)

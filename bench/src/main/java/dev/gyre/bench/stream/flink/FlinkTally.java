@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.flink;
 
-import dev.gyre.bench.stream.Tally;
+import dev.gyre.bench.stream.OutputTally;
 import java.io.Serializable;
 import org.apache.flink.api.connector.sink2.Sink;
 import org.apache.flink.api.connector.sink2.SinkWriter;
@@ -19,15 +19,15 @@ final class FlinkTally<T> implements Sink<T> {
     /** What is done with a result. */
     @FunctionalInterface
     interface Entry<T> extends Serializable {
-        void add(Tally tally, T result);
+        void add(OutputTally tally, T result);
     }
 
     @Override
     public SinkWriter<T> createWriter(WriterInitContext context) {
-        return new Writer<>(Tally.open(), entry);
+        return new Writer<>(OutputTally.open(), entry);
     }
 
-    private record Writer<T>(Tally tally, Entry<T> entry) implements SinkWriter<T> {
+    private record Writer<T>(OutputTally tally, Entry<T> entry) implements SinkWriter<T> {
         @Override
         public void write(T result, Context context) {
             entry.add(tally, result);

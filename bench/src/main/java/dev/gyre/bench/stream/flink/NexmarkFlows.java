@@ -1,23 +1,23 @@
 package dev.gyre.bench.stream.flink;
 
-import dev.gyre.bench.stream.Maker;
+import dev.gyre.bench.stream.FeedRecordFactory;
 import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.nexmark.Answer;
-import dev.gyre.bench.stream.nexmark.Asked;
 import dev.gyre.bench.stream.nexmark.Bid;
-import dev.gyre.bench.stream.nexmark.Highest;
+import dev.gyre.bench.stream.nexmark.GlobalHotItemsStage;
 import dev.gyre.bench.stream.nexmark.HighestBids;
 import dev.gyre.bench.stream.nexmark.HotItem;
-import dev.gyre.bench.stream.nexmark.HotWindows;
-import dev.gyre.bench.stream.nexmark.Hottest;
 import dev.gyre.bench.stream.nexmark.LocalItem;
 import dev.gyre.bench.stream.nexmark.MarketEvent;
 import dev.gyre.bench.stream.nexmark.NewSeller;
 import dev.gyre.bench.stream.nexmark.NewSellers;
 import dev.gyre.bench.stream.nexmark.PaneCount;
 import dev.gyre.bench.stream.nexmark.PaneCounts;
-import dev.gyre.bench.stream.nexmark.Query;
-import dev.gyre.bench.stream.nexmark.Selected;
+import dev.gyre.bench.stream.nexmark.PartialHotItemsStage;
+import dev.gyre.bench.stream.nexmark.QueryFunctions;
+import dev.gyre.bench.stream.nexmark.QueryInputs;
+import dev.gyre.bench.stream.nexmark.SelectedBid;
+import dev.gyre.bench.stream.nexmark.WindowHighestBid;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.streaming.api.datastream.DataStream;
@@ -29,9 +29,9 @@ import org.apache.flink.util.Collector;
  * changed in place.
  */
 final class NexmarkFlows {
-    private static final OwnType<MarketEvent> EVENTS = MarketForm.TYPE;
-    private static final OwnType<Bid> BIDS = Form.chained(Bid.class);
-    private static final OwnType<PaneCount> PANES = Form.of(
+    private static final CustomSerializerTypeInfo<MarketEvent> EVENTS = PersonAuctionSerializer.TYPE;
+    private static final CustomSerializerTypeInfo<Bid> BIDS = LambdaSerializer.chained(Bid.class);
+    private static final CustomSerializerTypeInfo<PaneCount> PANES = LambdaSerializer.of(
             PaneCount.class,
             (pane, out) -> {
                 out.writeLong(pane.endMillis());
@@ -39,7 +39,7 @@ final class NexmarkFlows {
                 out.writeLong(pane.bids());
             },
             in -> new PaneCount(in.readLong(), in.readLong(), in.readLong()));
-    private static final OwnType<HotItem> HOT_ITEMS = Form.of(
+    private static final CustomSerializerTypeInfo<HotItem> HOT_ITEMS = LambdaSerializer.of(
             HotItem.class,
             (item, out) -> {
                 out.writeLong(item.endMillis());
@@ -47,8 +47,8 @@ final class NexmarkFlows {
                 out.writeLong(item.bids());
             },
             in -> new HotItem(in.readLong(), in.readLong(), in.readLong()));
-    private static final OwnType<Highest> HIGHEST = Form.of(
-            Highest.class,
+    private static final CustomSerializerTypeInfo<WindowHighestBid> HIGHEST = LambdaSerializer.of(
+            WindowHighestBid.class,
             (highest, out) -> {
                 out.writeLong(highest.endMillis());
                 out.writeLong(highest.bid().auction());
@@ -56,7 +56,8 @@ final class NexmarkFlows {
                 out.writeLong(highest.bid().price());
                 out.writeLong(highest.bid().millis());
             },
-            in -> new Highest(in.readLong(), new Bid(in.readLong(), in.readLong(), in.readLong(), in.readLong())));
+            in -> new WindowHighestBid(
+                    in.readLong(), new Bid(in.readLong(), in.readLong(), in.readLong(), in.readLong())));
 
     /** In so many parts windows are kept, with a table and a timer each. A power of two. */
     private static final long PARTS = 64;
@@ -65,16 +66,16 @@ final class NexmarkFlows {
 
     static void add(Workload query, StreamExecutionEnvironment environment) {
         switch (query) {
-            case Q0 -> show(asked(environment, query, Asked.ALL, EVENTS));
+            case Q0 -> show(asked(environment, query, QueryInputs.ALL, EVENTS));
             case Q1 ->
-                show(asked(environment, query, Asked.BIDS, BIDS)
-                        .map(bid -> Query.inEuros(bid))
+                show(asked(environment, query, QueryInputs.BIDS, BIDS)
+                        .map(bid -> QueryFunctions.inEuros(bid))
                         .returns(BIDS));
-            case Q2 -> show(selection(asked(environment, query, Asked.BIDS, BIDS)));
-            case Q3 -> show(localItems(asked(environment, query, Asked.LOCAL, EVENTS)));
-            case Q5 -> show(hotItems(asked(environment, query, Asked.BIDS, BIDS)));
-            case Q7 -> show(highestBid(asked(environment, query, Asked.BIDS, BIDS)));
-            case Q8 -> show(newSellers(asked(environment, query, Asked.NO_BIDS, EVENTS)));
+            case Q2 -> show(selection(asked(environment, query, QueryInputs.BIDS, BIDS)));
+            case Q3 -> show(localItems(asked(environment, query, QueryInputs.LOCAL, EVENTS)));
+            case Q5 -> show(hotItems(asked(environment, query, QueryInputs.BIDS, BIDS)));
+            case Q7 -> show(highestBid(asked(environment, query, QueryInputs.BIDS, BIDS)));
+            case Q8 -> show(newSellers(asked(environment, query, QueryInputs.NO_BIDS, EVENTS)));
             default -> throw new IllegalArgumentException(query + " is no query of Nexmark");
         }
     }
@@ -84,50 +85,54 @@ final class NexmarkFlows {
     }
 
     private static <T> DataStream<T> asked(
-            StreamExecutionEnvironment environment, Workload query, Maker<T> what, OwnType<T> type) {
+            StreamExecutionEnvironment environment,
+            Workload query,
+            FeedRecordFactory<T> what,
+            CustomSerializerTypeInfo<T> type) {
         return environment.fromSource(
                 new FlinkFeed<>(what, query.hasWindows()), WatermarkStrategy.noWatermarks(), "market", type);
     }
 
     /** In one operator, not two. */
-    private static DataStream<Selected> selection(DataStream<Bid> bids) {
-        return bids.flatMap((Bid bid, Collector<Selected> out) -> {
-                    if (Query.isSelected(bid)) {
-                        out.collect(Query.selected(bid));
+    private static DataStream<SelectedBid> selection(DataStream<Bid> bids) {
+        return bids.flatMap((Bid bid, Collector<SelectedBid> out) -> {
+                    if (QueryFunctions.isSelected(bid)) {
+                        out.collect(QueryFunctions.selected(bid));
                     }
                 })
-                .returns(Form.chained(Selected.class));
+                .returns(LambdaSerializer.chained(SelectedBid.class));
     }
 
     private static DataStream<LocalItem> localItems(DataStream<MarketEvent> events) {
-        return events.keyBy(event -> Query.person(event), Types.LONG)
-                .process(new LocalJoinFunction(), Form.chained(LocalItem.class));
+        return events.keyBy(event -> QueryFunctions.person(event), Types.LONG)
+                .process(new SellerAuctionJoinFunction(), LambdaSerializer.chained(LocalItem.class));
     }
 
     private static DataStream<HotItem> hotItems(DataStream<Bid> bids) {
         return bids.transform("panes", PANES, new StageOperator<>(PaneCounts::new))
                 .keyBy(pane -> pane.auction() & (PARTS - 1), Types.LONG)
                 .process(
-                        new StageFunction<>(HotWindows::new, pane -> pane.endMillis(), Query.HOT_SLIDE_MILLIS),
+                        new StageFunction<>(
+                                PartialHotItemsStage::new, pane -> pane.endMillis(), QueryFunctions.HOT_SLIDE_MILLIS),
                         HOT_ITEMS)
-                .transform("hottest of task", HOT_ITEMS, new StageOperator<>(Hottest::new))
+                .transform("hottest of task", HOT_ITEMS, new StageOperator<>(GlobalHotItemsStage::new))
                 .keyBy(item -> item.endMillis(), Types.LONG)
-                .transform("hottest", HOT_ITEMS, new StageOperator<>(Hottest::new));
+                .transform("hottest", HOT_ITEMS, new StageOperator<>(GlobalHotItemsStage::new));
     }
 
-    private static DataStream<Highest> highestBid(DataStream<Bid> bids) {
-        return bids.transform("highest of task", HIGHEST, new StageOperator<Bid, Highest>(HighestBids::new))
+    private static DataStream<WindowHighestBid> highestBid(DataStream<Bid> bids) {
+        return bids.transform("highest of task", HIGHEST, new StageOperator<Bid, WindowHighestBid>(HighestBids::new))
                 .keyBy(highest -> highest.endMillis(), Types.LONG)
-                .transform("highest", HIGHEST, new StageOperator<Highest, Highest>(HighestBids::new));
+                .transform("highest", HIGHEST, new StageOperator<WindowHighestBid, WindowHighestBid>(HighestBids::new));
     }
 
     private static DataStream<NewSeller> newSellers(DataStream<MarketEvent> events) {
-        return events.keyBy(event -> Query.person(event) & (PARTS - 1), Types.LONG)
+        return events.keyBy(event -> QueryFunctions.person(event) & (PARTS - 1), Types.LONG)
                 .process(
                         new StageFunction<>(
                                 NewSellers::new,
-                                event -> Query.end(event.millis(), Query.WINDOW_MILLIS),
-                                Query.WINDOW_MILLIS),
-                        Form.chained(NewSeller.class));
+                                event -> QueryFunctions.end(event.millis(), QueryFunctions.WINDOW_MILLIS),
+                                QueryFunctions.WINDOW_MILLIS),
+                        LambdaSerializer.chained(NewSeller.class));
     }
 }

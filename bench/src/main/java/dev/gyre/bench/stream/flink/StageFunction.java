@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.flink;
 
-import dev.gyre.bench.stream.nexmark.Stage;
+import dev.gyre.bench.stream.nexmark.WindowAggregator;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
@@ -16,12 +16,12 @@ final class StageFunction<I, O> extends KeyedProcessFunction<Long, I, O> {
     private static final long serialVersionUID = 1;
 
     private final StageOperator.Maker<I, O> maker;
-    private final Form.ToLong<I> end;
+    private final LambdaSerializer.ToLong<I> end;
     private final long slideMillis;
-    private transient @Nullable ValueState<Stage<I, O>> stages;
+    private transient @Nullable ValueState<WindowAggregator<I, O>> stages;
 
     /** With a function that gives the end of the first window of a record, in milliseconds. */
-    StageFunction(StageOperator.Maker<I, O> maker, Form.ToLong<I> end, long slideMillis) {
+    StageFunction(StageOperator.Maker<I, O> maker, LambdaSerializer.ToLong<I> end, long slideMillis) {
         this.maker = maker;
         this.end = end;
         this.slideMillis = slideMillis;
@@ -30,11 +30,12 @@ final class StageFunction<I, O> extends KeyedProcessFunction<Long, I, O> {
     @Override
     @SuppressWarnings({"unchecked", "rawtypes"}) // a class of a generic type
     public void open(OpenContext context) {
-        OwnType<Stage<I, O>> type = (OwnType) Form.chained(Stage.class);
+        CustomSerializerTypeInfo<WindowAggregator<I, O>> type =
+                (CustomSerializerTypeInfo) LambdaSerializer.chained(WindowAggregator.class);
         stages = getRuntimeContext().getState(new ValueStateDescriptor<>("stage", type));
     }
 
-    private ValueState<Stage<I, O>> state() {
+    private ValueState<WindowAggregator<I, O>> state() {
         var state = stages;
         if (state == null) {
             throw new IllegalStateException("not open");

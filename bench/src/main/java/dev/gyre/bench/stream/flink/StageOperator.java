@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.flink;
 
-import dev.gyre.bench.stream.nexmark.Stage;
+import dev.gyre.bench.stream.nexmark.WindowAggregator;
 import java.io.Serializable;
 import java.util.function.Supplier;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
@@ -17,17 +17,17 @@ final class StageOperator<I, O> extends AbstractStreamOperator<O> implements One
     private static final long serialVersionUID = 1;
 
     private final Maker<I, O> maker;
-    private transient @Nullable Stage<I, O> stage;
+    private transient @Nullable WindowAggregator<I, O> stage;
 
     /** Makes the windows of one task. */
     @FunctionalInterface
-    interface Maker<I, O> extends Supplier<Stage<I, O>>, Serializable {}
+    interface Maker<I, O> extends Supplier<WindowAggregator<I, O>>, Serializable {}
 
     StageOperator(Maker<I, O> maker) {
         this.maker = maker;
     }
 
-    private Stage<I, O> stage() {
+    private WindowAggregator<I, O> stage() {
         var opened = stage;
         if (opened == null) {
             opened = maker.get();

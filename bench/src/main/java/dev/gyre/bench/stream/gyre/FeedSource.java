@@ -2,8 +2,8 @@ package dev.gyre.bench.stream.gyre;
 
 import dev.gyre.bench.stream.Event;
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.Maker;
-import dev.gyre.bench.stream.Snapshots;
+import dev.gyre.bench.stream.FeedRecordFactory;
+import dev.gyre.bench.stream.SnapshotDurations;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
 final class FeedSource<T> implements Source<T> {
     private static final Polled LATER = Polled.later(Duration.ofNanos(50_000));
 
-    private final Maker<T> record;
+    private final FeedRecordFactory<T> record;
 
-    private FeedSource(Maker<T> record) {
+    private FeedSource(FeedRecordFactory<T> record) {
         this.record = record;
     }
 
@@ -33,7 +33,7 @@ final class FeedSource<T> implements Source<T> {
     }
 
     /** Makes a record of its number and its time. */
-    static <T> FeedSource<T> of(Maker<T> record) {
+    static <T> FeedSource<T> of(FeedRecordFactory<T> record) {
         return new FeedSource<>(record);
     }
 
@@ -53,7 +53,8 @@ final class FeedSource<T> implements Source<T> {
                 Feed.open(Integer.parseInt(name), position.map(at -> (Long) at).orElse(0L)), record);
     }
 
-    private record FeedPartition<T>(dev.gyre.bench.stream.Partition feed, Maker<T> record) implements Partition<T> {
+    private record FeedPartition<T>(dev.gyre.bench.stream.Partition feed, FeedRecordFactory<T> record)
+            implements Partition<T> {
         @Override
         public Polled poll(Output<T> out, int max) {
             int count = feed.available(max);
@@ -76,14 +77,14 @@ final class FeedSource<T> implements Source<T> {
         @Override
         public Object position() {
             if (Feed.workload().hasSnapshots()) {
-                Snapshots.began();
+                SnapshotDurations.began();
             }
             return feed.position();
         }
 
         @Override
         public void committed(Object position) {
-            Snapshots.completed();
+            SnapshotDurations.completed();
         }
     }
 }

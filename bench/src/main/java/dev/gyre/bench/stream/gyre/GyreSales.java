@@ -1,8 +1,8 @@
 package dev.gyre.bench.stream.gyre;
 
 import dev.gyre.bench.stream.Feed;
+import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.bench.stream.Sale;
-import dev.gyre.bench.stream.Tally;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.link.LinkSettings;
 import dev.gyre.net.NetClient;
@@ -40,7 +40,7 @@ public final class GyreSales {
 
     private static Job job() {
         Sink<Keyed<String, Long>> sink = context -> {
-            var tally = Tally.open();
+            var tally = OutputTally.open();
             return (entry, time) -> tally.sum(Sale.numberOf(entry.key()), entry.value());
         };
         return Job.named(

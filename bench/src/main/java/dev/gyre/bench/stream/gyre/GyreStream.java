@@ -2,7 +2,7 @@ package dev.gyre.bench.stream.gyre;
 
 import dev.gyre.bench.stream.Event;
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.Steps;
+import dev.gyre.bench.stream.MapFilterChain;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
 import dev.gyre.stream.Job;
@@ -102,11 +102,11 @@ public final class GyreStream implements StreamContender {
         return Job.named(
                 "stateless",
                 flow -> flow.source("feed", FeedSource.of(Feed::number))
-                        .map(Steps::shrink)
-                        .filter(Steps::isNoMultipleOf16)
-                        .map(Steps::scramble)
-                        .filter(Steps::isNoMultipleOf5)
-                        .map(Steps::fold)
+                        .map(MapFilterChain::shrink)
+                        .filter(MapFilterChain::isNoMultipleOf16)
+                        .map(MapFilterChain::scramble)
+                        .filter(MapFilterChain::isNoMultipleOf5)
+                        .map(MapFilterChain::fold)
                         .sink("tally", TallySink.ofNumbers()));
     }
 }

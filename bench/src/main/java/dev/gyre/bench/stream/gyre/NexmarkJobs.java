@@ -1,18 +1,18 @@
 package dev.gyre.bench.stream.gyre;
 
-import dev.gyre.bench.stream.Maker;
-import dev.gyre.bench.stream.Tally;
+import dev.gyre.bench.stream.FeedRecordFactory;
+import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.nexmark.Answer;
-import dev.gyre.bench.stream.nexmark.Asked;
 import dev.gyre.bench.stream.nexmark.Auction;
 import dev.gyre.bench.stream.nexmark.Bid;
-import dev.gyre.bench.stream.nexmark.Highest;
-import dev.gyre.bench.stream.nexmark.HighestBid;
+import dev.gyre.bench.stream.nexmark.HighestBidAccumulator;
 import dev.gyre.bench.stream.nexmark.MarketEvent;
 import dev.gyre.bench.stream.nexmark.NewSeller;
 import dev.gyre.bench.stream.nexmark.Person;
-import dev.gyre.bench.stream.nexmark.Query;
+import dev.gyre.bench.stream.nexmark.QueryFunctions;
+import dev.gyre.bench.stream.nexmark.QueryInputs;
+import dev.gyre.bench.stream.nexmark.WindowHighestBid;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.Stream;
 import dev.gyre.stream.api.Aggregate;
@@ -23,10 +23,10 @@ import java.time.Duration;
 
 /** The queries of Nexmark, as a user of the public API writes them who knows what costs. */
 final class NexmarkJobs {
-    private static final Duration SLIDE = Duration.ofMillis(Query.HOT_SLIDE_MILLIS);
+    private static final Duration SLIDE = Duration.ofMillis(QueryFunctions.HOT_SLIDE_MILLIS);
     private static final Windows.Aligned PANES = Windows.tumbling(SLIDE);
-    private static final Windows.Aligned HOT = Windows.sliding(Duration.ofMillis(Query.HOT_MILLIS), SLIDE);
-    private static final Windows.Aligned WINDOWS = Windows.tumbling(Duration.ofMillis(Query.WINDOW_MILLIS));
+    private static final Windows.Aligned HOT = Windows.sliding(Duration.ofMillis(QueryFunctions.HOT_MILLIS), SLIDE);
+    private static final Windows.Aligned WINDOWS = Windows.tumbling(Duration.ofMillis(QueryFunctions.WINDOW_MILLIS));
 
     /** In so many parts bids are summed up at first, so that all workers have some to do. A power of two, and no more than there are cached {@code Long}s. */
     private static final long PARTS = 64;
@@ -35,11 +35,13 @@ final class NexmarkJobs {
 
     static Job of(Workload query) {
         return switch (query) {
-            case Q0 -> Job.named("q0", flow -> asked(flow, Asked.ALL).sink("tally", tally()));
+            case Q0 -> Job.named("q0", flow -> asked(flow, QueryInputs.ALL).sink("tally", tally()));
             case Q1 ->
                 Job.named(
                         "q1",
-                        flow -> asked(flow, Asked.BIDS).map(Query::inEuros).sink("tally", tally()));
+                        flow -> asked(flow, QueryInputs.BIDS)
+                                .map(QueryFunctions::inEuros)
+                                .sink("tally", tally()));
             case Q2 -> Job.named("q2", NexmarkJobs::selection);
             case Q3 -> Job.named("q3", NexmarkJobs::localItems);
             case Q5 -> Job.named("q5", NexmarkJobs::hotItems);
@@ -51,12 +53,12 @@ final class NexmarkJobs {
 
     private static Sink<Answer> tally() {
         return context -> {
-            var tally = Tally.open();
+            var tally = OutputTally.open();
             return (answer, time) -> tally.answer(answer.checksum());
         };
     }
 
-    private static <T> Stream<T> asked(Job.Flow flow, Maker<T> what) {
+    private static <T> Stream<T> asked(Job.Flow flow, FeedRecordFactory<T> what) {
         return flow.source("market", FeedSource.of(what));
     }
 
@@ -67,13 +69,16 @@ final class NexmarkJobs {
     }
 
     private static void selection(Job.Flow flow) {
-        asked(flow, Asked.BIDS).filter(Query::isSelected).map(Query::selected).sink("tally", tally());
+        asked(flow, QueryInputs.BIDS)
+                .filter(QueryFunctions::isSelected)
+                .map(QueryFunctions::selected)
+                .sink("tally", tally());
     }
 
     private static void localItems(Job.Flow flow) {
-        asked(flow.types(LocalJoin.Known.class, MarketEvent.class), Asked.LOCAL)
-                .keyBy("person", Query::person)
-                .stateful("known", new LocalJoin())
+        asked(flow.types(SellerAuctionJoin.Known.class, MarketEvent.class), QueryInputs.LOCAL)
+                .keyBy("person", QueryFunctions::person)
+                .stateful("known", new SellerAuctionJoin())
                 .sink("tally", tally());
     }
 
@@ -82,7 +87,7 @@ final class NexmarkJobs {
      * second exchange.
      */
     private static void hotItems(Job.Flow flow) {
-        timed(asked(flow.types(Bid.class), Asked.BIDS))
+        timed(asked(flow.types(Bid.class), QueryInputs.BIDS))
                 .keyBy("part", bid -> bid.auction() & (PARTS - 1))
                 .window(PANES)
                 .aggregate("pane", AuctionCounts.ofBids())
@@ -99,14 +104,18 @@ final class NexmarkJobs {
 
     /** There is one key: of each worker the highest bid crosses the exchange, when the window is over. */
     private static void highestBid(Job.Flow flow) {
-        timed(asked(flow.types(Bid.class), Asked.BIDS))
+        timed(asked(flow.types(Bid.class), QueryInputs.BIDS))
                 .keyBy("all", bid -> "all")
                 .window(WINDOWS)
                 .aggregate(
                         "highest",
-                        Aggregate.of(HighestBid::ofNone, HighestBid::add, HighestBid::merge, HighestBid::bid))
+                        Aggregate.of(
+                                HighestBidAccumulator::ofNone,
+                                HighestBidAccumulator::add,
+                                HighestBidAccumulator::merge,
+                                HighestBidAccumulator::bid))
                 .values()
-                .map(window -> new Highest(window.end() / GyreStream.NANOS_PER_MILLI, window.value()))
+                .map(window -> new WindowHighestBid(window.end() / GyreStream.NANOS_PER_MILLI, window.value()))
                 .sink("tally", tally());
     }
 
@@ -126,9 +135,9 @@ final class NexmarkJobs {
 
     /** Windows keep all that comes, so no partition is further ahead than one of them. */
     private static void newSellers(Job.Flow flow) {
-        var events = asked(flow.types(Seller.class, Offer.class), Asked.NO_BIDS)
+        var events = asked(flow.types(Seller.class, Offer.class), QueryInputs.NO_BIDS)
                 .assignTimestamps(event -> event.millis() * GyreStream.NANOS_PER_MILLI)
-                .maxDrift(Duration.ofMillis(Query.WINDOW_MILLIS))
+                .maxDrift(Duration.ofMillis(QueryFunctions.WINDOW_MILLIS))
                 .inOrder();
         var persons = events.filter(event -> event instanceof Person).map(event -> new Seller((Person) event));
         var auctions = events.filter(event -> event instanceof Auction).map(event -> new Offer((Auction) event));

@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.gyre;
 
-import dev.gyre.bench.stream.Tally;
+import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.NumberSink;
 import dev.gyre.stream.api.Sink;
@@ -12,21 +12,21 @@ final class TallySink {
 
     static Sink<Keyed<Long, Long>> ofSums() {
         return context -> {
-            var tally = Tally.open();
+            var tally = OutputTally.open();
             return (entry, time) -> tally.sum(entry.key(), entry.value());
         };
     }
 
     static NumberSink ofNumberedSums() {
         return context -> {
-            var tally = Tally.open();
+            var tally = OutputTally.open();
             return (key, sum, time) -> tally.sum(key, sum);
         };
     }
 
     static Sink<Keyed<Long, WindowResult<Long>>> ofWindows() {
         return context -> {
-            var tally = Tally.open();
+            var tally = OutputTally.open();
             return (entry, time) -> tally.window(
                     entry.value().end() / GyreStream.NANOS_PER_MILLI,
                     entry.key(),
@@ -36,7 +36,7 @@ final class TallySink {
 
     static Sink<Long> ofNumbers() {
         return context -> {
-            var tally = Tally.open();
+            var tally = OutputTally.open();
             return (number, time) -> tally.number(number);
         };
     }

@@ -5,22 +5,22 @@ import com.hazelcast.jet.core.BroadcastKey;
 import com.hazelcast.jet.core.Watermark;
 import dev.gyre.bench.stream.Event;
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.Maker;
+import dev.gyre.bench.stream.FeedRecordFactory;
 import dev.gyre.bench.stream.Partition;
-import dev.gyre.bench.stream.Snapshots;
+import dev.gyre.bench.stream.SnapshotDurations;
 
 /** The feed as a source: a partition each. What an outbox refuses is made again. */
 final class FeedP extends AbstractProcessor {
     private static final int BATCH = 1_024;
 
     private final boolean emitsWatermarks;
-    private final Maker<?> maker;
+    private final FeedRecordFactory<?> maker;
     private int index;
     private Partition feed = Feed.open(0, 0);
     private long windowEnd;
 
     /** Makes one of what makes records, or none of some numbers: so Jet's own sources take a projection and a filter. It sends a watermark at the end of each window or leaves that to others. */
-    FeedP(boolean emitsWatermarks, Maker<?> maker) {
+    FeedP(boolean emitsWatermarks, FeedRecordFactory<?> maker) {
         this.emitsWatermarks = emitsWatermarks;
         this.maker = maker;
     }
@@ -69,13 +69,13 @@ final class FeedP extends AbstractProcessor {
 
     @Override
     public boolean saveToSnapshot() {
-        Snapshots.began();
+        SnapshotDurations.began();
         return tryEmitToSnapshot(BroadcastKey.broadcastKey(index), feed.position());
     }
 
     @Override
     public boolean snapshotCommitFinish(boolean success) {
-        Snapshots.completed();
+        SnapshotDurations.completed();
         return true;
     }
 

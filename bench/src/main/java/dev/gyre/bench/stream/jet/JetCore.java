@@ -14,7 +14,7 @@ import dev.gyre.bench.stream.Event;
 import dev.gyre.bench.stream.Feed;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
-import dev.gyre.bench.stream.jet.CountP.WindowedCount;
+import dev.gyre.bench.stream.jet.WindowPreCountP.WindowedCount;
 
 /** Jet by its core API. */
 public final class JetCore implements StreamContender {
@@ -97,7 +97,7 @@ public final class JetCore implements StreamContender {
     private static DAG windows() {
         var dag = new DAG();
         var feed = dag.newVertex("feed", () -> FeedP.ofEvents(true));
-        var counts = dag.newVertex("counts", CountP::new);
+        var counts = dag.newVertex("counts", WindowPreCountP::new);
         var windows = dag.newVertex("windows", WindowP::new);
         Partitioner<WindowedCount> byKey = (count, partitions) -> SumP.partition(count.key(), partitions);
         return dag.edge(between(feed, counts).isolated())
@@ -107,7 +107,7 @@ public final class JetCore implements StreamContender {
     private static DAG stateless() {
         var dag = new DAG();
         var feed = dag.newVertex("feed", FeedP::ofNumbers);
-        var steps = dag.newVertex("steps", StepsP::new);
+        var steps = dag.newVertex("steps", MapFilterChainP::new);
         return dag.edge(between(feed, steps).isolated());
     }
 }

@@ -11,8 +11,8 @@ import com.hazelcast.jet.core.Partitioner;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.nio.serialization.StreamSerializer;
+import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.bench.stream.Sale;
-import dev.gyre.bench.stream.Tally;
 import dev.gyre.bench.stream.Workload;
 import java.io.IOException;
 import java.util.HashMap;
@@ -52,7 +52,7 @@ public final class JetSales {
 
     private static final class Sum extends AbstractProcessor {
         private final Map<String, long[]> sums = new HashMap<>();
-        private final Tally tally = Tally.open();
+        private final OutputTally tally = OutputTally.open();
 
         @Override
         public void process(int ordinal, Inbox inbox) {

@@ -3,16 +3,16 @@ package dev.gyre.bench.stream.jet;
 import com.hazelcast.jet.core.AbstractProcessor;
 import com.hazelcast.jet.core.Inbox;
 import com.hazelcast.jet.core.Watermark;
-import dev.gyre.bench.stream.Tally;
+import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.bench.stream.nexmark.Answer;
-import dev.gyre.bench.stream.nexmark.Stage;
+import dev.gyre.bench.stream.nexmark.WindowAggregator;
 
 /** Windows whose results are the answers: it is the sink too. */
 final class LastStageP<I, O extends Answer> extends AbstractProcessor {
-    private final Stage<I, O> stage;
-    private final Tally tally = Tally.open();
+    private final WindowAggregator<I, O> stage;
+    private final OutputTally tally = OutputTally.open();
 
-    LastStageP(Stage<I, O> stage) {
+    LastStageP(WindowAggregator<I, O> stage) {
         this.stage = stage;
     }
 

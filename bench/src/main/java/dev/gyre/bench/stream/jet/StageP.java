@@ -5,16 +5,16 @@ import com.hazelcast.jet.Traversers;
 import com.hazelcast.jet.core.AbstractProcessor;
 import com.hazelcast.jet.core.Inbox;
 import com.hazelcast.jet.core.Watermark;
-import dev.gyre.bench.stream.nexmark.Stage;
+import dev.gyre.bench.stream.nexmark.WindowAggregator;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Windows of which something goes on to another vertex. */
 final class StageP<I, O> extends AbstractProcessor {
-    private final Stage<I, O> stage;
+    private final WindowAggregator<I, O> stage;
     private @Nullable Traverser<O> leaving;
 
-    StageP(Stage<I, O> stage) {
+    StageP(WindowAggregator<I, O> stage) {
         this.stage = stage;
     }
 

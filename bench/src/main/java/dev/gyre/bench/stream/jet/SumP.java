@@ -5,14 +5,14 @@ import com.hazelcast.jet.core.BroadcastKey;
 import com.hazelcast.jet.core.Inbox;
 import dev.gyre.bench.stream.Event;
 import dev.gyre.bench.stream.LongTable;
-import dev.gyre.bench.stream.Tally;
+import dev.gyre.bench.stream.OutputTally;
 import java.util.Arrays;
 import java.util.stream.LongStream;
 
 /** Sums keys in a table of numbers, and is the sink too: another vertex would be another queue. */
 final class SumP extends AbstractProcessor {
     private final LongTable sums = new LongTable();
-    private final Tally tally = Tally.open();
+    private final OutputTally tally = OutputTally.open();
     private int index;
     private int partitionCount;
     private int[] partitions = {};

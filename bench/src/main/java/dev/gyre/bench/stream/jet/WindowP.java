@@ -4,15 +4,15 @@ import com.hazelcast.jet.core.AbstractProcessor;
 import com.hazelcast.jet.core.Inbox;
 import com.hazelcast.jet.core.Watermark;
 import dev.gyre.bench.stream.LongTable;
-import dev.gyre.bench.stream.Tally;
-import dev.gyre.bench.stream.jet.CountP.WindowedCount;
+import dev.gyre.bench.stream.OutputTally;
+import dev.gyre.bench.stream.jet.WindowPreCountP.WindowedCount;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /** The second stage of windows: adds up what the first stages have counted, and is the sink too. */
 final class WindowP extends AbstractProcessor {
     private final TreeMap<Long, LongTable> windows = new TreeMap<>();
-    private final Tally tally = Tally.open();
+    private final OutputTally tally = OutputTally.open();
 
     @Override
     public void process(int ordinal, Inbox inbox) {

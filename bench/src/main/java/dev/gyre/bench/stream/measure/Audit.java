@@ -22,27 +22,28 @@ final class Audit implements Sink<Keyed<Long, Long>> {
     private final int[] places;
 
     private final long[] sums;
-    private final Gaps gaps = new Gaps();
+    private final OutputPauses gaps = new OutputPauses();
     private final LongAdder records = new LongAdder();
     private final ConcurrentLinkedQueue<String> problems = new ConcurrentLinkedQueue<>();
 
     Audit(int keys) {
         places = new int[keys];
-        int[] next = new int[Gaps.GROUPS + 1];
+        int[] next = new int[OutputPauses.GROUPS + 1];
         for (int key = 0; key < keys; key++) {
-            next[Gaps.group(key) + 1]++;
+            next[OutputPauses.group(key) + 1]++;
         }
         for (int group = 1; group < next.length; group++) {
-            next[group] =
-                    (next[group - 1] + next[group] + 2 * Gaps.LONGS_APART - 1) / Gaps.LONGS_APART * Gaps.LONGS_APART;
+            next[group] = (next[group - 1] + next[group] + 2 * OutputPauses.LONGS_APART - 1)
+                    / OutputPauses.LONGS_APART
+                    * OutputPauses.LONGS_APART;
         }
-        sums = new long[next[Gaps.GROUPS]];
+        sums = new long[next[OutputPauses.GROUPS]];
         for (int key = 0; key < keys; key++) {
-            places[key] = next[Gaps.group(key)]++;
+            places[key] = next[OutputPauses.group(key)]++;
         }
     }
 
-    Gaps gaps() {
+    OutputPauses gaps() {
         return gaps;
     }
 
@@ -77,14 +78,14 @@ final class Audit implements Sink<Keyed<Long, Long>> {
     private void check(int key, long sum) {
         int place = places[key];
         long rise = sum - sums[place];
-        if (Sums.records(rise) != 1 && problems.size() < PROBLEMS_MAX) {
+        if (KeyedSumJob.records(rise) != 1 && problems.size() < PROBLEMS_MAX) {
             problems.add("key " + key + " had " + told(sums[place]) + ", and came out with " + told(sum));
         }
         sums[place] = sum;
     }
 
     private static String told(long sum) {
-        return Sums.records(sum) + " records and the sum " + sum % Sums.RECORD;
+        return KeyedSumJob.records(sum) + " records and the sum " + sum % KeyedSumJob.RECORD;
     }
 
     /** How many keys have had a record. While no job runs, or roughly. */
@@ -97,7 +98,7 @@ final class Audit implements Sink<Keyed<Long, Long>> {
     }
 
     /** Ends a load and its job. What is wrong with the job, or with what has come out; empty if nothing is. */
-    List<String> end(Load load, LocalJob job) throws InterruptedException {
+    List<String> end(FullSpeedSource load, LocalJob job) throws InterruptedException {
         load.end();
         if (!job.await(PATIENCE)) {
             problems.add("the job is not at its end " + PATIENCE + " after its source");
@@ -108,7 +109,7 @@ final class Audit implements Sink<Keyed<Long, Long>> {
         for (int partition = 0; partition < Feed.PARTITIONS; partition++) {
             for (long position = 0; position < load.emitted(partition); position++) {
                 var reading = load.reading(Feed.sequence(partition, position));
-                expected[(int) reading.key()] += Sums.rise(reading);
+                expected[(int) reading.key()] += KeyedSumJob.rise(reading);
             }
         }
         firstDifference(expected).ifPresent(problems::add);

@@ -39,10 +39,10 @@ final class BigStateRun {
     }
 
     private boolean measure(int keys, int snapshots) throws InterruptedException {
-        var load = new Load(keys);
+        var load = new FullSpeedSource(keys);
         long longest = 0;
         long filled;
-        try (var job = LocalJob.start(Sums.job(load, audit), LocalJob.Settings.workers(WORKERS))) {
+        try (var job = LocalJob.start(KeyedSumJob.job(load, audit), LocalJob.Settings.workers(WORKERS))) {
             long deadline = System.nanoTime() + PATIENCE.toNanos();
             while (audit.records() < (long) FILLING * keys && System.nanoTime() < deadline) {
                 TimeUnit.MILLISECONDS.sleep(10);
@@ -80,7 +80,7 @@ final class BigStateRun {
         long records = audit.records() - before;
         TimeUnit.NANOSECONDS.sleep(STRETCH.toNanos()); // a gap that began is to end
         long group = 0;
-        for (int i = 0; i < Gaps.GROUPS; i++) {
+        for (int i = 0; i < OutputPauses.GROUPS; i++) {
             group = Math.max(group, busy.longest(i));
         }
         double busyOthers = others.processors();

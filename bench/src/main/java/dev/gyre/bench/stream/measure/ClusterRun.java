@@ -40,9 +40,9 @@ final class ClusterRun {
     private static final Duration WARM_UP = Duration.ofSeconds(25);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    private final Updates updates;
+    private final RateLimitedKeySource updates;
     private final AtomicLongArray shown;
-    private final Waits waits;
+    private final KeyUpdateLatencies waits;
     private final LocalHost host;
     private final LocalClient<JobControl> client;
     private final Optional<Path> snapshotFolder;
@@ -61,8 +61,8 @@ final class ClusterRun {
     private int leaders;
 
     private ClusterRun(int keys, int recordsASecond, boolean isInFolder, Path folder) {
-        this.waits = new Waits(keys);
-        this.updates = new Updates(keys, recordsASecond, waits);
+        this.waits = new KeyUpdateLatencies(keys);
+        this.updates = new RateLimitedKeySource(keys, recordsASecond, waits);
         this.shown = new AtomicLongArray(keys);
         this.snapshotFolder = isInFolder ? Optional.of(folder.resolve("snapshots")) : Optional.empty();
         this.host = LocalHost.of(

@@ -18,7 +18,7 @@ final class RescaleRun {
     private static final long LOOK_MILLIS = 5;
 
     private final Duration stretch;
-    private final Load load;
+    private final FullSpeedSource load;
     private final Audit audit;
     private final List<String> problems = new ArrayList<>();
 
@@ -50,7 +50,7 @@ final class RescaleRun {
     /** @param stretch how long the job runs for each rescale, and as long without one before it */
     RescaleRun(int keys, Duration stretch) {
         this.stretch = stretch;
-        this.load = new Load(keys);
+        this.load = new FullSpeedSource(keys);
         this.audit = new Audit(keys);
     }
 
@@ -58,7 +58,7 @@ final class RescaleRun {
     List<Row> run(int rescales, Duration warmUp, Consumer<Row> told) throws InterruptedException {
         var rows = new ArrayList<Row>();
         try (var job = LocalJob.start(
-                Sums.job(load, audit), LocalJob.Settings.workers(1).upTo(2))) {
+                KeyedSumJob.job(load, audit), LocalJob.Settings.workers(1).upTo(2))) {
             TimeUnit.NANOSECONDS.sleep(warmUp.toNanos());
             for (int i = 0; i < rescales && problems.isEmpty(); i++) {
                 rows.add(measure(job, 1 + i % 2, 2 - i % 2));
@@ -103,7 +103,7 @@ final class RescaleRun {
         long stayed = 0;
         long moved = 0;
         int movedGroups = 0;
-        for (int group = 0; group < Gaps.GROUPS; group++) {
+        for (int group = 0; group < OutputPauses.GROUPS; group++) {
             quietGroup = Math.max(quietGroup, quiet.longest(group));
             if (before[group] == after[group]) {
                 stayed = Math.max(stayed, busy.longest(group));
@@ -112,8 +112,8 @@ final class RescaleRun {
                 movedGroups++;
             }
         }
-        if (movedGroups != Gaps.GROUPS / 2) {
-            problems.add("from " + from + " to " + to + " workers " + movedGroups + " of " + Gaps.GROUPS
+        if (movedGroups != OutputPauses.GROUPS / 2) {
+            problems.add("from " + from + " to " + to + " workers " + movedGroups + " of " + OutputPauses.GROUPS
                     + " groups have moved, not half of them");
         }
         return new Row(
@@ -130,7 +130,7 @@ final class RescaleRun {
     }
 
     private int[] workers() {
-        int[] workers = new int[Gaps.GROUPS];
+        int[] workers = new int[OutputPauses.GROUPS];
         for (int group = 0; group < workers.length; group++) {
             workers[group] = audit.gaps().worker(group);
         }

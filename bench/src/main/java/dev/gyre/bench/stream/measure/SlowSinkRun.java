@@ -40,13 +40,13 @@ final class SlowSinkRun {
                 "%nA sink that takes %,.0f records a second; on their way %,d records at most, and %.1f MiB more heap than before the job%n",
                 recordsASecond, RECORDS_MAX, mebibytes(HEAP_MAX));
         System.out.printf("  %8s %14s %14s %22s%n", "seconds", "emitted", "on their way", "MiB after collection");
-        var load = new Load(KEYS);
+        var load = new FullSpeedSource(KEYS);
         var audit = new Audit(KEYS);
         var problems = new ArrayList<String>();
         var sink = new SlowSink(recordsASecond, audit);
         long heapBefore = Heap.afterCollection();
         long start = System.nanoTime();
-        try (var job = LocalJob.start(Sums.job(load, sink), LocalJob.Settings.workers(WORKERS))) {
+        try (var job = LocalJob.start(KeyedSumJob.job(load, sink), LocalJob.Settings.workers(WORKERS))) {
             for (long i = 0; i < Duration.ofMinutes(minutes).dividedBy(INTERVAL); i++) {
                 TimeUnit.NANOSECONDS.sleep(INTERVAL.toNanos());
                 long taken = sink.taken(); // first: so what is on its way is not told too low

@@ -60,7 +60,7 @@ public final class StreamIdle implements Callable<Integer> {
     private List<Integer> workSeconds = List.of();
 
     @Mixin
-    private JvmOptions jvm = new JvmOptions();
+    private JvmRelauncher jvm = new JvmRelauncher();
 
     /** Runs the command. */
     public static void main(String[] args) {

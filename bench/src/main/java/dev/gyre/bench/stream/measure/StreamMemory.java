@@ -38,7 +38,7 @@ public final class StreamMemory implements Callable<Integer> {
     private int snapshots;
 
     @Mixin
-    private JvmOptions jvm = new JvmOptions();
+    private JvmRelauncher jvm = new JvmRelauncher();
 
     /** Runs the command. */
     public static void main(String[] args) {

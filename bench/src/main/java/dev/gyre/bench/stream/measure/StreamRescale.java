@@ -52,7 +52,7 @@ public final class StreamRescale implements Callable<Integer> {
     private boolean isRehearsed;
 
     @Mixin
-    private JvmOptions jvm = new JvmOptions();
+    private JvmRelauncher jvm = new JvmRelauncher();
 
     /** Runs the command. */
     public static void main(String[] args) {

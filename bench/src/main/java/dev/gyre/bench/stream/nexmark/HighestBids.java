@@ -8,31 +8,31 @@ import java.util.function.Consumer;
  *
  * @param <I> bids, or what others found to be the highest of theirs
  */
-public final class HighestBids<I extends Answer> implements Stage<I, Highest> {
+public final class HighestBids<I extends Answer> implements WindowAggregator<I, WindowHighestBid> {
     private final TreeMap<Long, long[]> windows = new TreeMap<>();
-    private long[] latest = HighestBid.ofNone();
+    private long[] latest = HighestBidAccumulator.ofNone();
     private long latestEnd = Long.MIN_VALUE;
 
     @Override
     public void accept(I answer) {
         switch ((Answer) answer) {
             case Bid bid -> add(bid);
-            case Highest(long end, var bid) -> HighestBid.add(window(end), bid);
+            case WindowHighestBid(long end, var bid) -> HighestBidAccumulator.add(window(end), bid);
             default -> throw new IllegalArgumentException("neither a bid nor the highest one: " + answer);
         }
     }
 
     private void add(Bid bid) {
         long millis = bid.millis();
-        if (millis >= latestEnd || millis < latestEnd - Query.WINDOW_MILLIS) {
-            latestEnd = Query.end(millis, Query.WINDOW_MILLIS);
+        if (millis >= latestEnd || millis < latestEnd - QueryFunctions.WINDOW_MILLIS) {
+            latestEnd = QueryFunctions.end(millis, QueryFunctions.WINDOW_MILLIS);
             latest = window(latestEnd);
         }
-        HighestBid.add(latest, bid);
+        HighestBidAccumulator.add(latest, bid);
     }
 
     private long[] window(long end) {
-        return windows.computeIfAbsent(end, absent -> HighestBid.ofNone());
+        return windows.computeIfAbsent(end, absent -> HighestBidAccumulator.ofNone());
     }
 
     @Override
@@ -41,9 +41,9 @@ public final class HighestBids<I extends Answer> implements Stage<I, Highest> {
     }
 
     @Override
-    public void flush(long endMillis, Consumer<? super Highest> out) {
+    public void flush(long endMillis, Consumer<? super WindowHighestBid> out) {
         var over = windows.headMap(endMillis, true);
-        over.forEach((end, highest) -> out.accept(new Highest(end, HighestBid.bid(highest))));
+        over.forEach((end, highest) -> out.accept(new WindowHighestBid(end, HighestBidAccumulator.bid(highest))));
         over.clear();
         if (latestEnd <= endMillis) {
             latestEnd = Long.MIN_VALUE;

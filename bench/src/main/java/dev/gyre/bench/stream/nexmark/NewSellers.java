@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Query 8, for some of the persons: who registered in a window, and what they offered in it. */
-public final class NewSellers implements Stage<MarketEvent, NewSeller> {
+public final class NewSellers implements WindowAggregator<MarketEvent, NewSeller> {
     private final TreeMap<Long, Map<Long, Offers>> windows = new TreeMap<>();
 
     private static final class Offers {
@@ -27,8 +27,9 @@ public final class NewSellers implements Stage<MarketEvent, NewSeller> {
 
     @Override
     public void accept(MarketEvent event) {
-        var offers = windows.computeIfAbsent(Query.end(event.millis(), Query.WINDOW_MILLIS), end -> new HashMap<>())
-                .computeIfAbsent(Query.person(event), person -> new Offers());
+        var offers = windows.computeIfAbsent(
+                        QueryFunctions.end(event.millis(), QueryFunctions.WINDOW_MILLIS), end -> new HashMap<>())
+                .computeIfAbsent(QueryFunctions.person(event), person -> new Offers());
         switch (event) {
             case Person person -> offers.seller = person;
             case Auction auction -> offers.auctions.add(auction);

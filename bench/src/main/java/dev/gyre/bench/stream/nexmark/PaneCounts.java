@@ -4,7 +4,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The first half of query 5: bids for each auction in each pane. */
-public final class PaneCounts implements Stage<Bid, PaneCount> {
+public final class PaneCounts implements WindowAggregator<Bid, PaneCount> {
     private final TreeMap<Long, LongCounts> panes = new TreeMap<>();
     private LongCounts latest = new LongCounts();
     private long latestEnd = Long.MIN_VALUE;
@@ -12,8 +12,8 @@ public final class PaneCounts implements Stage<Bid, PaneCount> {
     @Override
     public void accept(Bid bid) {
         long millis = bid.millis();
-        if (millis >= latestEnd || millis < latestEnd - Query.HOT_SLIDE_MILLIS) {
-            latestEnd = Query.end(millis, Query.HOT_SLIDE_MILLIS);
+        if (millis >= latestEnd || millis < latestEnd - QueryFunctions.HOT_SLIDE_MILLIS) {
+            latestEnd = QueryFunctions.end(millis, QueryFunctions.HOT_SLIDE_MILLIS);
             latest = panes.computeIfAbsent(latestEnd, end -> new LongCounts());
         }
         latest.add(bid.auction(), 1);

@@ -1,7 +1,7 @@
 package dev.gyre.bench.stream.nexmark;
 
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.Result;
+import dev.gyre.bench.stream.OutputDigest;
 import dev.gyre.bench.stream.Workload;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,19 +33,19 @@ public final class PlainNexmark {
     }
 
     /** The result of a query after each partition has emitted so many events. */
-    public static Result of(Workload query, long[] emitted) {
+    public static OutputDigest of(Workload query, long[] emitted) {
         var plain = new PlainNexmark(query);
         long longest = Math.max(emitted[0], emitted[1]);
         for (long position = 0; position < longest; position++) {
             for (int partition = 0; partition < emitted.length; partition++) {
                 if (position < emitted[partition]) {
                     long millis = position / plain.recordsPerMilli;
-                    plain.take(Market.event(Feed.sequence(partition, position), millis));
+                    plain.take(NexmarkGenerator.event(Feed.sequence(partition, position), millis));
                 }
             }
         }
         plain.end();
-        return new Result(plain.records, plain.checksum);
+        return new OutputDigest(plain.records, plain.checksum);
     }
 
     private void show(Answer answer) {
@@ -68,17 +68,17 @@ public final class PlainNexmark {
 
     private void takeBid(Bid bid) {
         switch (query) {
-            case Q1 -> show(Query.inEuros(bid));
+            case Q1 -> show(QueryFunctions.inEuros(bid));
             case Q2 -> {
-                if (Query.isSelected(bid)) {
-                    show(new Selected(bid.auction(), bid.price()));
+                if (QueryFunctions.isSelected(bid)) {
+                    show(new SelectedBid(bid.auction(), bid.price()));
                 }
             }
             case Q5 -> count(bid);
             case Q7 -> {
                 if (bid.millis() >= windowEnd) {
                     end();
-                    windowEnd = Query.end(bid.millis(), Query.WINDOW_MILLIS);
+                    windowEnd = QueryFunctions.end(bid.millis(), QueryFunctions.WINDOW_MILLIS);
                 }
                 highest = Bid.highest(highest, bid);
             }
@@ -87,7 +87,7 @@ public final class PlainNexmark {
     }
 
     private void takeLocal(MarketEvent event) {
-        if (!Query.isLocal(event)) {
+        if (!QueryFunctions.isLocal(event)) {
             return;
         }
         keep(event);
@@ -110,7 +110,7 @@ public final class PlainNexmark {
     private void takeOffer(MarketEvent event) {
         if (event.millis() >= windowEnd) {
             end();
-            windowEnd = Query.end(event.millis(), Query.WINDOW_MILLIS);
+            windowEnd = QueryFunctions.end(event.millis(), QueryFunctions.WINDOW_MILLIS);
         }
         keep(event);
     }
@@ -127,8 +127,10 @@ public final class PlainNexmark {
 
     private void count(Bid bid) {
         closeHot(bid.millis());
-        long first = Query.end(bid.millis(), Query.HOT_SLIDE_MILLIS);
-        for (long end = first; end - Query.HOT_MILLIS <= bid.millis(); end += Query.HOT_SLIDE_MILLIS) {
+        long first = QueryFunctions.end(bid.millis(), QueryFunctions.HOT_SLIDE_MILLIS);
+        for (long end = first;
+                end - QueryFunctions.HOT_MILLIS <= bid.millis();
+                end += QueryFunctions.HOT_SLIDE_MILLIS) {
             bidsByWindow.computeIfAbsent(end, window -> new HashMap<>())
                     .computeIfAbsent(bid.auction(), auction -> new int[1])[0]++;
         }
@@ -155,7 +157,7 @@ public final class PlainNexmark {
             case Q5 -> closeHot(Long.MAX_VALUE);
             case Q7 -> {
                 if (highest.price() >= 0) {
-                    show(new Highest(windowEnd, highest));
+                    show(new WindowHighestBid(windowEnd, highest));
                     highest = NO_BID;
                 }
             }

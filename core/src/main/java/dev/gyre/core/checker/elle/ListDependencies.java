@@ -2,7 +2,7 @@ package dev.gyre.core.checker.elle;
 
 import dev.gyre.core.checker.elle.ListOp.Read;
 import dev.gyre.core.checker.elle.graph.DependencyGraph;
-import dev.gyre.core.checker.elle.graph.Register;
+import dev.gyre.core.checker.elle.graph.RegisterAccesses;
 import dev.gyre.core.checker.elle.graph.Relation;
 import dev.gyre.core.checker.elle.graph.Step;
 import java.util.ArrayList;
@@ -118,15 +118,15 @@ final class ListDependencies {
     }
 
     /** The appends that no read shows: in which order they came is open. */
-    List<Register> unseen() {
-        var registers = new ArrayList<Register>();
+    List<RegisterAccesses> unseen() {
+        var registers = new ArrayList<RegisterAccesses>();
         for (var ofKey : unseen) {
-            var last = new LinkedHashMap<Integer, Register.Write>();
+            var last = new LinkedHashMap<Integer, RegisterAccesses.Write>();
             for (int version : ofKey) {
                 int writer = versions.writer(version);
-                last.put(writer, new Register.Write(writer, version));
+                last.put(writer, new RegisterAccesses.Write(writer, version));
             }
-            registers.add(new Register(List.copyOf(last.values()), List.of()));
+            registers.add(new RegisterAccesses(List.copyOf(last.values()), List.of()));
         }
         return registers;
     }

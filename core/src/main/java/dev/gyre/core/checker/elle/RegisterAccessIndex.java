@@ -2,7 +2,7 @@ package dev.gyre.core.checker.elle;
 
 import dev.gyre.core.checker.elle.RegisterOp.Read;
 import dev.gyre.core.checker.elle.RegisterOp.Write;
-import dev.gyre.core.checker.elle.graph.Register;
+import dev.gyre.core.checker.elle.graph.RegisterAccesses;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -193,7 +193,7 @@ final class RegisterAccessIndex {
      * The writes and reads of each key by transactions that happened. One whose outcome is unknown did if somebody read
      * what it wrote; otherwise it explains nothing.
      */
-    List<Register> registers() {
+    List<RegisterAccesses> registers() {
         boolean[] happened = new boolean[transactions.size()];
         for (int t = 0; t < happened.length; t++) {
             happened[t] = transactions.happened(t);
@@ -203,8 +203,8 @@ final class RegisterAccessIndex {
                 happened[writer[version]] = true;
             }
         }
-        var writes = new ArrayList<List<Register.Write>>();
-        var reads = new ArrayList<List<Register.Read>>();
+        var writes = new ArrayList<List<RegisterAccesses.Write>>();
+        var reads = new ArrayList<List<RegisterAccesses.Read>>();
         for (int k = 0; k < keys.size(); k++) {
             writes.add(new ArrayList<>());
             reads.add(new ArrayList<>());
@@ -212,15 +212,16 @@ final class RegisterAccessIndex {
         for (int version = 0; version < size(); version++) {
             int by = writer[version];
             if (by >= 0 && last[version] && happened[by]) {
-                writes.get(key(version)).add(new Register.Write(by, version));
+                writes.get(key(version)).add(new RegisterAccesses.Write(by, version));
             }
             for (int reader : readers.get(version)) {
-                reads.get(key(version)).add(new Register.Read(reader, Math.max(by, Register.INITIAL), version));
+                reads.get(key(version))
+                        .add(new RegisterAccesses.Read(reader, Math.max(by, RegisterAccesses.INITIAL), version));
             }
         }
-        var registers = new ArrayList<Register>();
+        var registers = new ArrayList<RegisterAccesses>();
         for (int k = 0; k < keys.size(); k++) {
-            registers.add(new Register(writes.get(k), reads.get(k)));
+            registers.add(new RegisterAccesses(writes.get(k), reads.get(k)));
         }
         return registers;
     }

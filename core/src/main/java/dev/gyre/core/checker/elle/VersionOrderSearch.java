@@ -7,10 +7,10 @@ import dev.gyre.core.checker.elle.graph.CycleKind;
 import dev.gyre.core.checker.elle.graph.CycleKind.Order;
 import dev.gyre.core.checker.elle.graph.CycleKind.Shape;
 import dev.gyre.core.checker.elle.graph.DependencyGraph;
-import dev.gyre.core.checker.elle.graph.OrderSearch;
-import dev.gyre.core.checker.elle.graph.OrderSearch.Result;
-import dev.gyre.core.checker.elle.graph.Register;
+import dev.gyre.core.checker.elle.graph.RegisterAccesses;
 import dev.gyre.core.checker.elle.graph.Step;
+import dev.gyre.core.checker.elle.graph.TransactionOrderSearch;
+import dev.gyre.core.checker.elle.graph.TransactionOrderSearch.Result;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,7 +32,7 @@ final class VersionOrderSearch {
 
     private final DependencyGraph known;
     private final DependencyGraph inTime;
-    private final List<Register> registers;
+    private final List<RegisterAccesses> registers;
     private final Function<Step, String> explain;
 
     /**
@@ -43,7 +43,10 @@ final class VersionOrderSearch {
      * @param explain says why a step holds, or that it is assumed
      */
     VersionOrderSearch(
-            DependencyGraph known, DependencyGraph inTime, List<Register> registers, Function<Step, String> explain) {
+            DependencyGraph known,
+            DependencyGraph inTime,
+            List<RegisterAccesses> registers,
+            Function<Step, String> explain) {
         this.known = known;
         this.inTime = inTime;
         this.registers = registers;
@@ -55,10 +58,11 @@ final class VersionOrderSearch {
         for (var kind : ConsistencyModel.hardestCycles(models)) {
             var strict = new CycleKind(kind.shape(), Order.REALTIME);
             if (kind.order() != Order.REALTIME
-                    && OrderSearch.search(inTime, registers, strict, STEPS_IN_TIME_MAX) instanceof Result.Found) {
+                    && TransactionOrderSearch.search(inTime, registers, strict, STEPS_IN_TIME_MAX)
+                            instanceof Result.Found) {
                 continue;
             }
-            switch (OrderSearch.search(known, registers, kind, STEPS_MAX)) {
+            switch (TransactionOrderSearch.search(known, registers, kind, STEPS_MAX)) {
                 case Result.Found found -> {}
                 case Result.GaveUp gaveUp -> {
                     return Seen.UNDECIDED;
@@ -80,7 +84,7 @@ final class VersionOrderSearch {
                 var kind = new CycleKind(shape, order);
                 if (weaker
                         && !kind.equals(hardest)
-                        && OrderSearch.search(known, registers, kind, STEPS_WEAKER_MAX)
+                        && TransactionOrderSearch.search(known, registers, kind, STEPS_WEAKER_MAX)
                                 instanceof Result.Refuted first) {
                     findings.add(AnomalyType.of(kindOf(kind, first)), finding(first));
                     return;

@@ -1,0 +1,104 @@
+package dev.gyre.bench.kafka;
+
+import dev.gyre.bench.ChildJvm;
+import dev.gyre.kafka.KafkaSink;
+import dev.gyre.kafka.KafkaSource;
+import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.Stream;
+import dev.gyre.stream.api.Keyed;
+import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Properties;
+import java.util.concurrent.CountDownLatch;
+import org.apache.kafka.common.serialization.LongSerializer;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.Materialized;
+import org.apache.kafka.streams.kstream.Produced;
+import org.apache.kafka.streams.state.Stores;
+
+/** Programs that write the running count of each record's key, exactly once, on two threads, until they are killed. */
+public final class CountingJobs {
+    static final Duration COMMIT_EVERY = Duration.ofSeconds(1);
+
+    private CountingJobs() {}
+
+    enum Engine {
+        GYRE,
+        STREAMS,
+        FLINK
+    }
+
+    /** @param folder for what the engine keeps on a disk */
+    record Task(Engine engine, TopicNames topics, String folder) implements Serializable {}
+
+    /** Runs a task. */
+    public static void main(String[] args) {
+        ChildJvm.<Task>measure(
+                (task, results) -> {
+                    switch (task.engine) {
+                        case GYRE -> gyre(task.topics, Path.of(task.folder));
+                        case STREAMS -> streams(task.topics, task.folder);
+                        case FLINK -> FlinkCounter.run(task.topics, Path.of(task.folder));
+                    }
+                },
+                args);
+    }
+
+    /** Counts from topic to topic; returns the counts, for more sinks. */
+    static Stream<Keyed<String, Long>> count(Job.Flow flow, TopicNames topics) {
+        var counts = flow.source(
+                        "in",
+                        KafkaSource.topics(topics.servers(), topics.in())
+                                .records(record -> new String(record.key(), StandardCharsets.UTF_8)))
+                .keyBy("key", key -> key)
+                .fold("count", 0L, (count, key) -> count + 1)
+                .entries();
+        counts.sink(
+                "out",
+                KafkaSink.<String, Long>entries(
+                                topics.servers(), topics.out(), StringSerializer::new, LongSerializer::new)
+                        .property("batch.size", TopicNames.BATCH_BYTES)
+                        .property("linger.ms", TopicNames.LINGER_MILLIS));
+        return counts;
+    }
+
+    private static void gyre(TopicNames topics, Path folder) throws InterruptedException {
+        var settings = LocalJob.Settings.workers(TopicNames.PARTITIONS)
+                .snapshotEvery(COMMIT_EVERY)
+                .durableIn(folder);
+        try (var running = LocalJob.start(Job.named("count", flow -> count(flow, topics)), settings)) {
+            running.await();
+        }
+    }
+
+    /** State in memory, and no exchange, as the topic is keyed already. Its cache would leave counts out. */
+    private static void streams(TopicNames topics, String folder) throws InterruptedException {
+        var builder = new StreamsBuilder();
+        builder.stream(topics.in(), Consumed.with(Serdes.String(), Serdes.ByteArray()))
+                .groupByKey()
+                .count(Materialized.<String, Long>as(Stores.inMemoryKeyValueStore("count"))
+                        .withCachingDisabled())
+                .toStream()
+                .to(topics.out(), Produced.with(Serdes.String(), Serdes.Long()));
+        var settings = new Properties();
+        settings.setProperty("application.id", topics.out());
+        settings.setProperty("bootstrap.servers", topics.servers());
+        settings.setProperty("state.dir", folder);
+        settings.setProperty("processing.guarantee", "exactly_once_v2");
+        settings.setProperty("commit.interval.ms", Long.toString(COMMIT_EVERY.toMillis()));
+        settings.setProperty("num.stream.threads", Integer.toString(TopicNames.PARTITIONS));
+        settings.setProperty("batch.size", TopicNames.BATCH_BYTES);
+        settings.setProperty("linger.ms", TopicNames.LINGER_MILLIS);
+        try (var streams = new KafkaStreams(builder.build(), settings)) {
+            streams.start();
+            new CountDownLatch(1).await();
+        }
+    }
+}

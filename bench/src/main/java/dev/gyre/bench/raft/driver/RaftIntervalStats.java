@@ -1,0 +1,15 @@
+package dev.gyre.bench.raft.driver;
+
+import dev.gyre.bench.MeasuredInterval;
+
+/**
+ * What was measured in one window of time.
+ *
+ * @param rate operations committed a second
+ * @param p50Micros median of the time from submitting an operation to its completion
+ * @param p99Micros the 99th percentile of it
+ * @param failed operations that failed, or of which nobody knows
+ * @param others processors that other processes kept busy
+ */
+record RaftIntervalStats(double rate, double p50Micros, double p99Micros, long failed, double others)
+        implements MeasuredInterval {}

@@ -1,0 +1,21 @@
+package dev.gyre.bench.stream.jet;
+
+import com.hazelcast.jet.core.AbstractProcessor;
+import com.hazelcast.jet.core.Inbox;
+import dev.gyre.bench.stream.MapFilterChain;
+import dev.gyre.bench.stream.OutputTally;
+
+/** The five operators and the sink in one processor, fused by hand. */
+final class MapFilterChainP extends AbstractProcessor {
+    private final OutputTally tally = OutputTally.open();
+
+    @Override
+    public void process(int ordinal, Inbox inbox) {
+        for (var item = inbox.poll(); item != null; item = inbox.poll()) {
+            long number = MapFilterChain.all((Long) item);
+            if (number != MapFilterChain.DROPPED) {
+                tally.number(number);
+            }
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package dev.gyre.kafka;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * Records that belong to one snapshot, or to none, of one writer.
+ *
+ * @param ledger the {@link CommittedBatchLedger} that tells whether they are written; empty: nobody does, and they are written again after a crash
+ * @param number rises in a ledger, from 1 on
+ * @param topic where the ledger's mark is
+ * @param pieces see {@link PackedRecords}
+ */
+record SnapshotRecordBatch(String ledger, long number, String topic, long records, List<byte[]> pieces) {
+    private static final long FORMAT = 1;
+
+    long bytes() {
+        long sum = 0;
+        for (var piece : pieces) {
+            sum += piece.length;
+        }
+        return sum;
+    }
+
+    /** As a snapshot keeps them. */
+    static Object toState(Collection<SnapshotRecordBatch> batches) {
+        return batches.stream()
+                .map(one -> List.of(FORMAT, one.ledger, one.number, one.topic, one.records, one.pieces))
+                .toList();
+    }
+
+    /** What a snapshot has kept. */
+    static List<SnapshotRecordBatch> ofState(Object state) {
+        var all = new ArrayList<SnapshotRecordBatch>();
+        for (var one : state instanceof List<?> some ? some : List.of(state)) {
+            all.add(one(one));
+        }
+        return all;
+    }
+
+    private static SnapshotRecordBatch one(Object state) {
+        if (state instanceof List<?> parts
+                && parts.size() == 6
+                && parts.get(0) instanceof Long format
+                && format == FORMAT
+                && parts.get(1) instanceof String ledger
+                && parts.get(2) instanceof Long number
+                && parts.get(3) instanceof String topic
+                && parts.get(4) instanceof Long records
+                && parts.get(5) instanceof List<?> pieces
+                && pieces.stream().allMatch(byte[].class::isInstance)) {
+            return new SnapshotRecordBatch(
+                    ledger,
+                    number,
+                    topic,
+                    records,
+                    pieces.stream().map(byte[].class::cast).toList());
+        }
+        throw new IllegalArgumentException(
+                "the snapshot has what no KafkaSink of this version has prepared: give the sink another name, and drop the state of this one; or go on with the program that has written it");
+    }
+}

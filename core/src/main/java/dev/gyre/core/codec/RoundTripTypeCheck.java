@@ -1,0 +1,216 @@
+package dev.gyre.core.codec;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.GenericArrayType;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+
+/**
+ * Looks for components of records that would arrive as something else than was sent, or not at all, when the record goes over a wire or into a file. Hosts that pass payloads by reference
+ * would never show it, so all of them ask here before a node starts.
+ *
+ * <p>What has annotations of Jackson is taken to be right: its author has thought of JSON.
+ */
+final class RoundTripTypeCheck {
+    /** Names beside the components of a message. */
+    static final Set<String> OF_MESSAGES = Set.of(PayloadType.FIELD, "msg_id", "in_reply_to");
+
+    /** The name beside the components of a record that is a part of something else. */
+    static final Set<String> OF_PARTS = Set.of(PayloadType.FIELD);
+
+    /** Jackson knows these and all that are such. */
+    private static final List<Class<?>> DATA =
+            List.of(String.class, Number.class, Collection.class, Map.class, JsonNode.class);
+
+    private static final Set<Class<?>> PLAIN_KEYS = Set.of(String.class, Long.class, Integer.class);
+
+    private final Set<Class<?>> seen = new HashSet<>();
+    private Optional<String> bound = Optional.empty();
+
+    /**
+     * Refuses a record that cannot be carried, with the name of the component.
+     *
+     * @param taken names that no component may have
+     * @return what in it can be passed by reference alone, within a process, such as a callback; most often nothing
+     */
+    static Optional<String> check(Class<?> payload, Set<String> taken) {
+        var types = new RoundTripTypeCheck();
+        types.ofRecord(payload, taken);
+        return types.bound;
+    }
+
+    private void ofRecord(Class<?> type, Set<String> taken) {
+        if (!seen.add(type) || isCustom(type)) {
+            return;
+        }
+        for (var component : type.getRecordComponents()) {
+            if (taken.contains(nameOf(component))) {
+                throw refused(
+                        component,
+                        "stands in JSON under a name that is taken: each " + type.getSimpleName() + " has a \""
+                                + nameOf(component) + "\" of its own there. Rename the component");
+            }
+            if (!isCustom(component.getAccessor())) {
+                ofType(component.getGenericType(), component);
+            }
+        }
+    }
+
+    private static String nameOf(RecordComponent component) {
+        var annotation = component.getAccessor().getAnnotation(JsonProperty.class);
+        return annotation == null || annotation.value().isEmpty() ? component.getName() : annotation.value();
+    }
+
+    private void ofType(Type type, RecordComponent component) {
+        switch (type) {
+            case Class<?> array when array.isArray() -> ofType(array.getComponentType(), component);
+            case Class<?> record when record.isRecord() -> ofRecord(record, Set.of());
+            case Class<?> parts
+            when parts.isInterface() && parts.isSealed() && !isCustom(parts) -> ofSealed(parts, component);
+            case ParameterizedType generic -> {
+                var arguments = generic.getActualTypeArguments();
+                if (generic.getRawType() instanceof Class<?> map && Map.class.isAssignableFrom(map)) {
+                    ofKey(arguments[0], component);
+                }
+                ofType(generic.getRawType(), component);
+                for (var argument : arguments) {
+                    ofType(argument, component);
+                }
+            }
+            case GenericArrayType array -> ofType(array.getGenericComponentType(), component);
+            case Class<?> other
+            when bound.isEmpty() && isBoundToProcess(other) ->
+                bound = Optional.of("\"" + component.getName() + "\" of "
+                        + component.getDeclaringRecord().getName() + " is a " + other.getSimpleName()
+                        + ", of which JSON holds nothing that it could be made of again. Use a record, or a sealed"
+                        + " interface of records");
+            default -> {}
+        }
+    }
+
+    /** Whether it is a callback, a handle, or an object that shows no fields. */
+    private static boolean isBoundToProcess(Class<?> type) {
+        if (type.isPrimitive() || type.isEnum() || DATA.stream().anyMatch(data -> data.isAssignableFrom(type))) {
+            return false;
+        }
+        if (type.getName().startsWith("java.")) {
+            return type.isAnnotationPresent(FunctionalInterface.class) || Future.class.isAssignableFrom(type);
+        }
+        return !isCustom(type) && (Modifier.isAbstract(type.getModifiers()) || (hasState(type) && !showsState(type)));
+    }
+
+    private static boolean hasState(Class<?> type) {
+        return Arrays.stream(type.getDeclaredFields()).anyMatch(field -> !Modifier.isStatic(field.getModifiers()));
+    }
+
+    private static boolean showsState(Class<?> type) {
+        return !Json.MAPPER
+                .getSerializationConfig()
+                .introspect(Json.MAPPER.constructType(type))
+                .findProperties()
+                .isEmpty();
+    }
+
+    private void ofSealed(Class<?> parts, RecordComponent component) {
+        for (var part : parts.getPermittedSubclasses()) {
+            if (part.isSealed()) {
+                ofSealed(part, component);
+            } else if (part.isRecord()) {
+                ofRecord(part, OF_PARTS);
+            } else if (bound.isEmpty()) {
+                bound = Optional.of(
+                        text(component, "may be a " + part.getSimpleName() + ", which is no record. Make it one"));
+            }
+        }
+    }
+
+    private static void ofKey(Type key, RecordComponent component) {
+        if (key instanceof Class<?> type && !PLAIN_KEYS.contains(type) && !type.isEnum() && !isKey(type)) {
+            throw refused(
+                    component,
+                    "has keys of " + type.getSimpleName()
+                            + ", which cannot be read back: in JSON a key is a text. Use a list of records with key and"
+                            + " value, or keys that are texts, numbers, enums or dates");
+        }
+    }
+
+    private static boolean isKey(Class<?> type) {
+        if (isCustom(type)) {
+            return true;
+        }
+        var context = ((DefaultDeserializationContext) Json.MAPPER.getDeserializationContext())
+                .createDummyInstance(Json.MAPPER.getDeserializationConfig());
+        return isReadable(type, context) && !(type.isRecord() && isChangedAsKey(type));
+    }
+
+    private static boolean isReadable(Class<?> type, DeserializationContext context) {
+        try {
+            return context.findKeyDeserializer(Json.MAPPER.constructType(type), null) != null;
+        } catch (JsonMappingException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Jackson writes a key by its {@code toString}, and reads it by a constructor that takes a text. A record has such a constructor by chance, when it has one component; but unless somebody wrote
+     * a {@code toString} to match, it says {@code Name[value=a]}.
+     */
+    private static boolean isChangedAsKey(Class<?> type) {
+        try {
+            var constructor = type.getDeclaredConstructor(String.class);
+            constructor.setAccessible(true);
+            var probe = "a";
+            return constructor
+                    .newInstance(probe)
+                    .toString()
+                    .equals(type.getSimpleName() + "[" + type.getRecordComponents()[0].getName() + "=" + probe + "]");
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            return false; // it takes other texts, or is read in another way
+        }
+    }
+
+    private static boolean isCustom(Class<?> type) {
+        return Stream.of(
+                        Stream.of(type),
+                        Arrays.stream(type.getDeclaredMethods()),
+                        Arrays.stream(type.getDeclaredConstructors()))
+                .flatMap(elements -> elements)
+                .anyMatch(RoundTripTypeCheck::isCustom);
+    }
+
+    private static boolean isCustom(AnnotatedElement element) {
+        return Arrays.stream(element.getAnnotations())
+                .map(Annotation::annotationType)
+                .anyMatch(type -> type.isAnnotationPresent(JacksonAnnotation.class)
+                        && type != JsonTypeName.class
+                        && type != JsonProperty.class);
+    }
+
+    private static IllegalArgumentException refused(RecordComponent component, String why) {
+        return new IllegalArgumentException(text(component, why));
+    }
+
+    private static String text(RecordComponent component, String why) {
+        return "\"" + component.getName() + "\" of "
+                + component.getDeclaringRecord().getName() + " " + why;
+    }
+}

@@ -1,0 +1,96 @@
+package dev.gyre.maelstrom.analyze;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MappingIterator;
+import dev.gyre.maelstrom.edn.EdnException;
+import dev.gyre.maelstrom.edn.EdnJson;
+import dev.gyre.maelstrom.edn.EdnReader;
+import dev.gyre.maelstrom.edn.EdnValue;
+import dev.gyre.maelstrom.json.Json;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+
+/** The values of a file, one after another or as one array, in EDN or in JSON. */
+sealed interface EdnOrJsonFileReader {
+    /** How far to look for the first key, behind blanks. */
+    int LOOK_MAX = 1_000;
+
+    /** The next value; nothing at the end. */
+    Optional<EdnValue> next() throws IOException, EdnException;
+
+    /** The place of the value that was read last, for messages. */
+    String where();
+
+    /** Looks at the beginning of a text: in JSON the first key is a string, and in EDN a keyword. */
+    static EdnOrJsonFileReader of(Path file, BufferedReader in) throws IOException, EdnException {
+        in.mark(LOOK_MAX);
+        var beginning = new StringBuilder();
+        for (int i = 0; i < LOOK_MAX && beginning.length() < 3; i++) {
+            int c = in.read();
+            if (c < 0) {
+                break;
+            }
+            if (!Character.isWhitespace(c)) {
+                beginning.append((char) c);
+            }
+        }
+        in.reset();
+        String shown = beginning.toString();
+        if (shown.startsWith("{\"") || shown.equals("[{\"")) {
+            return new OfJson(file, Json.values(in));
+        }
+        var reader = new EdnReader(in);
+        reader.enter();
+        return new OfEdn(file, reader);
+    }
+
+    /** Values in EDN. */
+    record OfEdn(Path file, EdnReader reader) implements EdnOrJsonFileReader {
+        @Override
+        public Optional<EdnValue> next() throws IOException, EdnException {
+            return reader.next().map(value -> value instanceof EdnValue.Tagged(var tag, var tagged) ? tagged : value);
+        }
+
+        @Override
+        public String where() {
+            return file + ":" + reader.line() + ":" + reader.column();
+        }
+    }
+
+    /** Values in JSON. The keys of each become keywords. */
+    record OfJson(Path file, MappingIterator<JsonNode> values) implements EdnOrJsonFileReader {
+        @Override
+        public Optional<EdnValue> next() throws IOException, EdnException {
+            try {
+                return values.hasNextValue() ? Optional.of(keyed(values.nextValue())) : Optional.empty();
+            } catch (JsonProcessingException e) {
+                var at = e.getLocation();
+                throw new EdnException(
+                        "this is not JSON: " + e.getOriginalMessage(),
+                        at == null ? 1 : at.getLineNr(),
+                        at == null ? 1 : at.getColumnNr());
+            }
+        }
+
+        private static EdnValue keyed(JsonNode value) {
+            if (!value.isObject()) {
+                return EdnJson.edn(value);
+            }
+            var entries = new LinkedHashMap<EdnValue, EdnValue>();
+            value.properties()
+                    .forEach(entry -> entries.put(
+                            new EdnValue.Keyword(JepsenHistoryReader.word(entry.getKey())),
+                            EdnJson.edn(entry.getValue())));
+            return new EdnValue.MapOf(entries);
+        }
+
+        @Override
+        public String where() {
+            return file + ":" + values.getCurrentLocation().getLineNr();
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package dev.gyre.maelstrom.process;
+
+/** Random seeds for runs without {@code --seed}. */
+public final class DefaultSeedSource {
+    /** Small enough for people to read and type. */
+    private static final long SEED_MAX = 1_000_000_000L;
+
+    private DefaultSeedSource() {}
+
+    /** A random number from 0 to below a thousand million. */
+    public static long seed() {
+        long mixed = System.nanoTime() * 0x9E3779B97F4A7C15L
+                ^ ProcessHandle.current().pid() * 0xD1B54A32D192ED03L;
+        return Math.floorMod(mixed >>> 20, SEED_MAX);
+    }
+}

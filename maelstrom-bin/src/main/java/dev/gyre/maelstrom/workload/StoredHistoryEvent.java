@@ -1,0 +1,47 @@
+package dev.gyre.maelstrom.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+/**
+ * An invocation or a completion in a stored history.
+ *
+ * @param function the kind of operation
+ * @param value the request or the reply
+ * @param details fields that the workload has added
+ */
+public record StoredHistoryEvent(String function, JsonNode value, ObjectNode details) {
+    /** The value as an integer. */
+    long number() throws MalformedReply {
+        return number(value);
+    }
+
+    /** An integer in the value. */
+    long number(JsonNode part) throws MalformedReply {
+        if (!ReplySchema.Kind.INTEGER.accepts(part)) {
+            throw wrong("an integer of 64 bits");
+        }
+        return part.longValue();
+    }
+
+    /** The value as an array, of a size, or of any size when it is below 0; then {@code null} is an empty one. */
+    JsonNode array(int size) throws MalformedReply {
+        if (size < 0 && value.isNull()) {
+            return value;
+        }
+        if (!value.isArray() || (size >= 0 && value.size() != size)) {
+            throw wrong(size >= 0 ? "an array of " + size : "an array");
+        }
+        return value;
+    }
+
+    /** The exception for a value of the wrong shape. */
+    MalformedReply wrong(String expected) {
+        return new MalformedReply("the value of " + function + " is " + value + "; expected " + expected);
+    }
+
+    /** The exception for an unknown function. */
+    MalformedReply unknownFunction(String workload) {
+        return new MalformedReply(workload + " has no operation \"" + function + "\"");
+    }
+}
