@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.Outcome;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -87,6 +90,9 @@ class TlsTest {
     @Test
     void nodeWithAnotherNodesCertificateOrThatOfAStrangerOrNoneIsRefused() throws Exception {
         var seed = "n0=" + node.address();
+        var log = new ByteArrayOutputStream();
+        var err = System.err;
+        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         try (var thief = start(NetSettings.of("n2").withPeers(seed).securedBy(files("n1", AUTHORITY)));
                 var stranger = start(NetSettings.of("n1").withPeers(seed).securedBy(files("stranger", both())));
                 var plain = start(NetSettings.of("n3").withPeers(seed))) {
@@ -96,7 +102,16 @@ class TlsTest {
                         .isInstanceOf(Outcome.Unknown.class);
             }
             assertThat(node.status().peers()).isEmpty();
+        } finally {
+            System.setErr(err);
         }
+        var lines = log.toString(StandardCharsets.UTF_8).lines().toList();
+        assertThat(lines).noneMatch(line -> line.startsWith("\tat "));
+        assertThat(lines)
+                .filteredOn(line -> line.contains("n0 refuses a connection of "))
+                .anyMatch(line -> line.contains("it says that it is n2, and its certificate is for [n1"))
+                .anyMatch(line -> line.contains("it does not speak TLS"))
+                .anyMatch(line -> line.contains("TLS: ") || line.contains("it is n1, and has no certificate"));
     }
 
     @Test

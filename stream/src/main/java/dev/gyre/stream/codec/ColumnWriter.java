@@ -42,7 +42,7 @@ public final class ColumnWriter {
         }
         out.writeByte(bits == 0 ? 0 : 1);
         if (bits != 0) {
-            int at = out.claim(rows * Integer.BYTES);
+            int at = out.claim((long) rows * Integer.BYTES);
             ColumnEncoding.ints(out.array(), at, rows).put(column, 0, rows);
         }
     }

@@ -37,7 +37,7 @@ final class PackedLongs {
         int width = (Long.SIZE - Long.numberOfLeadingZeros(magnitudes >>> shift)) / Byte.SIZE + 1; // with the sign
         out.writeByte(width);
         out.writeByte(shift);
-        int at = out.claim(count * width);
+        int at = out.claim((long) count * width);
         byte[] bytes = out.array();
         int whole = wholeWords(bytes, at, count, width);
         for (int i = 0; i < whole; i++, at += width) {
