@@ -24,7 +24,7 @@ class PeerEventLoopTest {
         Service<Msg, String> service = (event, network) -> stepped.release();
         try (var node = NetNode.start(NetSettings.of("n0"), Msg.class, () -> service)) {
             for (int i = 0; i < 50_000; i++) {
-                long until = System.nanoTime() + i % 30 * 1000; // around the moment at which it falls asleep
+                long until = System.nanoTime() + i % 30 * 1000L; // around the moment at which it falls asleep
                 while (System.nanoTime() < until) {
                     Thread.onSpinWait();
                 }

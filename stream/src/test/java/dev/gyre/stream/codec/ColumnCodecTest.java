@@ -145,8 +145,8 @@ class ColumnCodecTest {
 
     @Test
     void recordOfAnotherVersionIsRefusedWithBothLayouts() {
-        record Positive(double number) {}
-        var bytes = write(Types.builtIn().with(Positive.class), column(ROWS, Positive::new));
+        record Fraction(double number) {}
+        var bytes = write(Types.builtIn().with("Positive", Fraction.class), column(ROWS, Fraction::new));
 
         assertThatThrownBy(() -> read(bytes, ROWS, 1))
                 .isInstanceOf(CodecException.class)
@@ -155,8 +155,8 @@ class ColumnCodecTest {
 
     @Test
     void constructorMayRefuse() {
-        record Positive(long number) {}
-        var bytes = write(Types.builtIn().with(Positive.class), column(ROWS, row -> new Positive(-row)));
+        record Unchecked(long number) {}
+        var bytes = write(Types.builtIn().with("Positive", Unchecked.class), column(ROWS, row -> new Unchecked(-row)));
 
         assertThatThrownBy(() -> read(bytes, ROWS, 1))
                 .isInstanceOf(CodecException.class)
