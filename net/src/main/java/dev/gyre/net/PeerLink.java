@@ -6,6 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
@@ -35,6 +36,9 @@ final class PeerLink extends SendQueue {
 
     /** The first requests of a node that starts; a service may make up ids, and then nobody ever calls. */
     private static final long AWAITED_MAX_BYTES = 256 << 10;
+
+    /** TLS encrypts so much before it writes. With Netty's 64 KiB, a large append would take several system calls. */
+    private static final WriteBufferWaterMark ENCRYPTED_AHEAD = new WriteBufferWaterMark(512 << 10, 1 << 20);
 
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
 
@@ -188,6 +192,7 @@ final class PeerLink extends SendQueue {
                 .channel(NioSocketChannel.class)
                 .option(ChannelOption.ALLOCATOR, AsyncChannelOps.BUFFERS)
                 .option(ChannelOption.TCP_NODELAY, true)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, ENCRYPTED_AHEAD)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
                 .handler(new OutboundPeerHandler(this, number, peer, setting))
                 .connect(host, port)

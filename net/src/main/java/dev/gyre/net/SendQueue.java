@@ -17,6 +17,9 @@ abstract class SendQueue {
 
     private static final int FIRST_BYTES = 1 << 10;
 
+    /** A batch is larger than {@link #BATCH_BYTES} by its last message, which may be a whole append. */
+    private static final int MAX_FIRST_BYTES = 1 << 20;
+
     private final long maxWaitingBytes;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
@@ -34,7 +37,7 @@ abstract class SendQueue {
     final ByteBuf batch() {
         var open = batch;
         if (open == null) {
-            open = AsyncChannelOps.BUFFERS.ioBuffer(Math.clamp(lastBytes, FIRST_BYTES, 2 * BATCH_BYTES));
+            open = AsyncChannelOps.BUFFERS.ioBuffer(Math.clamp(lastBytes, FIRST_BYTES, MAX_FIRST_BYTES));
             batch = open;
         }
         return open;
