@@ -68,6 +68,7 @@ final class LoadClient implements AutoCloseable {
 
     void setOutstanding(int operations) {
         outstanding = operations;
+        LockSupport.unpark(thread);
     }
 
     long submitted() {
@@ -103,10 +104,9 @@ final class LoadClient implements AutoCloseable {
         long sent = 0;
         long failedSeen = 0;
         while (!stopped) {
-            int most = outstanding;
-            long free = most - (sent - completed.get());
+            long free = outstanding - (sent - completed.get());
             if (free <= 0) {
-                await(sent - most);
+                awaitRoom(sent);
                 continue;
             }
             long failedNow = failed.sum();
@@ -121,10 +121,10 @@ final class LoadClient implements AutoCloseable {
         }
     }
 
-    /** Sleeps until more than some have completed. */
-    private void await(long thatMany) {
+    /** Sleeps until another operation may be submitted. */
+    private void awaitRoom(long sent) {
         waits = true;
-        while (completed.get() <= thatMany && !stopped) {
+        while (completed.get() <= sent - outstanding && !stopped) {
             LockSupport.park(this);
         }
         waits = false;

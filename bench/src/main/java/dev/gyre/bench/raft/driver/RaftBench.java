@@ -182,15 +182,12 @@ public final class RaftBench implements Callable<Integer> {
         table.startRow(cells.getFirst());
         var found = new LinkedHashMap<String, List<RaftOutcome>>();
         for (int round = 1; round <= runs; round++) {
-            for (var contender : contenders) {
-                var twins = contender.equals(GyreRaft.CONTENDER)
-                        ? BaselineCommit.withTwin(contender.name())
-                        : List.of(contender.name());
+            for (var twins : measuredTogether(contenders)) {
                 var jobs = twins.stream()
                         .map(name -> job(name, RaftJob.Kind.LOAD, cells, Timing.DEFAULT, scratch))
                         .toList();
                 var outcomes = transport == Transport.TCP
-                        ? List.of(launcher().runApart(jobs.getFirst()))
+                        ? launcher().runApart(jobs)
                         : launcher().runInTurn(jobs, round);
                 for (int i = 0; i < twins.size(); i++) {
                     var all = found.computeIfAbsent(twins.get(i), absent -> new ArrayList<>());
@@ -212,6 +209,23 @@ public final class RaftBench implements Callable<Integer> {
         return found.values().stream()
                 .flatMap(List::stream)
                 .allMatch(run -> run.fault().isEmpty());
+    }
+
+    /** Returns the names of contenders. Variants of ours take turns with it, window by window. */
+    private static List<List<String>> measuredTogether(List<RaftContender> contenders) {
+        boolean hasBoth = contenders.containsAll(List.of(GyreRaft.CONTENDER, GyreRaft.WITH_TLS));
+        List<List<String>> names = new ArrayList<>();
+        for (var contender : contenders) {
+            if (contender.equals(GyreRaft.CONTENDER)) {
+                names.add(
+                        hasBoth
+                                ? List.of(contender.name(), GyreRaft.WITH_TLS.name())
+                                : BaselineCommit.withTwin(contender.name()));
+            } else if (!hasBoth || !contender.equals(GyreRaft.WITH_TLS)) {
+                names.add(List.of(contender.name()));
+            }
+        }
+        return names;
     }
 
     private RaftOutcome ofLoad(List<RaftOutcome> allRuns, int load) {

@@ -2,6 +2,7 @@ package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.Scratch;
+import dev.gyre.bench.raft.Group;
 import dev.gyre.bench.raft.Placement;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +27,8 @@ record RaftLauncher(List<String> options, boolean countsForces, Path log) {
         var outcomes = jobs.stream().map(job -> new RaftOutcome()).toList();
         List<ChildJvm.Run> runs = new ArrayList<>();
         for (int i = 0; i < jobs.size(); i++) {
-            runs.add(new ChildJvm.Run(command(jobs.get(i), Placement.together()), outcomes.get(i)::add));
+            runs.add(new ChildJvm.Run(
+                    command(jobs.get(i), Placement.together(), LoadTurns.ALONE), outcomes.get(i)::add));
         }
         var codes = ChildJvm.inTurn(runs, round, jobs.getFirst().patience());
         for (int i = 0; i < jobs.size(); i++) {
@@ -35,30 +37,42 @@ record RaftLauncher(List<String> options, boolean countsForces, Path log) {
         return outcomes;
     }
 
-    /** Runs a job in a JVM for each replica. */
-    RaftOutcome runApart(RaftJob job) throws IOException, InterruptedException {
-        var outcome = new RaftOutcome();
-        var placement = Placement.together();
-        var replicas = placement.here().stream()
-                .<Callable<Integer>>map(replica ->
-                        () -> ChildJvm.run(command(job, placement.only(replica)), job.patience(), outcome::add))
-                .toList();
-        int code = 0;
+    /** Runs each job in a JVM for each replica; their loads take turns. */
+    List<RaftOutcome> runApart(List<RaftJob> jobs) throws IOException, InterruptedException {
+        var outcomes = jobs.stream().map(job -> new RaftOutcome()).toList();
+        var shared = Files.createDirectories(Path.of(jobs.getFirst().dir())).toString();
+        var patience = jobs.getFirst().patience().multipliedBy(jobs.size());
+        List<Callable<Integer>> replicas = new ArrayList<>();
+        for (int i = 0; i < jobs.size(); i++) {
+            var turns = new LoadTurns(shared, i, jobs.size());
+            var outcome = outcomes.get(i);
+            var placement = Placement.together();
+            for (int replica : placement.here()) {
+                var command = command(jobs.get(i), placement.only(replica), turns);
+                replicas.add(() -> ChildJvm.run(command, patience, outcome::add));
+            }
+        }
+        new LoadTurns(shared, 0, jobs.size()).giveTo(0);
+        var codes = new int[jobs.size()];
         try (var threads = Executors.newCachedThreadPool()) {
-            for (var ended : threads.invokeAll(replicas)) {
-                code = Math.max(code, ended.get());
+            var ended = threads.invokeAll(replicas);
+            for (int i = 0; i < ended.size(); i++) {
+                codes[i / Group.REPLICAS] =
+                        Math.max(codes[i / Group.REPLICAS], ended.get(i).get());
             }
         } catch (ExecutionException e) {
-            throw new IOException("a replica of " + job.contender() + " could not be run", e.getCause());
+            throw new IOException("a replica of " + jobs.getFirst().contender() + " could not be run", e.getCause());
         }
-        end(job, outcome, code);
-        return outcome;
+        for (int i = 0; i < jobs.size(); i++) {
+            end(jobs.get(i), outcomes.get(i), codes[i]);
+        }
+        return outcomes;
     }
 
-    private ProcessBuilder command(RaftJob job, Placement placement) throws IOException {
+    private ProcessBuilder command(RaftJob job, Placement placement, LoadTurns turns) throws IOException {
         Files.createDirectories(Path.of(job.dir()));
-        var command =
-                ChildJvm.command(job.contender(), options, RaftProcess.class, new RaftProcess.Task(job, placement));
+        var command = ChildJvm.command(
+                job.contender(), options, RaftProcess.class, new RaftProcess.Task(job, placement, turns));
         if (countsForces) {
             command.addAll(
                     0,

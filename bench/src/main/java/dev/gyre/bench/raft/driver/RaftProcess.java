@@ -21,11 +21,13 @@ public final class RaftProcess {
     private static final Duration AGREEMENT_PATIENCE = Duration.ofSeconds(30);
 
     private final RaftJob job;
+    private final LoadTurns turns;
     private final RaftContender contender;
     private final Consumer<Serializable> results;
 
-    private RaftProcess(RaftJob job, Consumer<Serializable> results) {
-        this.job = job;
+    private RaftProcess(Task task, Consumer<Serializable> results) {
+        this.job = task.job;
+        this.turns = task.turns;
         this.results = results;
         contender = RaftContenders.named(job.contender()).orElseThrow();
     }
@@ -43,11 +45,11 @@ public final class RaftProcess {
     record Ended(long submitted, boolean agrees, long behind, String found) implements Serializable {}
 
     /** A job, and which of its replicas are in this JVM. */
-    record Task(RaftJob job, Placement placement) implements Serializable {}
+    record Task(RaftJob job, Placement placement, LoadTurns turns) implements Serializable {}
 
     /** Runs one job. */
     public static void main(String[] args) {
-        ChildJvm.<Task>measure((task, results) -> new RaftProcess(task.job, results).run(task.placement), args);
+        ChildJvm.<Task>measure((task, results) -> new RaftProcess(task, results).run(task.placement), args);
     }
 
     private void run(Placement placement) throws Exception {
@@ -105,12 +107,16 @@ public final class RaftProcess {
 
     private void load(Group group, Supplier<List<AppliedDigest>> applied) throws InterruptedException {
         var cell = job.cell();
-        try (var load = new LoadClient(group, cell.payload(), cell.outstanding())) {
+        try (var load = new LoadClient(group, cell.payload(), 0)) {
             for (int number = 0; number < job.cells().size(); number++) {
-                load.setOutstanding(job.cells().get(number).outstanding());
-                ChildJvm.warmUp(job.warmUpOf(number), job.window(), results, load::measure);
+                int outstanding = job.cells().get(number).outstanding();
+                ChildJvm.warmUp(
+                        job.warmUpOf(number),
+                        job.window(),
+                        results,
+                        length -> turns.measure(load, outstanding, length));
                 for (int i = 0; i < job.times(); i++) {
-                    results.accept(load.measure(job.window()));
+                    results.accept(turns.measure(load, outstanding, job.window()));
                 }
             }
             boolean ended = load.stop(DRAIN_PATIENCE);

@@ -94,10 +94,10 @@ final class RaftTable {
             if (ours.name().equals(GyreRaft.WITH_TLS.name())
                     && results.getFirst().name().equals(RaftContenders.OURS)) {
                 out.printf(
-                        "  %s / %s = %.2f%n",
+                        "  %s / %s = %s%n",
                         ours.name(),
                         RaftContenders.OURS,
-                        ours.rate() / results.getFirst().rate());
+                        PairedRatio.of(ours.series(), results.getFirst().series()));
             }
             if (ours.name().equals(RaftContenders.OURS) && best.isPresent()) {
                 out.printf(

@@ -1,0 +1,55 @@
+package dev.gyre.bench.raft.driver;
+
+import java.io.IOException;
+import java.io.Serializable;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Lets groups that run at the same time be under load one after the other, so that all meet the same machine. They cannot
+ * be stopped meanwhile, as JVMs of whole groups are: the replicas would elect another leader. The turn is a file.
+ *
+ * @param dir shared by the groups
+ * @param me the number of this group
+ * @param groups how many there are; each takes the same number of turns
+ */
+record LoadTurns(String dir, int me, int groups) implements Serializable {
+    /** A group that has the machine to itself. */
+    static final LoadTurns ALONE = new LoadTurns("", 0, 1);
+
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    /** Until the load of this group flows, and that of the last one has drained. */
+    private static final Duration SETTLE = Duration.ofMillis(50);
+
+    /** Waits for the turn of this group, and measures a load in it. */
+    RaftIntervalStats measure(LoadClient load, int outstanding, Duration length) throws InterruptedException {
+        if (groups == 1) {
+            load.setOutstanding(outstanding);
+            return load.measure(length);
+        }
+        while (!fileOf(me).toFile().delete()) {
+            Thread.sleep(POLL);
+        }
+        load.setOutstanding(outstanding);
+        Thread.sleep(SETTLE);
+        var measured = load.measure(length);
+        load.setOutstanding(0);
+        giveTo((me + 1) % groups);
+        return measured;
+    }
+
+    void giveTo(int group) {
+        try {
+            Files.createFile(fileOf(group));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Path fileOf(int group) {
+        return Path.of(dir, "turn-" + group);
+    }
+}
