@@ -14,7 +14,6 @@ import java.util.List;
 
 /** What a channel carries, as bytes. */
 final class ItemCodec {
-    private static final byte BATCH = 1;
     private static final byte EPOCH = 2;
     private static final byte IDLE = 3;
     private static final byte BARRIER = 4;
@@ -22,7 +21,13 @@ final class ItemCodec {
     private static final byte SUSPEND = 6;
     private static final byte END = 7;
     private static final byte GOODBYE = 8;
-    private static final byte NUMBERS = 9;
+    private static final byte BATCH = 10;
+    private static final byte NUMBERS = 11;
+
+    // Release 1 lays records out in another way. A new layout needs new kinds, or its bytes could pass for other
+    // records.
+    private static final byte BATCH_OF_RELEASE_1 = 1;
+    private static final byte NUMBERS_OF_RELEASE_1 = 9;
 
     private final int groups;
     private final BatchCodec batches;
@@ -101,6 +106,9 @@ final class ItemCodec {
             case SUSPEND -> new Item.Suspend(in.readZigzag());
             case END -> new Item.End();
             case GOODBYE -> new Item.Goodbye();
+            case BATCH_OF_RELEASE_1, NUMBERS_OF_RELEASE_1 ->
+                throw in.malformed(
+                        "the sender runs an earlier release of Gyre: stop all nodes of the job, and start all with the same one");
             default -> throw in.malformed("no kind of items is " + kind);
         };
     }

@@ -303,8 +303,14 @@ class JobFrameCodecTest {
         assertThat(refusal(new byte[] {4, 2, 99, 1, 1})).contains("a stage is from 0 to ");
         assertThat(refusal(new byte[] {77, 2})).contains("no kind of frames is 77");
         assertThat(refusal(new byte[] {1, 2, 0, 77})).contains("no kind of items is 77");
-        assertThat(refusal(new byte[] {1, 2, 0, 1, 0, (byte) 0x81, 8}))
+        assertThat(refusal(new byte[] {1, 2, 0, 10, 0, (byte) 0x81, 8}))
                 .contains("the size of a batch is from 0 to 1024");
+    }
+
+    @Test
+    void recordsInTheLayoutOfRelease1AreRefused() {
+        assertThat(refusal(new byte[] {1, 2, 0, 1, 0, 1, 0, 0})).contains("the sender runs an earlier release");
+        assertThat(refusal(new byte[] {1, 2, 0, 9, 1, 0, 2, 4})).contains("the sender runs an earlier release");
     }
 
     private String refusal(byte[] bytes) {
