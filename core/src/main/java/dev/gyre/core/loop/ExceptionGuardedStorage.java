@@ -75,7 +75,7 @@ record ExceptionGuardedStorage(NodeLoop node, Storage host) implements Storage {
 
         @Override
         public <T> Promise<T> background(FileWork<T> work) {
-            return node.guarded(file.background(work));
+            return node.guarded(node.port.background(file, work));
         }
 
         @Override

@@ -1,7 +1,9 @@
 package dev.gyre.core.loop;
 
+import dev.gyre.core.FileWork;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
+import dev.gyre.core.StorageFile;
 import dev.gyre.core.codec.PayloadTypes;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -48,6 +50,11 @@ public interface HostPort {
      * @throws dev.gyre.core.StorageException when there is no disk, or it cannot be used
      */
     Storage storage();
+
+    /** Does a work on a file of {@link #storage}: see {@link StorageFile#background}. Hosts with threads do it on one of those. */
+    default <T> Promise<T> background(StorageFile file, FileWork<T> work) {
+        return file.background(work);
+    }
 
     /**
      * Does work that may block, while the node goes on. What its end sets off is to be run by {@link NodeLoop#perform}.

@@ -1,8 +1,11 @@
 package dev.gyre.core.host.realtime;
 
+import dev.gyre.core.FileWork;
 import dev.gyre.core.MemoryStorage;
+import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.StorageFile;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -10,14 +13,16 @@ import org.slf4j.LoggerFactory;
 
 /** The files of one life of a node, and the threads that wait for its disk so that the node need not. For the node's thread. */
 final class NodeFiles implements AutoCloseable {
+    /** So many works of a node go on at a time: one that is short, as to read a small state, need not wait for one that takes minutes. */
+    private static final int WORK_THREADS = 4;
+
     private static final Logger log = LoggerFactory.getLogger(NodeFiles.class);
 
     private final String nodeId;
     private final LazyStorage disk;
-    private final DiskThread syncer;
-    private final DiskThread worker;
+    private final BackgroundThreads syncer;
+    private final BackgroundThreads worker;
     private @Nullable Storage files;
-    private @Nullable Storage storage;
 
     /**
      * Files that nobody has asked for yet.
@@ -28,19 +33,21 @@ final class NodeFiles implements AutoCloseable {
     NodeFiles(String nodeId, String threads, LazyStorage disk, Consumer<Runnable> loop) {
         this.nodeId = nodeId;
         this.disk = disk;
-        this.syncer = new DiskThread(threads + "disk", 1, loop);
-        this.worker = new DiskThread(threads + "files", BackgroundStorage.THREADS, loop);
+        this.syncer = new BackgroundThreads(threads + "disk", 1, loop);
+        this.worker = new BackgroundThreads(threads + "files", WORK_THREADS, loop);
     }
 
     Storage storage() {
-        var opened = storage;
-        if (opened == null) {
-            var made = disk.open(syncer::submit, syncer::finished);
-            files = made;
-            opened = new BackgroundStorage(made, worker);
-            storage = opened;
+        if (files == null) {
+            files = disk.open(syncer::submit, syncer::finished);
         }
-        return opened;
+        return files;
+    }
+
+    /** See {@link StorageFile#background}. */
+    <T> Promise<T> background(StorageFile file, FileWork<T> work) {
+        var paced = new ThrottledFile(file, worker);
+        return worker.call(() -> paced.work(work), paced::taken);
     }
 
     /** Returns whether the node uses files, and they are not just in memory. */

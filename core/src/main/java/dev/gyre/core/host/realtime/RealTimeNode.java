@@ -1,8 +1,10 @@
 package dev.gyre.core.host.realtime;
 
+import dev.gyre.core.FileWork;
 import dev.gyre.core.Promise;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Storage;
+import dev.gyre.core.StorageFile;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.loop.HostPort;
 import dev.gyre.core.loop.NodeLoop;
@@ -289,6 +291,11 @@ public final class RealTimeNode implements AutoCloseable {
         @Override
         public Storage storage() {
             return files.storage();
+        }
+
+        @Override
+        public <T> Promise<T> background(StorageFile file, FileWork<T> work) {
+            return files.background(file, work);
         }
 
         @Override

@@ -24,11 +24,11 @@ final class ThrottledFile implements StorageFile {
     private static final long MAX_PAUSE_NANOS = 100_000_000;
 
     private final StorageFile file;
-    private final DiskThread worker;
+    private final BackgroundThreads worker;
     private boolean hasWritten;
     private long unforced;
 
-    ThrottledFile(StorageFile file, DiskThread worker) {
+    ThrottledFile(StorageFile file, BackgroundThreads worker) {
         this.file = file;
         this.worker = worker;
     }
