@@ -26,7 +26,7 @@ class LinkMutantsTest {
             SendWindow       ¦ retained.clear();                                             ¦
             SendWindow       ¦ return bytes <= channel.credit(isData) && bytes <= room;      ¦ return bytes <= channel.credit(isData);
             SendWindow       ¦ return bytes <= channel.credit(isData) && bytes <= room;      ¦ return bytes <= room;
-            OutChannel       ¦ dataLimit = Math.max(dataLimit, credit.dataBytes());          ¦ dataLimit += credit.dataBytes();
+            OutChannel       ¦ data.limit = Math.max(data.limit, credit.dataBytes());        ¦ data.limit += credit.dataBytes();
             RetransmitBuffer ¦ first() < before                                              ¦ first() <= before
             InLink           ¦ } else if (item.sequence() == next) {                         ¦ } else {
             InLink           ¦ Optional.ofNullable(early.remove(next))                       ¦ Optional.ofNullable(early.pollFirstEntry()).map(java.util.Map.Entry::getValue)

@@ -50,27 +50,15 @@ final class InChannel<P> {
                 return Optional.of("a barrier after " + barrier.dataBefore() + " items of data, of which " + dataCount
                         + " have come");
             }
-            case LinkFrame.Body.Barrier<P> barrier -> {
-                return receiveControl(item);
-            }
-            case LinkFrame.Body.Control<P> control -> {
-                return receiveControl(item);
+            default -> { // control, and barriers, which are on its credit
+                if (controlReceived + item.bytes() > limits().controlBytes()) {
+                    return Optional.of("control beyond its credit of " + limits().controlBytes() + " bytes");
+                }
+                controlReceived += item.bytes();
             }
         }
+        waiting += item.bytes(); // in memory until it is consumed
         return Optional.empty();
-    }
-
-    private Optional<String> receiveControl(LinkFrame.Item<P> item) {
-        if (controlReceived + item.bytes() > limits().controlBytes()) {
-            return Optional.of("control beyond its credit of " + limits().controlBytes() + " bytes");
-        }
-        controlReceived += item.bytes();
-        return Optional.empty();
-    }
-
-    /** Notes that an item is in memory until it is consumed. */
-    void hold(int bytes) {
-        waiting += bytes;
     }
 
     /** Of what is in memory, in the queue or with the consumer. */
@@ -78,14 +66,9 @@ final class InChannel<P> {
         return waiting;
     }
 
-    /** Gives back what an item held. */
+    /** Gives back what an item held, and lets as much more come. */
     void release(boolean isData, int bytes) {
         waiting -= bytes;
-        credit(isData, bytes);
-    }
-
-    /** Lets as much more come. */
-    void credit(boolean isData, int bytes) {
         if (isData) {
             dataConsumed += bytes;
         } else {

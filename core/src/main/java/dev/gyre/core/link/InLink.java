@@ -40,10 +40,8 @@ final class InLink<P> {
             refuse(connection, wrong.get());
             return;
         }
-        boolean isOld = connection.senderIncarnation() < senderIncarnation
-                || (connection.senderIncarnation() == senderIncarnation && connection.generation() < generation)
-                || connection.receiverIncarnation() > context.incarnation; // meant for a later life of this node
-        if (isOld) {
+        boolean isForLaterLife = connection.receiverIncarnation() > context.incarnation;
+        if (isOld(connection) || isForLaterLife) {
             return;
         }
         if (connection.senderIncarnation() > senderIncarnation) {
@@ -98,6 +96,11 @@ final class InLink<P> {
         return new Connection(senderIncarnation, context.incarnation, generation);
     }
 
+    private boolean isOld(Connection its) {
+        return its.senderIncarnation() < senderIncarnation
+                || (its.senderIncarnation() == senderIncarnation && its.generation() < generation);
+    }
+
     /** Whether a frame is of the connection that counts. The sender is told when none does; one that is over is fenced off in silence. */
     private boolean isCurrent(LinkFrame<P> frame, long now) {
         var its = frame.connection();
@@ -105,9 +108,7 @@ final class InLink<P> {
             heardNanos = now;
             return true;
         }
-        boolean isOld = its.senderIncarnation() < senderIncarnation
-                || (its.senderIncarnation() == senderIncarnation && its.generation() < generation);
-        if (!isOld) {
+        if (!isOld(its)) {
             context.send(peer, new LinkFrame.Refused<>(its, "no connection was opened here with Hello: " + its));
         }
         return false;

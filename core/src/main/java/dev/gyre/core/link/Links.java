@@ -129,17 +129,17 @@ public final class Links<P> {
      * @param channel at most {@link LinkSettings#MAX_NAME_BYTES} in UTF-8
      */
     public Sent trySend(String peer, String channel, Stamp stamp, P payload, long nowNanos) {
-        return outTo(peer, channel, nowNanos, link -> link.sendData(channel, stamp, payload, now));
+        return outTo(peer, channel, stamp, nowNanos, window -> window.addData(channel, stamp, payload));
     }
 
     /** Sends what must pass when data cannot, on credit of its own. It keeps its place among the data of its channel. */
     public Sent trySendControl(String peer, String channel, Stamp stamp, P payload, long nowNanos) {
-        return outTo(peer, channel, nowNanos, link -> link.sendControl(channel, stamp, payload, now));
+        return outTo(peer, channel, stamp, nowNanos, window -> window.addControl(channel, stamp, payload));
     }
 
     /** Sends a barrier, as {@link #trySendControl}. One that is not accepted is not sent: its epoch must be given up, or it be tried again. */
     public Sent trySendBarrier(String peer, String channel, Stamp stamp, long snapshot, long nowNanos) {
-        return outTo(peer, channel, nowNanos, link -> link.sendBarrier(channel, stamp, snapshot, now));
+        return outTo(peer, channel, stamp, nowNanos, window -> window.addBarrier(channel, stamp, snapshot));
     }
 
     /** Sends a barrier to several peers, whatever becomes of it at one of them; says what did, by peer. */
@@ -152,7 +152,7 @@ public final class Links<P> {
         return outcomes;
     }
 
-    private Sent outTo(String peer, String channel, long nowNanos, Function<OutLink<P>, Sent> act) {
+    private Sent outTo(String peer, String channel, Stamp stamp, long nowNanos, Function<SendWindow<P>, Sent> add) {
         checkName("channel", channel);
         now = nowNanos;
         var known = out.get(peer);
@@ -164,7 +164,7 @@ public final class Links<P> {
             known = new OutLink<>(context, peer);
             out.put(peer, known);
         }
-        return act.apply(known);
+        return known.send(channel, stamp, now, add);
     }
 
     private static void checkName(String what, String name) {

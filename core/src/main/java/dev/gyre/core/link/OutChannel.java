@@ -3,25 +3,28 @@ package dev.gyre.core.link;
 /** A channel at its sender: what it carries, and what it may still send. */
 final class OutChannel {
     final String name;
+    final Allowance data = new Allowance();
+    final Allowance control = new Allowance();
     /** The item that bears the schema on this connection; 0 while none does. */
     long schemaSequence;
 
     private String schema = "";
     private boolean hasSchema;
     private long dataCount;
-    private long dataSent;
-    private long controlSent;
-    private long dataLimit;
-    private long controlLimit;
-    /** What was refused for want of room, and whose owner is to be told when there is; 0 when there is none. */
-    private long dataWanted;
 
-    private long controlWanted;
+    /** What may be sent on one of the two credits of a channel. */
+    static final class Allowance {
+        private long sent;
+        private long limit;
+
+        /** What was refused for want of room, and whose owner is to be told when there is; 0 when there is none. */
+        long wanted;
+    }
 
     OutChannel(String name, LinkFrame.Sizes sizes) {
         this.name = name;
-        dataLimit = sizes.dataWindowBytes();
-        controlLimit = sizes.controlWindowBytes();
+        data.limit = sizes.dataWindowBytes();
+        control.limit = sizes.controlWindowBytes();
     }
 
     String schema() {
@@ -43,33 +46,23 @@ final class OutChannel {
 
     /** What may still be sent. */
     long credit(boolean isData) {
-        return isData ? dataLimit - dataSent : controlLimit - controlSent;
+        return allowance(isData).limit - allowance(isData).sent;
     }
 
     void sent(boolean isData, int bytes) {
+        allowance(isData).sent += bytes;
         if (isData) {
-            dataSent += bytes;
             dataCount++;
-        } else {
-            controlSent += bytes;
         }
     }
 
-    long wanted(boolean isData) {
-        return isData ? dataWanted : controlWanted;
-    }
-
-    void want(boolean isData, long bytes) {
-        if (isData) {
-            dataWanted = bytes;
-        } else {
-            controlWanted = bytes;
-        }
+    private Allowance allowance(boolean isData) {
+        return isData ? data : control;
     }
 
     /** Takes a credit: the highest counts, since they may come late or again. */
     void raise(LinkFrame.Credit credit) {
-        dataLimit = Math.max(dataLimit, credit.dataBytes());
-        controlLimit = Math.max(controlLimit, credit.controlBytes());
+        data.limit = Math.max(data.limit, credit.dataBytes());
+        control.limit = Math.max(control.limit, credit.controlBytes());
     }
 }

@@ -1,6 +1,7 @@
 package dev.gyre.core.link;
 
 import dev.gyre.core.link.PeerState.Sending;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,22 +43,20 @@ final class OutLink<P> {
         this.retained = outbox.retained();
     }
 
-    /** See {@link Links#trySend}. */
-    Sent sendData(String channel, Stamp stamp, P payload, long now) {
+    /** Sends what an action adds to the window, unless nothing with that stamp can be sent in that channel. */
+    Sent send(String channel, Stamp stamp, long now, Function<SendWindow<P>, Sent> add) {
         var obstacle = obstacle(channel, stamp, now);
-        return obstacle != null ? obstacle : sent(outbox.addData(channel, stamp, payload), now);
-    }
-
-    /** See {@link Links#trySendControl}. */
-    Sent sendControl(String channel, Stamp stamp, P payload, long now) {
-        var obstacle = obstacle(channel, stamp, now);
-        return obstacle != null ? obstacle : sent(outbox.addControl(channel, stamp, payload), now);
-    }
-
-    /** See {@link Links#trySendBarrier}. */
-    Sent sendBarrier(String channel, Stamp stamp, long snapshot, long now) {
-        var obstacle = obstacle(channel, stamp, now);
-        return obstacle != null ? obstacle : sent(outbox.addBarrier(channel, stamp, snapshot), now);
+        if (obstacle != null) {
+            return obstacle;
+        }
+        var outcome = add.apply(outbox);
+        if (state == Sending.UP && nextToSend < retained.next()) {
+            if (nextToSend == retained.first()) {
+                progress(now); // nothing was under way before
+            }
+            sendNew();
+        }
+        return outcome;
     }
 
     /** Why nothing can be sent, whatever it is; opens the link if it is not open. */
@@ -77,16 +76,6 @@ final class OutLink<P> {
             connect(address.get(), now);
         }
         return state != Sending.UP && connecting.isDown(now) ? new Sent.PeerDown(connecting.reason()) : null;
-    }
-
-    private Sent sent(Sent outcome, long now) {
-        if (state == Sending.UP && nextToSend < retained.next()) {
-            if (nextToSend == retained.first()) {
-                progress(now); // nothing was under way before
-            }
-            sendNew();
-        }
-        return outcome;
     }
 
     private Connection connection() {

@@ -51,7 +51,6 @@ final class ReceiveBuffer<P> {
         }
         channels.put(item.channel(), channel);
         highestEpoch = Math.max(highestEpoch, item.stamp().epoch());
-        channel.hold(item.bytes());
         var arrival = new Arrival<>(peer, incarnation, item.channel(), item.stamp(), item.bytes(), item.body());
         if (admits(channel, arrival)) {
             channel.queue.add(arrival);

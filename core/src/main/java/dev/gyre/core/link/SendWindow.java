@@ -73,14 +73,14 @@ final class SendWindow<P> {
         boolean isWhole = total <= Math.min(sizes.dataWindowBytes(), context.settings.maxRetainedBytes());
         long needed = isWhole || parts.isEmpty() ? total : cost(parts.get(0));
         if (!hasRoom(channel, needed, true)) {
-            channel.want(true, needed);
+            channel.data.wanted = needed;
             return new Sent.NoCredit();
         }
         channel.carry(schema);
         for (int i = 0; i < parts.size(); i++) {
             int bytes = cost(parts.get(i));
             if (!hasRoom(channel, bytes, true)) {
-                channel.want(true, bytes);
+                channel.data.wanted = bytes;
                 return new Sent.Partly(new ArrayList<>(parts.subList(i, parts.size())));
             }
             add(channel, stamp, bytes, new LinkFrame.Body.Data<>(parts.get(i)));
@@ -109,7 +109,7 @@ final class SendWindow<P> {
 
     private Sent addOnControl(OutChannel channel, Stamp stamp, int bytes, LinkFrame.Body<P> body) {
         if (!hasRoom(channel, bytes, false)) {
-            channel.want(false, bytes);
+            channel.control.wanted = bytes;
             return new Sent.NoCredit();
         }
         add(channel, stamp, bytes, body);
@@ -158,7 +158,7 @@ final class SendWindow<P> {
         retained.clear();
         refused = 0;
         var starved = channels.values().stream()
-                .filter(channel -> channel.wanted(true) > 0 || channel.wanted(false) > 0)
+                .filter(channel -> channel.data.wanted > 0 || channel.control.wanted > 0)
                 .map(channel -> channel.name)
                 .toList();
         channels.clear();
@@ -186,11 +186,11 @@ final class SendWindow<P> {
     /** Whoever was refused something is told when it would be accepted. */
     private void tellRoom() {
         for (var channel : channels.values()) {
-            boolean hasDataRoom = channel.wanted(true) > 0 && hasRoom(channel, channel.wanted(true), true);
-            boolean hasControlRoom = channel.wanted(false) > 0 && hasRoom(channel, channel.wanted(false), false);
+            boolean hasDataRoom = channel.data.wanted > 0 && hasRoom(channel, channel.data.wanted, true);
+            boolean hasControlRoom = channel.control.wanted > 0 && hasRoom(channel, channel.control.wanted, false);
             if (hasDataRoom || hasControlRoom) {
-                channel.want(true, hasDataRoom ? 0 : channel.wanted(true));
-                channel.want(false, hasControlRoom ? 0 : channel.wanted(false));
+                channel.data.wanted = hasDataRoom ? 0 : channel.data.wanted;
+                channel.control.wanted = hasControlRoom ? 0 : channel.control.wanted;
                 context.tell(new LinkEvent.CreditBack(peer, channel.name));
             }
         }
