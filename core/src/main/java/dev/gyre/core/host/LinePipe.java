@@ -2,6 +2,7 @@ package dev.gyre.core.host;
 
 import dev.gyre.core.host.realtime.InboxMemory;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -9,7 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
  * A pipe in memory for lines. Who writes never waits, so that two nodes that write to each other cannot wait for each other: what does not fit into memory is dropped. (The pipe
  * of the JDK makes them wait, and fails when the thread that wrote to it has ended.)
  */
-final class LinePipe {
+final class LinePipe extends InputStream {
     private static final byte[] END = {};
 
     /** What a line takes besides its text. */
@@ -17,6 +18,11 @@ final class LinePipe {
 
     private final LinkedBlockingQueue<byte[]> lines = new LinkedBlockingQueue<>();
     private final InboxMemory.Part room = InboxMemory.OF_PROCESS.part();
+
+    /** What is left of the line at hand. This and {@link #isEnded} are for the thread that reads. */
+    private ByteBuffer rest = ByteBuffer.allocate(0);
+
+    private boolean isEnded;
 
     /** Adds a line, if there is room; says whether there was. */
     boolean write(String line) {
@@ -29,48 +35,38 @@ final class LinePipe {
     }
 
     /** Nobody reads any more. */
-    void close() {
+    @Override
+    public void close() {
         room.close();
     }
 
-    /** The end that is read from. */
-    InputStream in() {
-        return new InputStream() {
-            private byte[] line = {};
-            private int at;
-            private boolean isEnded;
+    @Override
+    public int read() {
+        return awaitBytes() ? rest.get() & 0xff : -1;
+    }
 
-            @Override
-            public int read() {
-                var one = new byte[1];
-                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-            }
+    @Override
+    public int read(byte[] target, int from, int length) {
+        if (!awaitBytes()) {
+            return -1;
+        }
+        int count = Math.min(length, rest.remaining());
+        rest.get(target, from, count);
+        return count;
+    }
 
-            @Override
-            public int read(byte[] target, int from, int length) {
-                if (at == line.length && !isEnded) {
-                    next();
-                }
-                if (isEnded) {
-                    return -1;
-                }
-                int count = Math.min(length, line.length - at);
-                System.arraycopy(line, at, target, from, count);
-                at += count;
-                return count;
+    /** Returns false at the end. */
+    private boolean awaitBytes() {
+        if (!rest.hasRemaining() && !isEnded) {
+            try {
+                rest = ByteBuffer.wrap(lines.take());
+                isEnded = !rest.hasRemaining();
+                room.giveBack(isEnded ? 0 : LINE_BYTES + rest.remaining());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                isEnded = true;
             }
-
-            private void next() {
-                try {
-                    line = lines.take();
-                    room.giveBack(line.length == 0 ? 0 : LINE_BYTES + line.length);
-                    at = 0;
-                    isEnded = line.length == 0;
-                } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                    isEnded = true;
-                }
-            }
-        };
+        }
+        return !isEnded;
     }
 }

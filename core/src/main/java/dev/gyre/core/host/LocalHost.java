@@ -59,8 +59,7 @@ public final class LocalHost implements AutoCloseable {
 
     private final List<String> nodeIds;
     private final LocalSettings settings;
-    private final LocalRouter network;
-    private final LocalNode.Watcher watcher = new Watching();
+    final LocalRouter network;
     private final Map<String, LocalNode<?, ?>> running = new ConcurrentHashMap<>();
     /** With those that run no more but whose threads are at their last actions. */
     private final List<LocalNode<?, ?>> threads = new ArrayList<>();
@@ -110,7 +109,7 @@ public final class LocalHost implements AutoCloseable {
      * @throws IllegalStateException when a node of this id runs already, the service could not be made, or the host is closed
      */
     public <M, S> void start(String id, Class<M> payloads, ServiceFactory<M, S> factory, String... arguments) {
-        awaitReady(begin(id, PayloadTypes.of(payloads), factory, List.of(arguments)));
+        awaitReady(begin(id, new NodeProgram<>(PayloadTypes.of(payloads), factory, List.of(arguments))));
     }
 
     /** Starts a node whose service needs nothing of its context. */
@@ -123,10 +122,8 @@ public final class LocalHost implements AutoCloseable {
      * Starts all nodes of the cluster, with the same service. As {@link #start} for each, but they are made at the same time.
      */
     public <M, S> void startAll(Class<M> payloads, ServiceFactory<M, S> factory, String... arguments) {
-        var types = PayloadTypes.of(payloads);
-        var nodes = nodeIds.stream()
-                .map(id -> begin(id, types, factory, List.of(arguments)))
-                .toList();
+        var program = new NodeProgram<>(PayloadTypes.of(payloads), factory, List.of(arguments));
+        var nodes = nodeIds.stream().map(id -> begin(id, program)).toList();
         nodes.forEach(LocalHost::awaitReady);
     }
 
@@ -135,25 +132,23 @@ public final class LocalHost implements AutoCloseable {
         startAll(payloads, (ServiceFactory<M, S>) node -> factory.get(), arguments);
     }
 
-    private <M, S> LocalNode<M, S> begin(
-            String id, PayloadTypes<M> types, ServiceFactory<M, S> factory, List<String> arguments) {
+    private <M, S> LocalNode<M, S> begin(String id, NodeProgram<M, S> program) {
         if (!nodeIds.contains(id) && !id.startsWith("c")) {
             throw new IllegalArgumentException(id + " is neither one of " + nodeIds + " nor a client, like c1");
         }
-        return begin(new LocalNode.Identity(id, nodeIds, arguments, false), settings, types, factory);
+        return begin(id, false, program, settings);
     }
 
-    private <M, S> LocalNode<M, S> begin(
-            LocalNode.Identity identity, LocalSettings own, PayloadTypes<M> types, ServiceFactory<M, S> factory) {
+    private <M, S> LocalNode<M, S> begin(String id, boolean isClient, NodeProgram<M, S> program, LocalSettings own) {
         synchronized (lifecycle) {
             if (isClosed) {
-                throw new IllegalStateException("the host is closed: " + identity.id() + " cannot start");
+                throw new IllegalStateException("the host is closed: " + id + " cannot start");
             }
-            if (running.containsKey(identity.id())) {
-                throw new IllegalStateException(identity.id() + " runs already: stop or kill it first");
+            if (running.containsKey(id)) {
+                throw new IllegalStateException(id + " runs already: stop or kill it first");
             }
-            var node = new LocalNode<>(identity, new LocalNode.World(own, network, watcher), types, factory);
-            running.put(identity.id(), node);
+            var node = new LocalNode<>(id, isClient, program, own, this);
+            running.put(id, node);
             threads.removeIf(LocalNode::hasEnded);
             threads.add(node);
             node.begin();
@@ -181,8 +176,9 @@ public final class LocalHost implements AutoCloseable {
             network.complete(context.network());
             return (event, out) -> {}; // replies to calls do not come here, and nothing else is for a client
         };
-        var identity = new LocalNode.Identity("client-" + lastClient.incrementAndGet(), nodeIds, List.of(), true);
-        var node = begin(identity, settings.inboxOf(LocalClient.INBOX_MESSAGES), types, receiver);
+        var id = "client-" + lastClient.incrementAndGet();
+        var program = new NodeProgram<>(types, receiver, List.of());
+        var node = begin(id, true, program, settings.inboxOf(LocalClient.INBOX_MESSAGES));
         awaitReady(node);
         var client = new LocalClient<>(types, node, network.join(), () -> end(node, LocalNode::stop));
         clients.add(client);
@@ -301,32 +297,31 @@ public final class LocalHost implements AutoCloseable {
         }
     }
 
-    /** On the threads of the nodes. */
-    private final class Watching implements LocalNode.Watcher {
-        @Override
-        public void defect() {
-            defects.incrementAndGet();
-        }
+    // ---- on the threads of the nodes
 
-        @Override
-        public void ended(LocalNode<?, ?> node) {
-            running.remove(node.id(), node);
-        }
+    /** A step has thrown an exception that is no answer; the node goes on. */
+    void defect() {
+        defects.incrementAndGet();
+    }
 
-        @Override
-        public void failed(LocalNode<?, ?> node, Throwable cause) {
-            switch (cause) {
-                case InvariantViolation broken -> log.error("a broken invariant: {} stops", node.id(), broken);
-                case StorageException disk ->
-                    log.error("{} stops, for it cannot use its disk: {}", node.id(), disk.getMessage());
-                default -> log.error("{} has ended", node.id(), cause);
-            }
-            var failure = new NodeFailure(node.id(), cause);
-            boolean isKept = failures.offer(failure) && unseen.offer(failure);
-            if (!isKept) {
-                log.error("more than {} failures: this one is not kept", MAX_FAILURES);
-            }
-            onFailure.accept(failure);
+    /** The node has ended, for whatever reason, and its disk is closed. */
+    void ended(LocalNode<?, ?> node) {
+        running.remove(node.id(), node);
+    }
+
+    /** This is why: nobody wanted it to. Told after {@link #ended}. */
+    void failed(LocalNode<?, ?> node, Throwable cause) {
+        switch (cause) {
+            case InvariantViolation broken -> log.error("a broken invariant: {} stops", node.id(), broken);
+            case StorageException disk ->
+                log.error("{} stops, for it cannot use its disk: {}", node.id(), disk.getMessage());
+            default -> log.error("{} has ended", node.id(), cause);
         }
+        var failure = new NodeFailure(node.id(), cause);
+        boolean isKept = failures.offer(failure) && unseen.offer(failure);
+        if (!isKept) {
+            log.error("more than {} failures: this one is not kept", MAX_FAILURES);
+        }
+        onFailure.accept(failure);
     }
 }

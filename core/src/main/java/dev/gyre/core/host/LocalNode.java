@@ -1,12 +1,10 @@
 package dev.gyre.core.host;
 
 import dev.gyre.core.MemoryStorage;
-import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Storage;
-import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.codec.LocalMessage;
 import dev.gyre.core.host.realtime.Inbox;
 import dev.gyre.core.host.realtime.RealTimeNode;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -16,56 +14,35 @@ final class LocalNode<M, S> {
     /** What the names of all threads of a host begin with. */
     static final String THREAD_PREFIX = "gyre-local-";
 
-    /**
-     * Who a node is.
-     *
-     * @param isClient whether what cannot be delivered comes back to it as an error
-     */
-    record Identity(String id, List<String> nodeIds, List<String> arguments, boolean isClient) {}
-
-    /** What a node is in. */
-    record World(LocalSettings settings, LocalRouter network, Watcher watcher) {}
-
-    /** Is told what becomes of nodes, on their threads. */
-    interface Watcher {
-        /** A step has thrown an exception that is no answer; the node goes on. */
-        void defect();
-
-        /** The node has ended, for whatever reason, and its disk is closed. */
-        void ended(LocalNode<?, ?> node);
-
-        /** This is why: nobody wanted it to. Told after {@link #ended}. */
-        void failed(LocalNode<?, ?> node, Throwable cause);
-    }
-
-    private final Identity identity;
-    private final World world;
-    private final PayloadTypes<M> types;
-    private final ServiceFactory<M, S> factory;
+    private final String id;
+    private final NodeProgram<M, S> program;
+    private final LocalSettings settings;
+    private final LocalHost host;
     private final Inbox<LocalMessage> inbox;
     private final LocalTransport port;
     private final Thread thread;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
-    LocalNode(Identity identity, World world, PayloadTypes<M> types, ServiceFactory<M, S> factory) {
-        this.identity = identity;
-        this.world = world;
-        this.types = types;
-        this.factory = factory;
-        this.inbox = new Inbox<>(world.settings.inboxMessages(), LocalMessage::weight);
-        this.port = new LocalTransport(identity, world, inbox);
-        this.thread = new Thread(this::run, THREAD_PREFIX + identity.id);
+    /** @param isClient whether what cannot be delivered comes back to it as an error */
+    LocalNode(String id, boolean isClient, NodeProgram<M, S> program, LocalSettings settings, LocalHost host) {
+        this.id = id;
+        this.program = program;
+        this.settings = settings;
+        this.host = host;
+        this.inbox = new Inbox<>(settings.inboxMessages(), LocalMessage::weight);
+        this.port = new LocalTransport(id, isClient, settings, host, inbox);
+        this.thread = new Thread(this::run, THREAD_PREFIX + id);
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((dying, cause) -> fail(cause));
     }
 
     String id() {
-        return identity.id;
+        return id;
     }
 
     /** Begins the node's life. */
     void begin() {
-        world.network.connect(identity.id, inbox);
+        host.network.connect(id, inbox);
         thread.start();
     }
 
@@ -90,13 +67,13 @@ final class LocalNode<M, S> {
 
     /** Lets the node take what it has got, and end: the others do the same, so there is nobody to hand anything to. */
     void stopWithAll() {
-        world.network.disconnect(identity.id, inbox);
+        port.disconnect();
         inbox.complete();
     }
 
     /** Lets the node end after the step at hand, without a word. */
     void kill() {
-        world.network.disconnect(identity.id, inbox);
+        port.disconnect();
         inbox.kill();
     }
 
@@ -122,14 +99,10 @@ final class LocalNode<M, S> {
 
     private void run() {
         var setup = new RealTimeNode.Setup(
-                identity.id,
-                identity.nodeIds,
-                identity.arguments,
-                THREAD_PREFIX + identity.id + "-",
-                world.settings.spin());
+                id, host.nodeIds(), program.arguments(), THREAD_PREFIX + id + "-", settings.spin());
         try (var node = new RealTimeNode(setup, inbox, port, this::openFiles)) {
             try {
-                node.start(types, factory);
+                node.start(program.types(), program.factory());
                 ready.complete(null);
                 port.flush();
                 live(node);
@@ -138,7 +111,7 @@ final class LocalNode<M, S> {
             }
         } finally {
             port.disconnect();
-            world.watcher.ended(this);
+            host.ended(this);
         }
     }
 
@@ -155,11 +128,10 @@ final class LocalNode<M, S> {
     }
 
     private Storage openFiles(Consumer<Runnable> syncs, Consumer<Runnable> loop) {
-        var settings = world.settings;
         if (settings.folder().isEmpty()) {
-            return settings.keepsMemory() ? world.network.place(identity.id).memory : new MemoryStorage();
+            return settings.keepsMemory() ? host.network.place(id).memory : new MemoryStorage();
         }
-        var folder = settings.folder().get().resolve(Storage.checkName(identity.id));
+        var folder = settings.folder().get().resolve(Storage.checkName(id));
         return switch (settings.syncs()) {
             case INLINE -> new DirectoryStorage(folder, this::syncInline, Runnable::run);
             case THREAD -> new DirectoryStorage(folder, syncs, loop);
@@ -172,7 +144,7 @@ final class LocalNode<M, S> {
     }
 
     private void fail(Throwable cause) {
-        world.watcher.failed(this, cause);
+        host.failed(this, cause);
         ready.completeExceptionally(cause);
     }
 }

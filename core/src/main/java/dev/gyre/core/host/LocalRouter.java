@@ -3,6 +3,7 @@ package dev.gyre.core.host;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.MemoryStorage;
 import dev.gyre.core.codec.ErrorBody;
+import dev.gyre.core.codec.LocalMessage;
 import dev.gyre.core.host.realtime.Inbox;
 import java.util.List;
 import java.util.Map;

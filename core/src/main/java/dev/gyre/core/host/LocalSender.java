@@ -1,6 +1,8 @@
 package dev.gyre.core.host;
 
+import dev.gyre.core.codec.LocalMessage;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.host.realtime.PayloadWeight;
 import java.util.OptionalLong;
 
 /**
@@ -28,6 +30,7 @@ public final class LocalSender<M> {
      */
     public boolean send(String dest, M payload) {
         var type = types.of(payload).name();
-        return network.hand(new LocalMessage(id, dest, type, OptionalLong.empty(), OptionalLong.empty(), payload));
+        var noId = OptionalLong.empty();
+        return network.hand(new LocalMessage(id, dest, type, noId, noId, payload, PayloadWeight.drawn(payload)));
     }
 }

@@ -2,7 +2,6 @@ package dev.gyre.core.host;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.MemoryStorage;
-import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.LineDecoder;
@@ -32,19 +31,15 @@ final class StdioNode<M, S> {
     private static final Logger log = LoggerFactory.getLogger(StdioNode.class);
     private static final PayloadTypes<InitHandshake> HANDSHAKE = PayloadTypes.of(InitHandshake.class);
 
-    private final PayloadTypes<M> types;
-    private final ServiceFactory<M, S> factory;
-    private final List<String> arguments;
+    private final NodeProgram<M, S> program;
     private final Optional<Path> data;
     private final StdioInbox inbox;
     private final StdioTransport port;
     private final List<LineMessage> early = new ArrayList<>();
     private long earlyBytes;
 
-    StdioNode(StdioHost.Program<M, S> program, Optional<Path> data, StdioInbox inbox, StdioTransport port) {
-        this.types = program.types();
-        this.factory = program.factory();
-        this.arguments = program.arguments();
+    StdioNode(NodeProgram<M, S> program, Optional<Path> data, StdioInbox inbox, StdioTransport port) {
+        this.program = program;
         this.data = data;
         this.inbox = inbox;
         this.port = port;
@@ -108,7 +103,7 @@ final class StdioNode<M, S> {
 
     private int live(LineMessage message, InitHandshake.Init init, LineDecoder decoder) throws InterruptedException {
         port.begin(init.nodeId());
-        var setup = new RealTimeNode.Setup(init.nodeId(), init.nodeIds(), arguments, "gyre-", Duration.ZERO);
+        var setup = new RealTimeNode.Setup(init.nodeId(), init.nodeIds(), program.arguments(), "gyre-", Duration.ZERO);
         try (var node = new RealTimeNode(setup, inbox.door(), port, disk(init.nodeId()))) {
             if (!start(node, message)) {
                 return StdioHost.EXIT_FAILED;
@@ -125,7 +120,7 @@ final class StdioNode<M, S> {
     /** Makes the service; if that fails, whoever wanted the node is told. */
     private boolean start(RealTimeNode node, LineMessage init) {
         try {
-            node.start(types, factory);
+            node.start(program.types(), program.factory());
             return true;
         } catch (Exception e) {
             boolean isDisk = e instanceof StorageException;

@@ -77,7 +77,7 @@ public final class StreamCluster implements AutoCloseable {
     private void run(String id, LinePipe input, StdioHost<?, ?> host) {
         var end = new CompletableFuture<Integer>();
         ends.put(id, end);
-        var thread = new Thread(() -> end.complete(host.run(input.in(), new Carrier())), "gyre-" + id);
+        var thread = new Thread(() -> end.complete(host.run(input, new Carrier())), "gyre-" + id);
         thread.setDaemon(true);
         thread.start();
     }

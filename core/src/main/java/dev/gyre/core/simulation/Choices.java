@@ -3,6 +3,7 @@ package dev.gyre.core.simulation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * All that chance decided in a run, in the order in which it did: each choice is a 64-bit number that some stream gave. A run
@@ -86,14 +87,10 @@ public final class Choices {
     /** What one stream gave, in order. */
     long[] of(String stream) {
         int number = streams.indexOf(stream);
-        var found = new long[size];
-        int count = 0;
-        for (int i = 0; i < size; i++) {
-            if (drawnBy[i] == number) {
-                found[count++] = values[i];
-            }
-        }
-        return Arrays.copyOf(found, count);
+        return IntStream.range(0, size)
+                .filter(i -> drawnBy[i] == number)
+                .mapToLong(i -> values[i])
+                .toArray();
     }
 
     String name(int stream) {

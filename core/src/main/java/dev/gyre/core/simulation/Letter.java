@@ -2,6 +2,7 @@ package dev.gyre.core.simulation;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.LocalMessage;
 import java.util.OptionalLong;
 
 /**
@@ -38,6 +39,11 @@ public record Letter(String src, String dest, String type, OptionalLong msgId, O
         msgId.ifPresent(id -> body.put("msg_id", id));
         inReplyTo.ifPresent(id -> body.put("in_reply_to", id));
         return body.setAll((ObjectNode) Json.MAPPER.valueToTree(payload));
+    }
+
+    /** The letter as its receiver takes it. */
+    LocalMessage toMessage() {
+        return new LocalMessage(src, dest, type, msgId, inReplyTo, payload, 0);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ public final class RandomStreams {
             return fresh(purpose);
         }
         int stream = record.newStream(purpose);
-        var source = past == null ? fresh(purpose) : new Replay(past.of(record.name(stream)));
+        var source = past == null ? fresh(purpose) : replay(past.of(record.name(stream)));
         return (Drawn) () -> {
             long value = source.nextLong();
             record.add(stream, value);
@@ -71,17 +72,8 @@ public final class RandomStreams {
     @FunctionalInterface
     private interface Drawn extends RandomGenerator {}
 
-    private static final class Replay implements Drawn {
-        private final long[] values;
-        private int next;
-
-        Replay(long[] values) {
-            this.values = values;
-        }
-
-        @Override
-        public long nextLong() {
-            return next < values.length ? values[next++] : 0;
-        }
+    private static Drawn replay(long[] values) {
+        var rest = Arrays.stream(values).iterator();
+        return () -> rest.hasNext() ? rest.nextLong() : 0;
     }
 }

@@ -6,6 +6,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.ErrorBody;
+import dev.gyre.core.codec.LocalMessage;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
 import java.time.Duration;
@@ -66,11 +67,11 @@ public final class SimulatedClient<M> implements SimulatedNetwork.Endpoint {
                 letter.inReplyTo().isPresent() ? calls.remove(letter.inReplyTo().getAsLong()) : null;
         if (call != null) {
             call.timeout.cancel();
-            call.promise.complete(outcome(new SimulatedMessage(letter, id)));
+            call.promise.complete(outcome(letter.toMessage()));
         }
     }
 
-    private Outcome<M> outcome(SimulatedMessage reply) {
+    private Outcome<M> outcome(LocalMessage reply) {
         try {
             return reply.type().equals(ErrorBody.TYPE)
                     ? Outcome.of(reply.error().toError())

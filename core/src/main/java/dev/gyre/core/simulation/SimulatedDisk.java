@@ -7,6 +7,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageException.Kind;
+import dev.gyre.core.StorageFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -37,7 +39,6 @@ final class SimulatedDisk {
     private final List<NameChange> unsynced = new ArrayList<>();
     private SortedMap<String, SimulatedFile> seen = new TreeMap<>();
     private final SortedMap<String, SimulatedFile> durable = new TreeMap<>();
-    private long nameChanges;
     private long namesSettled;
     private double slowness = 1;
     private boolean isFull;
@@ -72,7 +73,7 @@ final class SimulatedDisk {
 
     /** The disk as one life of the node uses it. */
     Storage mount(Life life) {
-        return new SimulatedStorage(this, life);
+        return new Mount(life);
     }
 
     /** Makes syncs take longer by a factor; 1 is right. Those under way are as slow or as fast from now on. */
@@ -121,43 +122,64 @@ final class SimulatedDisk {
             case GAMBLE -> random.nextInt(unsynced.size() + 1);
         };
         unsynced.subList(0, kept).forEach(change -> change.applyTo(durable));
+        namesSettled += unsynced.size();
         unsynced.clear();
-        namesSettled = nameChanges;
         seen = new TreeMap<>(durable);
         underWay.forEach(sync -> sync.due.cancel());
         underWay.clear();
         durable.values().forEach(file -> file.crash(fate, random));
     }
 
-    List<String> list() {
-        return List.copyOf(seen.keySet());
+    /** The folder as one life of the node uses it. */
+    private final class Mount implements Storage {
+        private final Life life;
+
+        Mount(Life life) {
+            this.life = life;
+        }
+
+        @Override
+        public List<String> list() {
+            return List.copyOf(seen.keySet());
+        }
+
+        @Override
+        public StorageFile open(String name) {
+            var known = seen.get(Storage.checkName(name));
+            return new SimulatedStorageFile(SimulatedDisk.this, life, name, known != null ? known : create(name));
+        }
+
+        @Override
+        public void rename(String from, String to) {
+            existing(from);
+            Storage.checkName(to);
+            change(names -> {
+                var moved = names.remove(from);
+                if (moved != null) {
+                    names.put(to, moved);
+                }
+            });
+        }
+
+        @Override
+        public void delete(String name) {
+            existing(name);
+            change(names -> names.remove(name));
+        }
+
+        @Override
+        public Promise<Synced> sync() {
+            LongConsumer done = mark -> settleNames(mark, () -> true);
+            LongConsumer failed = mark -> settleNames(mark, random::nextBoolean);
+            return SimulatedDisk.this.sync("the folder", namesSettled + unsynced.size(), done, failed, life);
+        }
     }
 
-    SimulatedFile open(String name) {
-        var known = seen.get(Storage.checkName(name));
-        if (known != null) {
-            return known;
-        }
+    private SimulatedFile create(String name) {
         checkRoom(name, 0);
         var made = new SimulatedFile();
         change(names -> names.put(name, made));
         return made;
-    }
-
-    void rename(String from, String to) {
-        existing(from);
-        Storage.checkName(to);
-        change(names -> {
-            var moved = names.remove(from);
-            if (moved != null) {
-                names.put(to, moved);
-            }
-        });
-    }
-
-    void delete(String name) {
-        existing(name);
-        change(names -> names.remove(name));
     }
 
     private void existing(String name) {
@@ -169,7 +191,6 @@ final class SimulatedDisk {
     private void change(NameChange change) {
         change.applyTo(seen);
         unsynced.add(change);
-        nameChanges++;
     }
 
     /** Writes to a file; when there is no room, a part of what makes it grow. */
@@ -191,10 +212,6 @@ final class SimulatedDisk {
 
     Promise<Storage.Synced> sync(String name, SimulatedFile file, Life life) {
         return sync(name, file.mark(), file::settle, mark -> file.fail(mark, random), life);
-    }
-
-    Promise<Storage.Synced> syncNames(Life life) {
-        return sync("the folder", nameChanges, this::settleNames, this::failNames, life);
     }
 
     /** Work on a file: all of it happens at one moment, as late as a sync ends, and is synced then. A crash before that keeps, drops or tears each of its writes. */
@@ -250,17 +267,10 @@ final class SimulatedDisk {
                         + ": what was written since the last sync may be lost"));
     }
 
-    private void settleNames(long mark) {
-        while (namesSettled < mark) {
-            unsynced.removeFirst().applyTo(durable);
-            namesSettled++;
-        }
-    }
-
-    private void failNames(long mark) {
+    private void settleNames(long mark, BooleanSupplier isKept) {
         while (namesSettled < mark) {
             var change = unsynced.removeFirst();
-            if (random.nextBoolean()) {
+            if (isKept.getAsBoolean()) {
                 change.applyTo(durable);
             }
             namesSettled++;

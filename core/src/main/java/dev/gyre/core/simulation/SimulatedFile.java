@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -17,9 +18,7 @@ final class SimulatedFile {
     private Bytes seen = new Bytes(new byte[0]);
     private final Bytes durable = new Bytes(new byte[0]);
     private final Deque<Change> unsynced = new ArrayDeque<>();
-    /** How many changes there ever were. */
-    private long changes;
-    /** How many of them were settled: made durable, or lost for good. */
+    /** How many changes were settled: made durable, or lost for good. */
     private long settled;
 
     /** A change of the contents. */
@@ -36,7 +35,6 @@ final class SimulatedFile {
     void write(long position, byte[] bytes) {
         seen.write(position, bytes, 0, bytes.length);
         unsynced.add(new Change.Write(position, new Bytes(bytes)));
-        changes++;
     }
 
     int read(long position, byte[] into) {
@@ -48,40 +46,36 @@ final class SimulatedFile {
     void truncate(long size) {
         seen.truncate(size);
         unsynced.add(new Change.Truncate(size));
-        changes++;
     }
 
     /** A mark for {@link #settle}: all changes so far. */
     long mark() {
-        return changes;
+        return settled + unsynced.size();
     }
 
     /** Makes all changes up to a mark durable. */
     void settle(long mark) {
+        settle(mark, this::keep);
+    }
+
+    private void settle(long mark, Consumer<Change> fate) {
         while (settled < mark) {
-            keep(unsynced.remove());
+            fate.accept(unsynced.remove());
             settled++;
         }
     }
 
     /** A sync of all changes up to a mark fails: each of them is on the platter or not, and no later sync will tell. */
     void fail(long mark, RandomGenerator random) {
-        while (settled < mark) {
-            gamble(unsynced.remove(), random);
-            settled++;
-        }
+        settle(mark, change -> gamble(change, random));
     }
 
     /** The power goes: the changes that no sync covered are kept, dropped or torn, and the cache is gone. */
     void crash(Fate fate, RandomGenerator random) {
-        while (!unsynced.isEmpty()) {
-            var change = unsynced.remove();
-            settled++;
-            switch (fate) {
-                case KEEP -> keep(change);
-                case DROP -> {}
-                case GAMBLE -> gamble(change, random);
-            }
+        switch (fate) {
+            case KEEP -> settle(mark());
+            case DROP -> settle(mark(), change -> {});
+            case GAMBLE -> fail(mark(), random);
         }
         seen = durable.copy();
     }
@@ -128,12 +122,12 @@ final class SimulatedFile {
     }
 
     /**
-     * Flips a bit of what is durable, and of what is seen; says whether there was one to flip. Zeros that were written ahead are passed over, as long as there is anything
+     * Flips a bit of what is durable, and of what is seen. Zeros that were written ahead are passed over, as long as there is anything
      * else: in a large file there is little but these.
      */
-    boolean corrupt(double where, int bit) {
+    void corrupt(double where, int bit) {
         if (durable.size == 0) {
-            return false;
+            return;
         }
         int from = (int) Math.min(durable.size - 1, (long) (where * durable.size));
         int offset = from;
@@ -144,7 +138,6 @@ final class SimulatedFile {
         if (offset < seen.size) {
             seen.array[offset] ^= (byte) (1 << bit);
         }
-        return true;
     }
 
     /** Bytes that grow. What is written beyond the end leaves zeros before it, as file systems do. */

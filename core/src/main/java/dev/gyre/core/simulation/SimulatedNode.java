@@ -182,7 +182,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         if (isPaused) {
             waiting.add(() -> receive(letter));
         } else {
-            current.advance(() -> current.loop.receive(new SimulatedMessage(letter, identity.id)));
+            current.advance(() -> current.loop.receive(letter.toMessage()));
         }
     }
 
@@ -262,7 +262,35 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
                 chance = streams.fork("work of " + identity.id + " life " + lives);
                 workRandom = chance;
             }
-            return new Work<>(this, work, chance).begin();
+            return begin(work, chance);
+        }
+
+        /** Work that blocks: done at some moment, and heard of later. A crash between the two loses the outcome, one before them the work. */
+        private <T> Promise<T> begin(Callable<T> work, RandomGenerator chance) {
+            var promise = new Promise<T>();
+            afterWorkDelay(chance, () -> {
+                boolean isLost = chance.nextDouble() < workLoss;
+                var outcome = isLost ? lost(work, chance) : Outcome.attempt(work);
+                afterWorkDelay(chance, () -> run(() -> promise.complete(outcome)));
+            });
+            return promise;
+        }
+
+        private void afterWorkDelay(RandomGenerator chance, Runnable action) {
+            timeline.after(WORK.sampleNanos(chance), () -> {
+                if (!isOver) {
+                    action.run();
+                }
+            });
+        }
+
+        /** Done or not: whoever asked cannot know. */
+        private <T> Outcome<T> lost(Callable<T> work, RandomGenerator chance) {
+            if (chance.nextBoolean()) {
+                var unused = Outcome.attempt(work);
+            }
+            return new Outcome.Unknown<>(
+                    new RpcError(ErrorCode.TIMEOUT, "the work of " + identity.id + " was not answered in time"));
         }
 
         @Override
@@ -293,47 +321,6 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         @Override
         public void failed(Throwable failure) {
             watcher.failed(identity.id, failure);
-        }
-    }
-
-    /** Work that blocks: done at some moment, and heard of later. A crash between the two loses the outcome, one before them the work. */
-    private final class Work<T> {
-        private final Life asker;
-        private final Callable<T> work;
-        private final RandomGenerator chance;
-        private final Promise<T> promise = new Promise<>();
-
-        Work(Life asker, Callable<T> work, RandomGenerator chance) {
-            this.asker = asker;
-            this.work = work;
-            this.chance = chance;
-        }
-
-        Promise<T> begin() {
-            timeline.after(WORK.sampleNanos(chance), this::perform);
-            return promise;
-        }
-
-        private void perform() {
-            if (asker.isOver) {
-                return;
-            }
-            boolean isLost = chance.nextDouble() < workLoss;
-            var outcome = isLost ? lost() : Outcome.attempt(work);
-            timeline.after(WORK.sampleNanos(chance), () -> {
-                if (!asker.isOver) {
-                    asker.run(() -> promise.complete(outcome));
-                }
-            });
-        }
-
-        /** Done or not: whoever asked cannot know. */
-        private Outcome<T> lost() {
-            if (chance.nextBoolean()) {
-                var unused = Outcome.attempt(work);
-            }
-            return new Outcome.Unknown<>(
-                    new RpcError(ErrorCode.TIMEOUT, "the work of " + identity.id + " was not answered in time"));
         }
     }
 }

@@ -32,12 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class Simulation<M, S> {
     private static final Logger log = LoggerFactory.getLogger(Simulation.class);
 
-    /** When so small a share of the time to settle is over, who has ended meanwhile is started once more. */
-    private static final int RESTART_SHARE = 10;
-
-    /** How long the last requests have to be answered. */
-    private static final Duration LAST_REPLIES = Duration.ofSeconds(5);
-
     private final Class<M> payloads;
     private final ServiceFactory<M, S> factory;
     private final List<Part<?, ?>> services = new ArrayList<>();
@@ -192,16 +186,14 @@ public final class Simulation<M, S> {
      * @throws SimulationFailure when the run does not hold
      */
     public Report run(long seed, Scenario<M> scenario) {
-        var timeline = new Timeline();
-        return run(new RandomStreams(seed), scenario, timeline, new Trace(timeline, false));
+        return run(new RandomStreams(seed), scenario);
     }
 
     /** All that chance decides in the run of a seed, whether it holds or not. */
     public Choices record(long seed, Scenario<M> scenario) {
-        var timeline = new Timeline();
         var choices = new Choices();
         try {
-            run(new RandomStreams(seed).recordingTo(choices), scenario, timeline, new Trace(timeline, false));
+            run(new RandomStreams(seed).recordingTo(choices), scenario);
         } catch (SimulationFailure failure) {
             log.info("seed {} does not hold; {} choices were recorded", seed, choices.size());
         }
@@ -214,8 +206,7 @@ public final class Simulation<M, S> {
      * @throws SimulationFailure when the run does not hold
      */
     public Report replay(Choices choices, Scenario<M> scenario) {
-        var timeline = new Timeline();
-        return run(RandomStreams.replaying(choices), scenario, timeline, new Trace(timeline, false));
+        return run(RandomStreams.replaying(choices), scenario);
     }
 
     /**
@@ -256,10 +247,10 @@ public final class Simulation<M, S> {
         var timeline = new Timeline();
         var streams = new RandomStreams(seed);
         var struck = struck(streams);
-        var run = new SimulationRun<>(this, streams, timeline, new Trace(timeline, false));
+        var run = new SimulationRun<>(this, streams, new Trace(timeline, false));
         story.ifPresent(told -> run.observe(new Listener(timeline, told)));
         try {
-            play(scenario, timeline, run, struck);
+            play(scenario, run, struck);
             return new Attempt(struck, run.actions(), Optional.empty());
         } catch (Exception | AssertionError e) {
             return new Attempt(struck, run.actions(), Optional.of(e));
@@ -293,14 +284,12 @@ public final class Simulation<M, S> {
      * @throws SimulationFailure when the runs differ, naming the first event that does; or when one does not hold
      */
     public Report verify(long seed, Scenario<M> scenario) {
-        var first = new Timeline();
-        var firstTrace = new Trace(first, true);
-        var report = run(new RandomStreams(seed), scenario, first, firstTrace);
-        var second = new Timeline();
-        var secondTrace = new Trace(second, true);
-        run(new RandomStreams(seed), scenario, second, secondTrace);
-        if (firstTrace.hash() != secondTrace.hash()) {
-            throw new SimulationFailure(seed, differs(seed, firstTrace.lines(), secondTrace.lines()));
+        var first = new Trace(new Timeline(), true);
+        var report = run(new RandomStreams(seed), scenario, first);
+        var second = new Trace(new Timeline(), true);
+        run(new RandomStreams(seed), scenario, second);
+        if (first.hash() != second.hash()) {
+            throw new SimulationFailure(seed, differs(seed, first.lines(), second.lines()));
         }
         return report;
     }
@@ -318,50 +307,31 @@ public final class Simulation<M, S> {
         return index < lines.size() ? lines.get(index) : "the end";
     }
 
-    private Report run(RandomStreams streams, Scenario<M> scenario, Timeline timeline, Trace trace) {
+    private Report run(RandomStreams streams, Scenario<M> scenario) {
+        return run(streams, scenario, new Trace(new Timeline(), false));
+    }
+
+    private Report run(RandomStreams streams, Scenario<M> scenario, Trace trace) {
         long seed = streams.seed();
         var struck = struck(streams);
         try {
-            play(scenario, timeline, new SimulationRun<>(this, streams, timeline, trace), struck);
+            play(scenario, new SimulationRun<>(this, streams, trace), struck);
         } catch (Exception | AssertionError e) {
-            throw new SimulationFailure(seed, failed(seed, timeline, trace, struck, e), e);
+            throw new SimulationFailure(seed, failed(seed, trace, struck, e), e);
         }
-        return new Report(seed, trace.hash(), trace.events(), Duration.ofNanos(timeline.nowNanos()), struck);
+        return new Report(seed, trace.hash(), trace.events(), Duration.ofNanos(trace.timeline.nowNanos()), struck);
     }
 
-    private void play(Scenario<M> scenario, Timeline timeline, SimulationRun<M> run, FaultPlan struck) {
-        services.forEach(run::add);
-        nodeIds.forEach(id -> run.add(new Part<>(id, payloads, factory, arguments)));
-        services.forEach(service -> run.start(service.id()));
-        nodeIds.forEach(run::start);
-        struck.steps().forEach(step -> {
-            if (step.at().compareTo(chaos) < 0) {
-                timeline.at(step.at().toNanos(), () -> run.inject(step.fault()));
-            }
-        });
-        scenario.play(run);
-        advance(timeline, run, chaos);
-        run.healAll();
-        advance(timeline, run, chaos.plus(settle.dividedBy(RESTART_SHARE)));
-        run.restartEnded();
-        advance(timeline, run, chaos.plus(settle));
-        run.settled();
-        advance(timeline, run, Duration.ofNanos(timeline.nowNanos()).plus(LAST_REPLIES));
-        run.runChecks();
+    private void play(Scenario<M> scenario, SimulationRun<M> run, FaultPlan struck) {
+        var parts = new ArrayList<>(services);
+        nodeIds.forEach(id -> parts.add(new Part<>(id, payloads, factory, arguments)));
+        run.start(parts);
+        run.play(scenario, struck, chaos, settle);
     }
 
-    private void advance(Timeline timeline, SimulationRun<M> run, Duration until) {
-        while (!run.isFinished() && timeline.runNext(until.toNanos())) {
-            run.throwNodeFailure();
-        }
-        if (!run.isFinished()) {
-            timeline.advanceTo(until.toNanos());
-        }
-    }
-
-    private static String failed(long seed, Timeline timeline, Trace trace, FaultPlan struck, Throwable cause) {
+    private static String failed(long seed, Trace trace, FaultPlan struck, Throwable cause) {
         var message = new StringBuilder("seed %d fails at %.6f s; run(%d, …) replays it (trace hash %016x, %d events)%n"
-                .formatted(seed, timeline.nowNanos() / 1e9, seed, trace.hash(), trace.events()));
+                .formatted(seed, trace.timeline.nowNanos() / 1e9, seed, trace.hash(), trace.events()));
         message.append(cause.getMessage()).append("\nfaults:");
         struck.steps()
                 .forEach(step ->

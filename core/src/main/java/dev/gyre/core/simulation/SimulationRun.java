@@ -19,6 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class SimulationRun<M> {
     private static final String PARTITION = "partition";
 
+    /** When so small a share of the time to settle is over, who has ended meanwhile is started once more. */
+    private static final int RESTART_SHARE = 10;
+
+    /** How long the last requests have to be answered. */
+    private static final Duration LAST_REPLIES = Duration.ofSeconds(5);
+
     private final PayloadTypes<M> types;
     private final Trace trace;
     private final Timeline timeline;
@@ -39,12 +45,12 @@ public final class SimulationRun<M> {
 
     private boolean isFinished;
 
-    SimulationRun(Simulation<M, ?> simulation, RandomStreams streams, Timeline timeline, Trace trace) {
+    SimulationRun(Simulation<M, ?> simulation, RandomStreams streams, Trace trace) {
         this.simulation = simulation;
         this.types = PayloadTypes.of(simulation.payloads());
         this.trace = trace;
         this.observers.add(trace);
-        this.timeline = timeline;
+        this.timeline = trace.timeline;
         this.streams = streams;
         this.random = new RecordingRandom(streams.fork("clients"));
         this.nodeIds = simulation.nodeIds();
@@ -123,10 +129,6 @@ public final class SimulationRun<M> {
         return random.actions();
     }
 
-    boolean isFinished() {
-        return isFinished;
-    }
-
     /** Brings a fault about now. */
     public void inject(Fault fault) {
         trace.event("fault", fault.toString());
@@ -187,8 +189,39 @@ public final class SimulationRun<M> {
         }
     }
 
+    /** Goes through the phases of a run: faults, the time to settle, the last requests, and the checks. */
+    void play(Scenario<M> scenario, FaultPlan struck, Duration chaos, Duration settle) {
+        for (var step : struck.steps()) {
+            if (step.at().compareTo(chaos) < 0) {
+                timeline.at(step.at().toNanos(), () -> inject(step.fault()));
+            }
+        }
+        scenario.play(this);
+        advance(chaos);
+        healAll();
+        advance(chaos.plus(settle.dividedBy(RESTART_SHARE)));
+        restartEnded();
+        advance(chaos.plus(settle));
+        isFinished = false; // the last requests may be finished with, too
+        List.copyOf(whenSettled).forEach(Runnable::run);
+        advance(Duration.ofNanos(timeline.nowNanos()).plus(LAST_REPLIES));
+        List.copyOf(checks).forEach(Runnable::run);
+    }
+
+    /** Lets time pass, and throws what a node has thrown, if one has. */
+    private void advance(Duration until) {
+        while (!isFinished && timeline.runNext(until.toNanos())) {
+            if (nodeFailure != null) {
+                throw new AssertionError("a node failed: " + nodeFailure, nodeFailure);
+            }
+        }
+        if (!isFinished) {
+            timeline.advanceTo(until.toNanos());
+        }
+    }
+
     /** Mends all that is broken. */
-    void healAll() {
+    private void healAll() {
         inject(new Fault.HealLinks());
         inject(new Fault.Loss(0));
         inject(new Fault.Duplication(0));
@@ -202,7 +235,7 @@ public final class SimulationRun<M> {
     }
 
     /** Starts who has ended since all was mended: of a sync that had failed before, and was told so late. */
-    void restartEnded() {
+    private void restartEnded() {
         nodes.forEach((id, node) -> {
             if (!node.isUp()) {
                 inject(new Fault.Restart(id));
@@ -210,17 +243,18 @@ public final class SimulationRun<M> {
         });
     }
 
-    /** Adds a participant, who does not run yet: those that start before it may send to it already. */
-    <P, S> void add(Simulation.Part<P, S> part) {
+    /** Adds all participants before the first of them starts: it may send to the others already. */
+    void start(List<Simulation.Part<?, ?>> parts) {
+        parts.forEach(this::add);
+        parts.forEach(part -> node(part.id()).start());
+    }
+
+    private <P, S> void add(Simulation.Part<P, S> part) {
         var identity = new SimulatedNode.Identity(part.id(), nodeIds, part.arguments());
         var node = new SimulatedNode.Builder<>(identity, part.payloads(), part.factory(), streams, new NodeWatcher())
                 .on(timeline, network::send);
         network.attach(part.id(), node);
         nodes.put(part.id(), node);
-    }
-
-    void start(String id) {
-        node(id).start();
     }
 
     /** What becomes of messages is traced, and told to who asked for it. */
@@ -264,22 +298,5 @@ public final class SimulationRun<M> {
         public void disk(String node, String what) {
             trace.event("disk", node + " " + what);
         }
-    }
-
-    /** Throws what a node has thrown, if one has. */
-    void throwNodeFailure() {
-        if (nodeFailure != null) {
-            throw new AssertionError("a node failed: " + nodeFailure, nodeFailure);
-        }
-    }
-
-    /** The last phase: requests that it may be {@linkplain #finish finished} with, too. */
-    void settled() {
-        isFinished = false;
-        List.copyOf(whenSettled).forEach(Runnable::run);
-    }
-
-    void runChecks() {
-        List.copyOf(checks).forEach(Runnable::run);
     }
 }

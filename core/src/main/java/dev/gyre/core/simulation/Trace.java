@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class Trace implements SimulatedNetwork.Observer {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
-    private final Timeline timeline;
+    final Timeline timeline;
     private final @Nullable List<String> lines;
     private long hash = 0x6A09E667F3BCC909L;
     private long events;

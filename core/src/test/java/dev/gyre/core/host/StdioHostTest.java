@@ -252,7 +252,7 @@ class StdioHostTest {
                             };
                         },
                         List.of())
-                .run(input.in(), out);
+                .run(input, out);
         assertThat(code).isEqualTo(StdioHost.EXIT_OK);
         assertThat(fired).hasToString("first second ");
     }
