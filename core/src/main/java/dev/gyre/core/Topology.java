@@ -95,10 +95,6 @@ public interface Topology {
     }
 
     private static int side(int n) {
-        int side = 1;
-        while (side * side < n) {
-            side++;
-        }
-        return side;
+        return (int) Math.ceil(Math.sqrt(n));
     }
 }

@@ -21,7 +21,7 @@ public final class LineMessage implements IncomingMessage {
     void bind(byte[] line, PayloadTypes<?> types) {
         boundTypes = types;
         try {
-            bound = read(types, line, envelope.bodyFrom());
+            bound = types.read(type(), line, envelope.bodyFrom(), bodyBytes());
         } catch (MalformedPayload e) {
             misfit = e;
         }
@@ -45,16 +45,7 @@ public final class LineMessage implements IncomingMessage {
         if (bound != null && types == boundTypes) {
             return types.protocol().cast(bound);
         }
-        return read(types, body, 0);
-    }
-
-    private <M> M read(PayloadTypes<M> types, byte[] source, int from) throws MalformedPayload {
-        var type = types.named(envelope.type());
-        if (type == null) {
-            throw new MalformedPayload(
-                    "\"" + envelope.type() + "\" is none of " + types.byName().keySet());
-        }
-        return type.read(source, from, envelope.bodyLength());
+        return types.read(type(), body, 0, bodyBytes());
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.gyre.core.codec;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ValueNode;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
@@ -70,9 +69,7 @@ public final class RecordValueInspector {
 
     private static boolean isNullable(RecordComponent component) {
         return Stream.<AnnotatedElement>of(component, component.getAnnotatedType(), component.getAccessor())
-                .flatMap(element -> Arrays.stream(element.getAnnotations()))
-                .map(Annotation::annotationType)
-                .anyMatch(annotation -> annotation.getSimpleName().equals("Nullable"));
+                .anyMatch(RequiredUnlessNullable::marksNullable);
     }
 
     // ---- what is missing

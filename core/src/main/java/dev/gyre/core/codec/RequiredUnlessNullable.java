@@ -60,7 +60,7 @@ final class RequiredUnlessNullable extends NopAnnotationIntrospector {
     }
 
     /** Whether any annotation named {@code Nullable} is there: there are many, and each means the same. */
-    private static boolean marksNullable(AnnotatedElement element) {
+    static boolean marksNullable(AnnotatedElement element) {
         return Stream.of(element.getAnnotations())
                 .map(Annotation::annotationType)
                 .anyMatch(type -> type.getSimpleName().equals("Nullable"));

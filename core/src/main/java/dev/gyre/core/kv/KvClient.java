@@ -65,13 +65,7 @@ public final class KvClient<V> {
     /** The value of a key. */
     public Promise<V> read(Object key) {
         return call(new KvMessage.Read(tree(key)))
-                .then(outcome -> Promise.of(
-                        switch (outcome) {
-                            case Outcome.Ok<KvMessage>(KvMessage.ReadOk(JsonNode value)) -> decode(key, value);
-                            case Outcome.Ok<KvMessage>(KvMessage other) -> Outcome.of(unexpected(other));
-                            case Outcome.Failed<KvMessage>(RpcError error) -> new Outcome.Failed<V>(error);
-                            case Outcome.Unknown<KvMessage>(RpcError error) -> new Outcome.Unknown<V>(error);
-                        }));
+                .then(outcome -> Promise.of(outcome.flatMap(reply -> decode(key, reply))));
     }
 
     /** The value of a key, or another one if the key does not exist. */
@@ -105,7 +99,10 @@ public final class KvClient<V> {
         return network.rpc(service, request, timeout);
     }
 
-    private Outcome<V> decode(Object key, JsonNode value) {
+    private Outcome<V> decode(Object key, KvMessage reply) {
+        if (!(reply instanceof KvMessage.ReadOk(JsonNode value))) {
+            return Outcome.of(new RpcError(ErrorCode.CRASH, service + " answered a read with " + reply));
+        }
         try {
             return new Outcome.Ok<>(Json.MAPPER.treeToValue(value, valueType));
         } catch (JsonProcessingException e) {
@@ -113,10 +110,6 @@ public final class KvClient<V> {
                     ErrorCode.CRASH,
                     service + " holds " + value + " for " + key + ", which is no " + valueType.getSimpleName()));
         }
-    }
-
-    private RpcError unexpected(KvMessage reply) {
-        return new RpcError(ErrorCode.CRASH, service + " answered a read with " + reply);
     }
 
     private static JsonNode tree(Object value) {
