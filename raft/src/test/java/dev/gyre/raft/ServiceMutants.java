@@ -101,7 +101,7 @@ final class ServiceMutants {
                     "storage.rename(one.part.file().name(), "),
             new Mutant(
                     "a snapshot is wanted of what is in the log",
-                    "core/Replica",
+                    "core/ReplicaLogState",
                     "if (appliedBytes - wantedForBytes > compaction",
                     "if (log.bytes() - coveredBytes - wantedForBytes > compaction"),
             new Mutant(

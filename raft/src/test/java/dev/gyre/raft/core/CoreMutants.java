@@ -127,12 +127,12 @@ public final class CoreMutants {
                     "isLeaseAllowed &= true;"),
             new Mutant(
                     "applied before the snapshot is restored",
-                    "core/Replica",
+                    "core/ReplicaLogState",
                     "return restoreToken == 0 && !draft.isInstalling() ? commitIndex : emittedIndex;",
                     "return commitIndex;"),
             new Mutant(
                     "membership not rolled back",
-                    "core/Replica",
+                    "core/ReplicaLogState",
                     "memberships.truncateFrom(index);",
                     "memberships.currentIndex();"),
             new Mutant(
@@ -152,7 +152,7 @@ public final class CoreMutants {
                     ""),
             new Mutant(
                     "votes for who lacks what it lost itself",
-                    "core/Replica",
+                    "core/ReplicaLogState",
                     "return isLacking() ? lacksUpTo : log.last();",
                     "return log.last();"),
             new Mutant(
@@ -168,7 +168,7 @@ public final class CoreMutants {
             new Mutant("leads though it lacks entries", "core/RoleContext", "&& !replica.isLacking()", ""),
             new Mutant(
                     "forgets that it lacks entries with the first that comes",
-                    "core/Replica",
+                    "core/ReplicaLogState",
                     "log.last().isAtLeastAsUpToDateAs(lacksUpTo)",
                     "!draft.isEmpty()"),
             new Mutant(
