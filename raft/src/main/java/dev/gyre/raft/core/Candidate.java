@@ -14,14 +14,9 @@ final class Candidate<E> extends Role<E> {
 
     /** @param isTransfer the last leader asked for it, and voters need not wait for that leader to fall silent */
     Candidate(RoleContext<E> node, boolean isTransfer) {
-        super(node);
+        super(node, RoleName.CANDIDATE);
         this.isTransfer = isTransfer;
         this.deadlineNanos = node.now() + node.electionTimeoutNanos();
-    }
-
-    @Override
-    RoleName name() {
-        return RoleName.CANDIDATE;
     }
 
     @Override
@@ -64,7 +59,6 @@ final class Candidate<E> extends Role<E> {
         }
     }
 
-    @Override
     void voteReply(Message.VoteReply<E> reply) {
         tally.count(reply.from(), reply.granted());
     }

@@ -18,16 +18,11 @@ final class Follower<E> extends Role<E> {
 
     /** @param leader empty while it is not known */
     Follower(RoleContext<E> node, String leader) {
-        super(node);
+        super(node, RoleName.FOLLOWER);
         this.leader = leader;
         this.leaderIfKnown = leader.isEmpty() ? Optional.empty() : Optional.of(leader);
         this.reads = new FollowerReads<>(node);
         this.electionNanos = node.isAlone() ? node.now() : node.now() + node.electionTimeoutNanos();
-    }
-
-    @Override
-    RoleName name() {
-        return RoleName.FOLLOWER;
     }
 
     @Override
@@ -89,8 +84,7 @@ final class Follower<E> extends Role<E> {
     }
 
     /** The leader chose this node to follow it; no need to ask whether anyone would mind (§3.10). */
-    @Override
-    void timeoutNow(Message.TimeoutNow<E> request) {
+    void timeoutNow() {
         if (node.mayCampaign()) {
             node.campaign(true);
         }
@@ -98,7 +92,6 @@ final class Follower<E> extends Role<E> {
 
     // ---- the log
 
-    @Override
     void appendEntries(Message.AppendEntries<E> append) {
         var replica = node.replica();
         var log = replica.log();
@@ -135,7 +128,6 @@ final class Follower<E> extends Role<E> {
         replica.append(entry);
     }
 
-    @Override
     void heartbeat(Message.Heartbeat<E> heartbeat) {
         if (!node.replica().isLacking()) {
             node.replica().commitTo(Math.max(node.replica().commitIndex(), heartbeat.commitIndex()));
@@ -158,7 +150,6 @@ final class Follower<E> extends Role<E> {
         }
     }
 
-    @Override
     void installSnapshot(Message.InstallSnapshot<E> install) {
         isFed = true;
         node.snapshotReceiver().received(install);
@@ -175,7 +166,6 @@ final class Follower<E> extends Role<E> {
         }
     }
 
-    @Override
     void readIndexReply(Message.ReadIndexReply<E> reply) {
         reads.confirmed(reply);
     }

@@ -25,7 +25,7 @@ final class Leader<E> extends Role<E> {
 
     /** @param electionNanos how long its votes took to come: the first answers to it will take as long */
     Leader(RoleContext<E> node, long electionNanos) {
-        super(node);
+        super(node, RoleName.LEADER);
         long timeout = node.settings().timing().electionTimeoutMaxNanos();
         this.quorumCheckNanos = node.now() + Math.clamp(2 * electionNanos, timeout, FIRST_CHECK_TIMEOUTS_MAX * timeout);
         this.replicator = new Replicator<>(node, peers);
@@ -35,11 +35,6 @@ final class Leader<E> extends Role<E> {
         this.leavers = new RemovedPeers<>(node, peers);
         this.self = Optional.of(node.id());
         this.firstIndex = node.replica().log().lastIndex() + 1;
-    }
-
-    @Override
-    RoleName name() {
-        return RoleName.LEADER;
     }
 
     @Override
@@ -129,7 +124,6 @@ final class Leader<E> extends Role<E> {
         reads.add(node.id(), ticket);
     }
 
-    @Override
     void requestReadIndex(Message.RequestReadIndex<E> request) {
         reads.add(request.from(), request.id());
     }
@@ -141,7 +135,6 @@ final class Leader<E> extends Role<E> {
 
     // ---- what members say
 
-    @Override
     void appendAck(Message.AppendAck<E> ack) {
         var progress = peers.find(ack.from());
         if (progress != null && ack.matchIndex() <= node.replica().log().lastIndex()) {
@@ -155,7 +148,6 @@ final class Leader<E> extends Role<E> {
         leavers.asks(name);
     }
 
-    @Override
     void appendReject(Message.AppendReject<E> reject) {
         var progress = peers.find(reject.from());
         if (progress != null) {
@@ -168,7 +160,6 @@ final class Leader<E> extends Role<E> {
         }
     }
 
-    @Override
     void heartbeatAck(Message.HeartbeatAck<E> ack) {
         var progress = peers.find(ack.from());
         if (progress != null) {
@@ -177,7 +168,6 @@ final class Leader<E> extends Role<E> {
         }
     }
 
-    @Override
     void installSnapshotAck(Message.InstallSnapshotAck<E> ack) {
         var progress = peers.find(ack.from());
         if (progress != null) {

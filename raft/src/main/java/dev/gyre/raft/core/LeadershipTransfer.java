@@ -59,12 +59,9 @@ final class LeadershipTransfer<E> {
 
     void abortIfLate() {
         if (isUnderWay() && node.now() - deadlineNanos >= 0) {
-            abort(isTold ? "it did not take over in time" : "it did not catch up in time");
+            var reason = isTold ? "it did not take over in time" : "it did not catch up in time";
+            node.output().notice(new Notice.TransferAborted(target, reason));
+            target = "";
         }
-    }
-
-    void abort(String reason) {
-        node.output().notice(new Notice.TransferAborted(target, reason));
-        target = "";
     }
 }

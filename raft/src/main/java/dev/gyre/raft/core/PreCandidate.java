@@ -14,14 +14,9 @@ final class PreCandidate<E> extends Role<E> {
     private final Optional<Candidate<E>> election;
 
     PreCandidate(RoleContext<E> node, Optional<Candidate<E>> election) {
-        super(node);
+        super(node, RoleName.PRE_CANDIDATE);
         this.election = election;
         this.deadlineNanos = node.now() + node.electionTimeoutNanos();
-    }
-
-    @Override
-    RoleName name() {
-        return RoleName.PRE_CANDIDATE;
     }
 
     @Override
@@ -53,7 +48,6 @@ final class PreCandidate<E> extends Role<E> {
         }
     }
 
-    @Override
     void preVoteReply(Message.PreVoteReply<E> reply) {
         if (reply.granted() == (reply.term() == node.term() + 1)) {
             tally.count(reply.from(), reply.granted());
@@ -63,11 +57,6 @@ final class PreCandidate<E> extends Role<E> {
     @Override
     Optional<Candidate<E>> openElection() {
         return election;
-    }
-
-    @Override
-    void voteReply(Message.VoteReply<E> reply) {
-        election.ifPresent(open -> open.voteReply(reply));
     }
 
     @Override

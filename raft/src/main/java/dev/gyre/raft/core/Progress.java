@@ -147,14 +147,15 @@ final class Progress {
                 transfer != null && index >= transfer.snapshot().last().index();
         };
         if (fits) {
-            replicate();
+            enter(Mode.REPLICATE);
+            nextIndex = matchIndex + 1;
         }
         nextIndex = Math.max(nextIndex, matchIndex + 1);
     }
 
-    private void replicate() {
-        mode = Mode.REPLICATE;
-        nextIndex = matchIndex + 1;
+    /** Nothing that was sent in the last mode is awaited any more. */
+    private void enter(Mode next) {
+        mode = next;
         isAwaiting = false;
         transfer = null;
         inFlight.clear();
@@ -176,11 +177,8 @@ final class Progress {
     }
 
     void probe(long next) {
-        mode = Mode.PROBE;
+        enter(Mode.PROBE);
         nextIndex = Math.max(matchIndex + 1, next);
-        isAwaiting = false;
-        transfer = null;
-        inFlight.clear();
     }
 
     /**
@@ -215,11 +213,9 @@ final class Progress {
     }
 
     void startSnapshot(SnapshotTransfer newTransfer) {
-        mode = Mode.SNAPSHOT;
+        enter(Mode.SNAPSHOT);
         transfer = newTransfer;
         isCatchingUp = true;
-        isAwaiting = false;
-        inFlight.clear();
     }
 
     /** Behind this entry it needs the log, or it would need another snapshot as soon as it has this one, and so on for ever. */

@@ -1,6 +1,5 @@
 package dev.gyre.raft.core;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -36,14 +35,7 @@ final class ProgressTracker {
     }
 
     private List<Progress> of(List<String> members) {
-        List<Progress> found = new ArrayList<>();
-        for (var member : members) {
-            var progress = all.get(member);
-            if (progress != null) {
-                found.add(progress);
-            }
-        }
-        return List.copyOf(found);
+        return members.stream().map(all::get).toList();
     }
 
     Collection<Progress> all() {

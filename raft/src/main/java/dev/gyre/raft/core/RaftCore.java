@@ -82,8 +82,7 @@ public final class RaftCore<E> {
         switch (input) {
             case Input.Received<E>(var message) -> received(message);
             case Input.Tick<E>() -> tick();
-            case Input.Propose<E>(var values) ->
-                node.output().answerWith(node.role().propose(values));
+            case Input.Propose<E>(var values) -> answer(node.role().propose(values));
             case Input.Read<E>(var ticket) -> node.role().read(ticket);
             case Input.Persisted<E>(var token) -> persisted(token);
             case Input.TransferLeadership<E>(var target) -> answer(node.role().transferLeadership(target));
@@ -144,8 +143,7 @@ public final class RaftCore<E> {
         switch (message) {
             case Message.RequestPreVote<E> request -> elections.preVote(request);
             // Granted for a term that nobody has entered: it must not move this node to it.
-            case Message.PreVoteReply<E> reply
-            when reply.granted() -> node.role().preVoteReply(reply);
+            case Message.PreVoteReply<E> reply when reply.granted() -> dispatch(reply);
             // Who hears a leader does not let another disturb it (§4.2.3).
             case Message.RequestVote<E> request
             when node.hearsLeader() && !request.isTransfer() -> elections.refuse(request);
@@ -165,30 +163,26 @@ public final class RaftCore<E> {
     }
 
     private void dispatch(Message<E> message) {
+        var role = node.role();
         switch (message) {
             case Message.RequestVote<E> request -> elections.vote(request);
-            case Message.AppendEntries<E> append -> {
-                node.follow(append.from());
-                node.role().appendEntries(append);
-            }
-            case Message.Heartbeat<E> heartbeat -> {
-                node.follow(heartbeat.from());
-                node.role().heartbeat(heartbeat);
-            }
-            case Message.InstallSnapshot<E> install -> {
-                node.follow(install.from());
-                node.role().installSnapshot(install);
-            }
-            case Message.RequestPreVote<E> request -> elections.preVote(request);
-            case Message.PreVoteReply<E> reply -> node.role().preVoteReply(reply);
-            case Message.VoteReply<E> reply -> node.role().voteReply(reply);
-            case Message.AppendAck<E> ack -> node.role().appendAck(ack);
-            case Message.AppendReject<E> reject -> node.role().appendReject(reject);
-            case Message.HeartbeatAck<E> ack -> node.role().heartbeatAck(ack);
-            case Message.InstallSnapshotAck<E> ack -> node.role().installSnapshotAck(ack);
-            case Message.TimeoutNow<E> request -> node.role().timeoutNow(request);
-            case Message.RequestReadIndex<E> request -> node.role().requestReadIndex(request);
-            case Message.ReadIndexReply<E> reply -> node.role().readIndexReply(reply);
+            case Message.AppendEntries<E> append -> node.follow(append.from()).appendEntries(append);
+            case Message.Heartbeat<E> heartbeat -> node.follow(heartbeat.from()).heartbeat(heartbeat);
+            case Message.InstallSnapshot<E> install ->
+                node.follow(install.from()).installSnapshot(install);
+            case Message.PreVoteReply<E> reply when role instanceof PreCandidate<E> asker -> asker.preVoteReply(reply);
+            case Message.VoteReply<E> reply -> role.openElection().ifPresent(election -> election.voteReply(reply));
+            case Message.AppendAck<E> ack when role instanceof Leader<E> leader -> leader.appendAck(ack);
+            case Message.AppendReject<E> reject when role instanceof Leader<E> leader -> leader.appendReject(reject);
+            case Message.HeartbeatAck<E> ack when role instanceof Leader<E> leader -> leader.heartbeatAck(ack);
+            case Message.InstallSnapshotAck<E> ack
+            when role instanceof Leader<E> leader -> leader.installSnapshotAck(ack);
+            case Message.TimeoutNow<E> request when role instanceof Follower<E> follower -> follower.timeoutNow();
+            case Message.RequestReadIndex<E> request
+            when role instanceof Leader<E> leader -> leader.requestReadIndex(request);
+            case Message.ReadIndexReply<E> reply
+            when role instanceof Follower<E> follower -> follower.readIndexReply(reply);
+            default -> {} // for a role that this node has left: it is late, and changes nothing
         }
     }
 

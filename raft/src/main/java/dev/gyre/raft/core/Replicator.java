@@ -56,11 +56,16 @@ final class Replicator<E> {
         long last = first > end
                 ? first - 1
                 : Math.min(end, log.batchEnd(first, node.settings().limits().maxBatchBytes()));
-        var previous = new Position(first - 1, log.termAt(first - 1));
         long size = progress.mode() == Progress.Mode.REPLICATE ? log.bytesOf(first, last) : 0;
-        node.sendNow(new Message.AppendEntries<>(
-                node.id(), progress.member(), node.term(), previous, replica.commitIndex(), log.slice(first, last)));
+        sendAppend(progress, first - 1, log.slice(first, last));
         progress.sent(last, size, replica.commitIndex(), node.now());
+    }
+
+    private void sendAppend(Progress progress, long previousIndex, List<Entry<E>> entries) {
+        var replica = node.replica();
+        var previous = new Position(previousIndex, replica.log().termAt(previousIndex));
+        node.sendNow(new Message.AppendEntries<>(
+                node.id(), progress.member(), node.term(), previous, replica.commitIndex(), entries));
     }
 
     private void sendChunk(Progress progress) {
@@ -104,13 +109,7 @@ final class Replicator<E> {
             node.output().sendChunk(transfer.repeat(node.id(), progress.member(), node.term()));
         } else if (log.knows(previous)) {
             progress.await(node.now());
-            node.sendNow(new Message.AppendEntries<>(
-                    node.id(),
-                    progress.member(),
-                    node.term(),
-                    new Position(previous, log.termAt(previous)),
-                    node.replica().commitIndex(),
-                    List.of()));
+            sendAppend(progress, previous, List.of());
         } else {
             progress.probe(progress.matchIndex() + 1);
         }

@@ -4,17 +4,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node does in one role. Messages that reach a role are of the current term; those that it has no method for are late, and
- * change nothing.
+ * What a node does in one role. Messages that reach a role are of the current term; {@link RaftCore} knows which role takes which.
  */
 abstract sealed class Role<E> permits Follower, PreCandidate, Candidate, Leader {
     final RoleContext<E> node;
+    private final RoleName name;
 
-    Role(RoleContext<E> node) {
+    Role(RoleContext<E> node, RoleName name) {
         this.node = node;
+        this.name = name;
     }
 
-    abstract RoleName name();
+    final RoleName name() {
+        return name;
+    }
 
     /** When {@link #deadlineReached} is next due. */
     abstract long deadlineNanos();
@@ -63,28 +66,4 @@ abstract sealed class Role<E> permits Follower, PreCandidate, Candidate, Leader 
     }
 
     void storageStalled() {}
-
-    void preVoteReply(Message.PreVoteReply<E> reply) {}
-
-    void voteReply(Message.VoteReply<E> reply) {}
-
-    void appendEntries(Message.AppendEntries<E> append) {}
-
-    void appendAck(Message.AppendAck<E> ack) {}
-
-    void appendReject(Message.AppendReject<E> reject) {}
-
-    void heartbeat(Message.Heartbeat<E> heartbeat) {}
-
-    void heartbeatAck(Message.HeartbeatAck<E> ack) {}
-
-    void installSnapshot(Message.InstallSnapshot<E> install) {}
-
-    void installSnapshotAck(Message.InstallSnapshotAck<E> ack) {}
-
-    void timeoutNow(Message.TimeoutNow<E> request) {}
-
-    void requestReadIndex(Message.RequestReadIndex<E> request) {}
-
-    void readIndexReply(Message.ReadIndexReply<E> reply) {}
 }

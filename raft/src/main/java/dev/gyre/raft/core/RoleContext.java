@@ -135,7 +135,7 @@ final class RoleContext<E> {
         return output;
     }
 
-    private Notice.LeadershipChanged leadership() {
+    Notice.LeadershipChanged leadership() {
         return new Notice.LeadershipChanged(role.name(), term, role.leader());
     }
 
@@ -155,18 +155,18 @@ final class RoleContext<E> {
     }
 
     /** A leader of this term spoke: follow it, and keep its place safe for a while (§9.6, §4.2.3). */
-    void follow(String leader) {
+    Follower<E> follow(String leader) {
         if (role instanceof Leader) {
             throw new InvariantViolation("two leaders in term " + term + ": " + id + " and " + leader);
         }
         if (!(role instanceof Follower<E>)) {
             become(new Follower<>(this, leader), term, votedFor);
         }
-        if (role instanceof Follower<E> follower) {
-            follower.heardFrom(leader);
-        }
+        var follower = (Follower<E>) role;
+        follower.heardFrom(leader);
         ledTerm = term;
         withholdVotesUntilNanos = now + settings.timing().electionTimeoutMinNanos();
+        return follower;
     }
 
     void campaignBeforeTerm() {

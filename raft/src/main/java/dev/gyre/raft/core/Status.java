@@ -1,7 +1,6 @@
 package dev.gyre.raft.core;
 
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A node at one moment, for operators.
@@ -35,10 +34,9 @@ public record Status(
         List<Member> members = node.role() instanceof Leader<?> leader
                 ? leader.peers().all().stream().map(Status::member).toList()
                 : List.of();
-        Optional<String> known = node.role().leader();
         return new Status(
                 node.id(),
-                new Notice.LeadershipChanged(node.role().name(), node.term(), known),
+                node.leadership(),
                 replica.commitIndex(),
                 replica.log().last(),
                 replica.durability().index(),
