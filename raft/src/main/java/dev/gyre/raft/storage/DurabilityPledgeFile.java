@@ -47,9 +47,7 @@ final class DurabilityPledgeFile {
         if (storage.list().contains(NAME)) {
             try (var file = storage.open(NAME)) {
                 for (int slot = 0; slot < SLOTS; slot++) {
-                    var bytes = ByteBuffer.allocate(SLOT_BYTES);
-                    file.read((long) slot * SLOT_BYTES, bytes);
-                    var found = read(bytes.flip());
+                    var found = read(Storages.read(file, (long) slot * SLOT_BYTES, SLOT_BYTES));
                     latest = found.number() > latest.number() ? found : latest;
                 }
             }

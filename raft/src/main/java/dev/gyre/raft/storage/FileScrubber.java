@@ -7,7 +7,6 @@ import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.storage.LogRecovery.Segment;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -104,28 +103,22 @@ final class FileScrubber {
 
     /** @param next the first batch of the segment behind it */
     private static Optional<String> checkSegment(StorageFile file, long first, long next) {
-        var header = SegmentHeader.of(read(file, 0, SegmentHeader.MAX_BYTES));
+        var header = SegmentHeader.of(Storages.read(file, 0, SegmentHeader.MAX_BYTES));
         if (header.isEmpty()) {
             return Optional.of("its header is damaged");
         }
         long at = header.get().end();
         for (long batch = first; batch < next; batch++) {
-            var bytes = read(file, at, Frame.HEADER_BYTES);
+            var bytes = Storages.read(file, at, Frame.HEADER_BYTES);
             boolean isNext = Frame.hasHeaderAt(bytes, 0) && Frame.sequenceAt(bytes, 0) == batch;
             int size = isNext ? Frame.HEADER_BYTES + Frame.lengthAt(bytes, 0) : 0;
             if (!isNext
                     || size > file.size() - at
-                    || Frame.at(read(file, at, size), 0).isEmpty()) {
+                    || Frame.at(Storages.read(file, at, size), 0).isEmpty()) {
                 return Optional.of("batch " + batch + " is damaged, at offset " + at);
             }
             at += size;
         }
         return Optional.empty();
-    }
-
-    private static ByteBuffer read(StorageFile file, long position, int most) {
-        var bytes = ByteBuffer.allocate(most);
-        file.read(position, bytes);
-        return bytes.flip();
     }
 }

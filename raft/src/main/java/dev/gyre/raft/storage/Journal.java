@@ -78,7 +78,7 @@ public final class Journal {
         this.startTurn = startTurn;
         this.volumes = new JournalFileRotation(files, volumeBytes);
         this.checkpointer = new JournalCheckpointer(
-                volumes, deferred, () -> JournalFileRotation.together(List.of(sync(), files.sync())), startTurn);
+                volumes, deferred, () -> Storages.allSynced(List.of(sync(), files.sync())), startTurn);
         var found = new JournalRecovery(files);
         this.begun = found.run();
         this.sequence = found.sequence();

@@ -5,7 +5,6 @@ import dev.gyre.core.StorageFile;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** One file of the journal, named after its first frame. */
 final class JournalFile implements PendingWriteBacks.Source {
@@ -29,11 +28,9 @@ final class JournalFile implements PendingWriteBacks.Source {
     private long lastSequence;
 
     /** Begins one, in the place of a spare if there is one. */
-    JournalFile(Storage files, long firstSequence, @Nullable String spare) {
+    JournalFile(Storage files, long firstSequence, SpareFiles spares) {
         name = PREFIX + "%019d".formatted(firstSequence);
-        if (spare != null) {
-            files.rename(spare, name);
-        }
+        spares.use(name);
         file = files.open(name);
     }
 

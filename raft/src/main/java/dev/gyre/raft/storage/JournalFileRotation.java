@@ -1,6 +1,5 @@
 package dev.gyre.raft.storage;
 
-import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import java.util.ArrayDeque;
@@ -17,6 +16,7 @@ final class JournalFileRotation {
 
     private final Storage files;
     private final int volumeBytes;
+    private final SpareFiles spares;
     private @Nullable JournalFile current;
     /** Those with frames that no sync has begun for. */
     private final List<JournalFile> unsynced = new ArrayList<>();
@@ -27,15 +27,10 @@ final class JournalFileRotation {
 
     private long fullBytes;
 
-    /** Spares, the oldest first. */
-    private final ArrayDeque<String> spares = new ArrayDeque<>();
-
-    /** So many of them have durable names. Before that a crash could bring back a volume with holes, which look like damage. */
-    private int readySpares;
-
     JournalFileRotation(Storage files, int volumeBytes) {
         this.files = files;
         this.volumeBytes = volumeBytes;
+        this.spares = new SpareFiles(files, SPARES_MAX);
     }
 
     /** Where the next frame goes. */
@@ -45,7 +40,7 @@ final class JournalFileRotation {
             if (now != null && !unsynced.contains(now)) {
                 unsynced.add(now); // only a sync passes a volume on to be let go
             }
-            now = new JournalFile(files, sequence, takeSpare());
+            now = new JournalFile(files, sequence, spares);
             current = now;
             hasNewName = true;
         }
@@ -55,27 +50,19 @@ final class JournalFileRotation {
         return now;
     }
 
-    private @Nullable String takeSpare() {
-        if (readySpares == 0) {
-            return null;
-        }
-        readySpares--;
-        return spares.removeFirst();
-    }
-
     /** Makes all frames durable. Not to be called again before that is done. */
     Promise<Storage.Synced> sync() {
         var written = List.copyOf(unsynced);
         unsynced.clear();
         List<Promise<Storage.Synced>> syncs = new ArrayList<>();
         written.forEach(volume -> syncs.add(volume.file().sync()));
-        int renamed = spares.size() - readySpares;
-        if (hasNewName || renamed > 0) {
+        var renamed = spares.takeRenamed();
+        if (hasNewName || !renamed.isEmpty()) {
             hasNewName = false;
             syncs.add(files.sync());
         }
-        return together(syncs).map(synced -> {
-            readySpares += renamed;
+        return Storages.allSynced(syncs).map(synced -> {
+            spares.ready(renamed);
             for (var volume : written) {
                 if (volume != current && !unsynced.contains(volume)) {
                     full.add(volume);
@@ -83,17 +70,6 @@ final class JournalFileRotation {
                 }
             }
             return synced;
-        });
-    }
-
-    /** One outcome for all: the first that is not good, if there is one. */
-    static Promise<Storage.Synced> together(List<Promise<Storage.Synced>> syncs) {
-        return Promise.all(syncs).then(outcomes -> {
-            Outcome<Storage.Synced> worst = new Outcome.Ok<>(new Storage.Synced());
-            for (var outcome : outcomes.orThrow()) {
-                worst = worst instanceof Outcome.Ok ? outcome : worst;
-            }
-            return Promise.of(worst);
         });
     }
 
@@ -114,9 +90,8 @@ final class JournalFileRotation {
     void release(List<JournalFile> taken) {
         for (var volume : taken) {
             volume.file().close();
-            if (spares.size() < SPARES_MAX) {
-                files.rename(volume.name(), volume.spareName());
-                spares.add(volume.spareName());
+            if (spares.hasRoom()) {
+                spares.keep(volume.name(), volume.spareName());
             } else {
                 files.delete(volume.name());
             }

@@ -64,15 +64,14 @@ final class JournalIndex {
     private static boolean isLater(Extent write, StorageFile file) {
         var pledge = ByteBuffer.allocate(write.length());
         write.readInto(pledge);
-        var slot = ByteBuffer.allocate(DurabilityPledgeFile.SLOT_BYTES);
-        file.read(write.position(), slot);
+        var slot = Storages.read(file, write.position(), DurabilityPledgeFile.SLOT_BYTES);
         return DurabilityPledgeFile.read(pledge.flip()).number()
-                > DurabilityPledgeFile.read(slot.flip()).number();
+                > DurabilityPledgeFile.read(slot).number();
     }
 
     private void read(String volume, Source source) {
         sequence = Math.max(sequence, JournalFile.firstOf(volume) - 1);
-        var bytes = content(volume);
+        var bytes = Storages.readAll(files, volume);
         int end = 0;
         int at = 0;
         while (at < bytes.limit()) {
@@ -103,14 +102,6 @@ final class JournalIndex {
     /** For a frame that was put right: the volume still has the wrong bit. */
     private static Source inMemory(Frame frame, int payloadOffset) {
         return (offset, into) -> into.put(frame.payload().slice((int) offset - payloadOffset, into.remaining()));
-    }
-
-    private ByteBuffer content(String volume) {
-        try (var file = files.open(volume)) {
-            var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-            file.read(0, bytes);
-            return bytes.flip();
-        }
     }
 
     private void add(Frame frame, String volume, Source source) {

@@ -43,7 +43,7 @@ final class JournalRecovery {
             syncs.add(file.sync());
         }
         syncs.add(files.sync());
-        return JournalFileRotation.together(syncs).then(outcome -> {
+        return Storages.allSynced(syncs).then(outcome -> {
             open.forEach(StorageFile::close);
             if (!(outcome instanceof Outcome.Ok)) {
                 return Promise.of(outcome);

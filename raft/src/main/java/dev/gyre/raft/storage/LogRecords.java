@@ -175,14 +175,10 @@ final class LogRecords {
     }
 
     static String text(ByteBuffer from) {
-        return new String(bytes(from), StandardCharsets.UTF_8);
-    }
-
-    private static byte[] bytes(ByteBuffer from) {
         var slice = slice(from);
         var bytes = new byte[slice.remaining()];
         slice.get(bytes);
-        return bytes;
+        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     /** What a length is followed by; a view. */

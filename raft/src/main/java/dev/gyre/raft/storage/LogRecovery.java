@@ -169,11 +169,6 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     }
 
     @Override
-    public void brokenBatch(long first, int offset, long batch, int payloadBytes) {
-        // what it is worth is told next
-    }
-
-    @Override
     public void damage(long first, int offset, String what) {
         damaged(first, offset, what);
         replay.damaged();
@@ -191,11 +186,6 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     @Override
     public void unreadable(long first, int offset, String what) {
         throw corrupt(storage, SegmentScanner.nameOf(first), offset, what);
-    }
-
-    @Override
-    public void unused(long first, int offset, int sizeBytes) {
-        soundBytes = offset;
     }
 
     @Override
@@ -250,16 +240,9 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
         return index;
     }
 
-    /**
-     * What is of use after the start.
-     *
-     * @param knowsMembers whether the pledge is as late as the log, and no change of the members was lost
-     */
-    record Findings(List<String> damages, boolean knowsMembers) {}
-
-    Findings findings() {
-        return new Findings(
-                damages(), pledge.batch() >= walk.sequence() && pledge.membersIndex() <= mark().lastIndex());
+    /** Whether the pledge is as late as the log, and no change of the members was lost. */
+    boolean knowsMembers() {
+        return pledge.batch() >= walk.sequence() && pledge.membersIndex() <= mark().lastIndex();
     }
 
     /** What was damaged or missing, needed or not: file, offset, and what. */

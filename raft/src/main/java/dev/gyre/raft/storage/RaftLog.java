@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +44,9 @@ public final class RaftLog<E> implements LogStorage<E> {
     private final FileScrubber inspection;
     private final Promise<PersistedState<E>> recovered = new Promise<>();
     private final BatchPool pool;
-    private final LogRecovery.Findings findings;
-    private @Nullable DurabilityPledgeFile pledges;
+    private final List<String> damages;
+    private final boolean knowsMembers;
+    private final DurabilityPledgeFile pledges;
     private Position lacksUpTo;
     private boolean isAtRest = true;
     private LogStateSummary mark;
@@ -68,9 +68,11 @@ public final class RaftLog<E> implements LogStorage<E> {
         pool = BatchPool.of(storage);
         mark = found.mark();
         lacksUpTo = found.lacksUpTo();
-        findings = found.findings();
+        damages = found.damages();
+        knowsMembers = found.knowsMembers();
         durableSnapshot = mark.snapshot();
         batch = new WriteBatch(pool, mark, 0);
+        pledges = new DurabilityPledgeFile(storage, found.pledge());
     }
 
     /**
@@ -88,14 +90,12 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void start(LogRecovery<E> found) {
         isBusy = true;
-        var pledged = new DurabilityPledgeFile(storage, found.pledge());
-        pledges = pledged;
         if (lacksUpTo.equals(Position.START)) {
             open(found);
         } else {
             // What is missing is written down before anything is written over its traces.
-            pledged.write(found.sequence(), mark, lacksUpTo);
-            whenSynced(List.of(pledged.force(), storage.sync()), () -> open(found));
+            pledges.write(found.sequence(), mark, lacksUpTo);
+            whenSynced(List.of(pledges.force(), storage.sync()), () -> open(found));
         }
     }
 
@@ -126,12 +126,12 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     @Override
     public boolean knowsMembers() {
-        return findings.knowsMembers();
+        return knowsMembers;
     }
 
     @Override
     public List<String> damages() {
-        return findings.damages();
+        return damages;
     }
 
     @Override
@@ -158,7 +158,7 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     @Override
     public void rest() {
-        if (!isAtRest && !isBusy && !hasEnded && !isClosing && pledges != null) {
+        if (!isAtRest && !isBusy && !hasEnded && !isClosing) {
             isAtRest = true;
             whenSynced(List.of(pledges.force()), () -> {});
         }
@@ -178,7 +178,7 @@ public final class RaftLog<E> implements LogStorage<E> {
             LogRecords.putTruncate(batch.bytes().sink(), write.truncateFrom());
             mark = mark.cutTo(write.truncateFrom() - 1);
         }
-        mark = batch.append(write.entries(), mark, codec, Objects.requireNonNull(pledges));
+        mark = batch.append(write.entries(), mark, codec, pledges);
         if (batch.bytes().recordBytes() > Frame.MAX_PAYLOAD_BYTES - Frame.HEADER_BYTES) {
             throw new IllegalArgumentException(
                     "a batch has " + batch.bytes().recordBytes() + " bytes: sync more often");
@@ -191,7 +191,7 @@ public final class RaftLog<E> implements LogStorage<E> {
         batch.arrived.add(snapshots.incoming().finish(snapshot));
         LogRecords.putSnapshot(batch.bytes().sink(), LogRecords.SNAPSHOT_INSTALLED, snapshot);
         mark = mark.with(snapshot).endingAt(snapshot.last());
-        Objects.requireNonNull(pledges).membersChangeAt(snapshot.last().index());
+        pledges.membersChangeAt(snapshot.last().index());
     }
 
     @Override
@@ -287,9 +287,8 @@ public final class RaftLog<E> implements LogStorage<E> {
             writeAndForce(batch, () -> {
                 segments.close();
                 snapshots.close();
-                var pledged = Objects.requireNonNull(pledges);
-                whenSynced(List.of(pledged.force()), () -> {
-                    pledged.close();
+                whenSynced(List.of(pledges.force()), () -> {
+                    pledges.close();
                     closed.complete(new Outcome.Ok<>(new Storage.Synced()));
                 });
             });
@@ -341,7 +340,7 @@ public final class RaftLog<E> implements LogStorage<E> {
         if (synced.last().isAtLeastAsUpToDateAs(lacksUpTo)) {
             lacksUpTo = Position.START;
         }
-        Objects.requireNonNull(pledges).write(segments.sequence(), synced, lacksUpTo);
+        pledges.write(segments.sequence(), synced, lacksUpTo);
         isAtRest = false;
     }
 
@@ -373,13 +372,7 @@ public final class RaftLog<E> implements LogStorage<E> {
     }
 
     private void giveUpCovered(long index) {
-        var givenUp = segments.giveUpCovered(index, snapshots.passing());
-        if (!givenUp.isEmpty()) {
-            whenSynced(List.of(storage.sync()), () -> {
-                segments.reuse(givenUp.kept());
-                givenUp.aside().forEach(snapshots.passing()::delete);
-            });
-        }
+        segments.giveUpCovered(index, snapshots.passing()).ifPresent(rest -> whenSynced(List.of(storage.sync()), rest));
     }
 
     private void checkUsable() {

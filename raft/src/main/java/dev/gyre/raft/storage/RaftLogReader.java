@@ -17,23 +17,8 @@ import java.util.regex.Pattern;
  * bytes. Not for more than one thread.
  */
 public final class RaftLogReader {
-    /** Takes bytes for values, as many as there are. */
-    private static final EntryCodec<byte[]> BYTES = new EntryCodec<>() {
-        @Override
-        public int maxBytes() {
-            return Integer.MAX_VALUE;
-        }
-
-        @Override
-        public byte[] encode(byte[] value) {
-            return value;
-        }
-
-        @Override
-        public byte[] decode(byte[] bytes) {
-            return bytes;
-        }
-    };
+    /** Takes bytes for values, as many as there are: a log checks the limit of its codec only when it writes. */
+    private static final EntryCodec<byte[]> BYTES = EntryCodec.bytes();
 
     private static final Pattern FILE = Pattern.compile("(?:(.+)\\.)?(log|snapshot|incoming)-[0-9a-f-]+");
 
@@ -207,18 +192,8 @@ public final class RaftLogReader {
         }
 
         @Override
-        public void corrected() {
-            // it is shown like any other
-        }
-
-        @Override
         public void unreadable(long first, int offset, String what) {
             damage(first, offset, what);
-        }
-
-        @Override
-        public void unused(long first, int offset, int sizeBytes) {
-            // nothing to tell: a node writes on there
         }
 
         @Override

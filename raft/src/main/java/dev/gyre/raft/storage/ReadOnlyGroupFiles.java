@@ -7,15 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /** The files whose names begin with a prefix, without it, to be read and not changed: what tries to is a defect, and throws. */
-final class ReadOnlyGroupFiles implements ReadOnly {
-    private final Storage storage;
-    private final String prefix;
-
-    ReadOnlyGroupFiles(Storage storage, String prefix) {
-        this.storage = storage;
-        this.prefix = prefix;
-    }
-
+record ReadOnlyGroupFiles(Storage storage, String prefix) implements ReadOnly {
     @Override
     public List<String> list() {
         return storage.list().stream()

@@ -3,7 +3,6 @@ package dev.gyre.raft.storage;
 import dev.gyre.core.MemoryStorage;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -47,19 +46,11 @@ final class RecoveredStorageView implements ReadOnly {
         var copy = changed.open(name);
         if (!isCopied) {
             if (onDisk.contains(name)) {
-                copy.write(0, content(name));
+                copy.write(0, Storages.readAll(files, name));
             }
             index.putBack(name, copy);
         }
         return copy;
-    }
-
-    private ByteBuffer content(String name) {
-        try (var file = files.open(name)) {
-            var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-            file.read(0, bytes);
-            return bytes.flip();
-        }
     }
 
     @Override

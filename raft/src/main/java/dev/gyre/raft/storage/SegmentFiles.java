@@ -10,6 +10,7 @@ import dev.gyre.raft.storage.LogRecovery.Segment;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The files that the batches of a log go to: the last one is written on, and those that a snapshot covers are used again or deleted. */
@@ -18,11 +19,15 @@ final class SegmentFiles {
     private static final int ZEROS_BYTES = 64 << 10;
 
     private static final byte[] ZEROS = new byte[ZEROS_BYTES];
+    private static final String SPARE_PREFIX = "spare-";
+
+    /** As many as a snapshot of a large state frees at a time. The log would grow by as many until the next one, so they take no more of the disk. */
+    private static final int SPARES_MAX = 16;
 
     private final Storage storage;
     private final RaftLogSettings settings;
     private final List<Segment> segments;
-    private final SpareSegments spares;
+    private final SpareFiles spares;
     private @Nullable StorageFile active;
     /** Where the next batch goes; behind it are zeros at most. */
     private long position;
@@ -36,7 +41,7 @@ final class SegmentFiles {
         this.storage = storage;
         this.settings = settings;
         segments = new ArrayList<>(found.segments());
-        spares = new SpareSegments(storage);
+        spares = new SpareFiles(storage, SPARES_MAX);
         sequence = found.sequence();
     }
 
@@ -46,7 +51,7 @@ final class SegmentFiles {
      * <p>The last batch is written again. If its sync failed in an earlier life, Linux has marked its pages clean: they can be read, and no sync would bring them to the disk.
      */
     List<Promise<Storage.Synced>> open(long syncedBytes, long soundBytes, long lastIndex) {
-        spares.deleteAll();
+        storage.list().stream().filter(name -> name.startsWith(SPARE_PREFIX)).forEach(storage::delete);
         if (segments.isEmpty()) {
             segments.add(new Segment(1, lastIndex));
         }
@@ -56,9 +61,7 @@ final class SegmentFiles {
             file.truncate(soundBytes);
         }
         if (syncedBytes < soundBytes) {
-            var last = ByteBuffer.allocate(Math.toIntExact(soundBytes - syncedBytes));
-            file.read(syncedBytes, last);
-            file.write(syncedBytes, last.flip());
+            file.write(syncedBytes, Storages.read(file, syncedBytes, Math.toIntExact(soundBytes - syncedBytes)));
         }
         position = soundBytes;
         return List.of(file.sync(), storage.sync());
@@ -122,33 +125,31 @@ final class SegmentFiles {
         position = 0;
     }
 
-    /** Segments that were given up, under other names: some to be used again, the others to be deleted. Neither before those names are durable, see {@link SpareSegments}. */
-    record GivenUp(List<String> kept, List<String> aside) {
-        boolean isEmpty() {
-            return kept.isEmpty() && aside.isEmpty();
-        }
-    }
-
-    /** Gives up segments of which a snapshot covers all. */
-    GivenUp giveUpCovered(long index, TemporaryFiles passing) {
-        List<String> kept = new ArrayList<>();
+    /**
+     * Gives up segments of which a snapshot covers all. They get other names: some to be used again, the others to be deleted. Neither before those names are durable, see {@link SpareFiles}.
+     *
+     * @return what is to be done after a sync of the folder; empty if no name has changed
+     */
+    Optional<Runnable> giveUpCovered(long index, TemporaryFiles passing) {
         List<String> aside = new ArrayList<>();
         while (segments.size() > 1 && segments.get(1).lastIndexBefore() <= index) {
             var name = segments.removeFirst().name();
             if (JournaledStorage.isInJournalOnly(storage, name)) {
                 storage.delete(name);
             } else if (settings.preallocatedBytes() > 0 && spares.hasRoom() && !JournaledStorage.isShared(storage)) {
-                kept.add(spares.keep(name));
+                spares.keep(name, SPARE_PREFIX + name);
             } else {
                 aside.add(passing.putAside(name));
             }
         }
-        return new GivenUp(kept, aside);
-    }
-
-    /** The names that {@link #giveUpCovered} has given them are durable. */
-    void reuse(List<String> kept) {
-        spares.ready(kept);
+        var kept = spares.takeRenamed();
+        if (kept.isEmpty() && aside.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(() -> {
+            spares.ready(kept);
+            aside.forEach(passing::delete);
+        });
     }
 
     /** All, in order; the last one is written on. */

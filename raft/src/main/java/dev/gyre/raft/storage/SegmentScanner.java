@@ -34,19 +34,16 @@ final class SegmentScanner {
         void batch(long first, int offset, Frame frame);
 
         /** A batch whose header alone is sound; a damage or a torn end follows. */
-        void brokenBatch(long first, int offset, long batch, int payloadBytes);
+        default void brokenBatch(long first, int offset, long batch, int payloadBytes) {}
 
         /** What was sound once is not. */
         void damage(long first, int offset, String what);
 
         /** The batch that was damaged is told next, as it was: its content is sure enough to know what is missing, and not to be used. */
-        void corrected();
+        default void corrected() {}
 
         /** What this program does not understand, though it is as it was written. */
         void unreadable(long first, int offset, String what);
-
-        /** Nothing but zeros follows, up to the end of the segment: space that was written ahead. */
-        void unused(long first, int offset, int sizeBytes);
 
         /** The end of the last segment was never whole: from here on it may be cut off. */
         void torn(long first, int offset, int sizeBytes);
@@ -88,7 +85,7 @@ final class SegmentScanner {
             visitor.gap(sequence, first);
             sequence = 0;
         }
-        var bytes = content(nameOf(first));
+        var bytes = Storages.readAll(storage, nameOf(first));
         var header = SegmentHeader.of(bytes);
         visitor.segment(first, bytes.limit(), header);
         if (header.isPresent() && header.get().version() != SegmentHeader.VERSION) {
@@ -100,15 +97,6 @@ final class SegmentScanner {
             return;
         }
         new Batches(first, bytes, isLast, header.map(SegmentHeader::end).orElse(0)).read(header.isPresent());
-    }
-
-    private ByteBuffer content(String name) {
-        try (var file = storage.open(name)) {
-            // what is added from here on is not looked at: so nothing is seen before what was written earlier
-            var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-            file.read(0, bytes);
-            return bytes.flip();
-        }
     }
 
     /** The batches of one segment. */
@@ -139,8 +127,7 @@ final class SegmentScanner {
                 } else if (frame.isPresent()) {
                     sound(frame.get());
                 } else if (sequence >= first && isUnused()) {
-                    visitor.unused(first, at, bytes.limit());
-                    return;
+                    return; // space that was written ahead: a node writes on there
                 } else if (!unsound(at)) {
                     return;
                 }

@@ -102,13 +102,10 @@ final class SnapshotFiles {
         if (arrived.isEmpty()) {
             return Promise.of(new Outcome.Ok<>(new Storage.Synced()));
         }
-        var contents =
-                Promise.all(arrived.stream().map(one -> one.part.file().sync()).toList());
-        return contents.then(outcomes -> {
-            for (var outcome : outcomes.orThrow()) {
-                if (!(outcome instanceof Outcome.Ok)) {
-                    return Promise.of(outcome);
-                }
+        var contents = arrived.stream().map(one -> one.part.file().sync()).toList();
+        return Storages.allSynced(contents).then(outcome -> {
+            if (!(outcome instanceof Outcome.Ok)) {
+                return Promise.of(outcome);
             }
             for (var one : arrived) {
                 one.part.file().close();
