@@ -17,93 +17,78 @@ import org.slf4j.LoggerFactory;
 final class AdminOperations {
     private static final Logger log = LoggerFactory.getLogger(AdminOperations.class);
 
-    /** One that is under way. */
-    private record Pending<T>(T target, Promise<T> promise) {}
+    private final Slot<Membership> change = new Slot<>();
+    private final Slot<String> transfer = new Slot<>();
 
-    private @Nullable Pending<Membership> change;
-    private @Nullable Pending<String> transfer;
+    /** The operation of one kind that is under way; both fields are null if there is none. */
+    private static final class Slot<T> {
+        private @Nullable T target;
+        private @Nullable Promise<T> promise;
+
+        Promise<T> begin(T wanted, Optional<Answer> answer) {
+            return switch (answer.orElse(new Answer.Overloaded("the node is starting"))) {
+                case Answer.Started() -> {
+                    target = wanted;
+                    promise = new Promise<>();
+                    yield promise;
+                }
+                case Answer.NotLeader(var leader) ->
+                    Promise.of(failed(
+                            ErrorCode.TEMPORARILY_UNAVAILABLE,
+                            leader.map(name -> name + " leads: ask there").orElse("no leader is known")));
+                case Answer.Overloaded(var reason) -> Promise.of(failed(ErrorCode.TEMPORARILY_UNAVAILABLE, reason));
+                case Answer.Refused(var reason) -> Promise.of(failed(ErrorCode.PRECONDITION_FAILED, reason));
+                case Answer.Accepted accepted -> throw new IllegalStateException("a change was answered as a proposal");
+            };
+        }
+
+        void end(Outcome<T> outcome) {
+            var ended = promise;
+            if (ended != null) {
+                target = null;
+                promise = null;
+                ended.complete(outcome);
+            }
+        }
+    }
 
     boolean isAnyOpen() {
-        return change != null || transfer != null;
+        return change.promise != null || transfer.promise != null;
     }
 
     Promise<Membership> begin(Membership target, Optional<Answer> answer) {
-        var begun = begin(new Pending<>(target, new Promise<>()), answer);
-        change = begun.promise.isDone() ? change : begun;
-        return begun.promise;
+        return change.begin(target, answer);
     }
 
     Promise<String> begin(String target, Optional<Answer> answer) {
-        var begun = begin(new Pending<>(target, new Promise<>()), answer);
-        transfer = begun.promise.isDone() ? transfer : begun;
-        return begun.promise;
-    }
-
-    private static <T> Pending<T> begin(Pending<T> pending, Optional<Answer> answer) {
-        switch (answer.orElse(new Answer.Overloaded("the node is starting"))) {
-            case Answer.Started() -> {}
-            case Answer.NotLeader(var leader) ->
-                pending.promise.complete(failed(
-                        ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        leader.map(name -> name + " leads: ask there").orElse("no leader is known")));
-            case Answer.Overloaded(var reason) ->
-                pending.promise.complete(failed(ErrorCode.TEMPORARILY_UNAVAILABLE, reason));
-            case Answer.Refused(var reason) -> pending.promise.complete(failed(ErrorCode.PRECONDITION_FAILED, reason));
-            case Answer.Accepted accepted -> throw new IllegalStateException("a change was answered as a proposal");
-        }
-        return pending;
+        return transfer.begin(target, answer);
     }
 
     void noticed(Notice notice, String self, String group) {
         switch (notice) {
-            case Notice.MembershipSettled(var index, var members) -> settled(members);
+            case Notice.MembershipSettled(var index, var members)
+            when members.equals(change.target) -> change.end(new Outcome.Ok<>(members));
             case Notice.MembershipChangeAborted(var target, var reason) -> {
                 log.warn("{} {}: members do not become {}: {}", self, group, target, reason);
-                endChange(failed(ErrorCode.ABORT, reason));
+                change.end(failed(ErrorCode.ABORT, reason));
             }
             case Notice.TransferAborted(var target, var reason) -> {
                 log.warn("{} {}: leadership was not handed to {}: {}", self, group, target, reason);
-                endTransfer(failed(ErrorCode.ABORT, reason));
+                transfer.end(failed(ErrorCode.ABORT, reason));
             }
             case Notice.LeadershipChanged(var role, var term, var leader)
             when role != RoleName.LEADER -> leaderChanged(leader, self);
-            case Notice.LeadershipChanged again -> endTransfer(failed(ErrorCode.ABORT, self + " leads again"));
+            case Notice.LeadershipChanged again -> transfer.end(failed(ErrorCode.ABORT, self + " leads again"));
             default -> {}
-        }
-    }
-
-    private void settled(Membership members) {
-        if (change != null && members.equals(change.target)) {
-            endChange(new Outcome.Ok<>(members));
         }
     }
 
     /** Whoever leads now completes a change that is joint, but this node may never hear of it. */
     private void leaderChanged(Optional<String> leader, String self) {
-        endChange(new Outcome.Unknown<>(
+        change.end(new Outcome.Unknown<>(
                 new RpcError(ErrorCode.TIMEOUT, self + " lost leadership during the change; look at the membership")));
-        if (transfer != null && leader.isPresent()) {
-            endTransfer(
-                    leader.get().equals(transfer.target)
-                            ? new Outcome.Ok<>(transfer.target)
-                            : failed(ErrorCode.ABORT, leader.get() + " leads now"));
-        }
-    }
-
-    private void endChange(Outcome<Membership> outcome) {
-        var ended = change;
-        if (ended != null) {
-            change = null;
-            ended.promise.complete(outcome);
-        }
-    }
-
-    private void endTransfer(Outcome<String> outcome) {
-        var ended = transfer;
-        if (ended != null) {
-            transfer = null;
-            ended.promise.complete(outcome);
-        }
+        leader.ifPresent(name -> transfer.end(
+                name.equals(transfer.target) ? new Outcome.Ok<>(name) : failed(ErrorCode.ABORT, name + " leads now")));
     }
 
     private static <T> Outcome<T> failed(ErrorCode code, String reason) {
