@@ -57,20 +57,15 @@ public final class Sessions<A> {
 
     /** No sessions yet: what a state machine starts with, at all replicas with the same settings. */
     public Sessions(SessionSettings settings, AnswerCodec<A> codec) {
-        this(settings, codec, 0, 0, new LinkedHashMap<>());
+        this(new SessionFormat.Stored(settings, 0, 0, new LinkedHashMap<>()), codec);
     }
 
-    private Sessions(
-            SessionSettings settings,
-            AnswerCodec<A> codec,
-            long timeNanos,
-            long lastRegistered,
-            SequencedMap<Long, ClientSession> sessions) {
-        this.settings = settings;
+    private Sessions(SessionFormat.Stored stored, AnswerCodec<A> codec) {
         this.codec = codec;
-        this.timeNanos = timeNanos;
-        this.lastRegistered = lastRegistered;
-        this.sessions = sessions;
+        this.settings = stored.settings();
+        this.timeNanos = stored.timeNanos();
+        this.lastRegistered = stored.lastRegistered();
+        this.sessions = stored.sessions();
     }
 
     /**
@@ -92,7 +87,7 @@ public final class Sessions<A> {
                                 refused);
                     }
                 }));
-        return new Sessions<>(stored.settings(), codec, stored.timeNanos(), stored.lastRegistered(), stored.sessions());
+        return new Sessions<>(stored, codec);
     }
 
     /** All there is, as bytes: the same at all replicas that have applied the same entries. */
