@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class Group<E> {
     private static final Logger log = LoggerFactory.getLogger(Group.class);
 
-    private final RaftOptions<E> options;
+    final RaftOptions<E> options;
     private final GroupMultiplexer part;
     final LogWriter<Proposal<E>> disk;
     private final GroupInitializer beginning;
@@ -55,16 +55,16 @@ final class Group<E> {
 
     final GroupShutdownHandover departure;
 
-    Group(RaftOptions<E> options, GroupMultiplexer part, LogStorage<Proposal<E>> log, Consumer<RaftEvent<E>> events) {
+    /** Until its {@link #start} it is one that still reads its log. */
+    Group(RaftOptions<E> options, GroupMultiplexer part, Consumer<RaftEvent<E>> events) {
         this.options = options;
         this.part = part;
         this.batching = new ProposalBatching(part);
         this.memory = part.logMemory().share(this::giveUpLog);
         this.wire = new WireMessages<>(options.group(), options.codec());
         this.reads = new PendingReads(options.settings().limits().maxWaitingReads());
-        this.beginning = new GroupInitializer(self() + " " + name());
-        this.disk = new LogWriter<>(
-                log, part, options.durability().stallTimeout(), self() + " " + name(), new Durable(), counters);
+        this.beginning = new GroupInitializer(label());
+        this.disk = new LogWriter<>(this, part, options.durability().stallTimeout(), counters);
         this.identification = new GroupIdentityCheck(part, options, disk, this::accepted);
         this.sender = new GroupSender<>(part, wire, identification, disk);
         this.held = new DeferredSends<>(sender::send);
@@ -80,10 +80,11 @@ final class Group<E> {
                 snapshots::load);
         this.departure = new GroupShutdownHandover(this, reads);
         this.admission = new AdmissionControl(part, options, delivery);
-        log.recovered().whenDone(state -> part.vital(() -> start(state.orThrow(), log)));
     }
 
-    private void start(PersistedState<Proposal<E>> state, LogStorage<Proposal<E>> storage) {
+    /** Its log was read, and holds this state. */
+    void start(LogStorage<Proposal<E>> storage, PersistedState<Proposal<E>> state) {
+        disk.begin(storage);
         var core = beginning.core(options, part, state, storage);
         identification.begin(core, state, storage);
         long term = state.hardState().term();
@@ -100,6 +101,11 @@ final class Group<E> {
 
     String name() {
         return options.group();
+    }
+
+    /** Who this is, for the log. */
+    String label() {
+        return self() + " " + name();
     }
 
     private String self() {
@@ -155,7 +161,7 @@ final class Group<E> {
 
     RunningGroupCore<E> loaded() {
         if (running == null) {
-            throw new IllegalStateException(self() + " " + name() + ": the log is still being read");
+            throw new IllegalStateException(label() + ": the log is still being read");
         }
         return running;
     }
@@ -190,7 +196,7 @@ final class Group<E> {
         if (now != null
                 && delivery.index() > now.core.status().snapshot().last().index()) {
             now.core.retainAtMost(retainedBytes);
-            snapshots.wanted(self() + " " + name(), now.core.logMemoryBytes(), delivery);
+            snapshots.wanted(label(), now.core.logMemoryBytes(), delivery);
             atTurnEnd();
         }
     }
@@ -257,7 +263,8 @@ final class Group<E> {
         atTurnEnd();
     }
 
-    private void atTurnEnd() {
+    /** Something waits for the end of this turn. */
+    void atTurnEnd() {
         if (!awaitsTurnEnd) {
             awaitsTurnEnd = true;
             part.atTurnEnd(this);
@@ -359,41 +366,35 @@ final class Group<E> {
                 delivery.tell(new RaftEvent.MembershipChanged<>(index, members, false));
             case Notice.MembershipSettled(long index, var members) ->
                 delivery.tell(new RaftEvent.MembershipChanged<>(index, members, true));
-            case Notice.SnapshotWanted(long bytes) -> snapshots.wanted(self() + " " + name(), bytes, delivery);
+            case Notice.SnapshotWanted(long bytes) -> snapshots.wanted(label(), bytes, delivery);
             default -> {} // of changes and of proposals: these tell it
         }
     }
 
-    /** What becomes of what was written. */
-    private final class Durable implements LogWriter.Owner {
-        @Override
-        public void damaged() {
-            quiescence.wake();
-            giveUpLog(Long.MAX_VALUE);
-        }
+    // ---- what becomes of what was written
 
-        @Override
-        public void atTurnEnd() {
-            Group.this.atTurnEnd();
-        }
+    /** A file that is in use is damaged. A snapshot that is taken now takes its place. */
+    void damaged() {
+        quiescence.wake();
+        giveUpLog(Long.MAX_VALUE);
+    }
 
-        @Override
-        public void durable(long token, List<Snapshot> snapshots) {
-            held.release(token);
-            step(new Input.Persisted<>(token));
-            snapshots.forEach(snapshot -> step(new Input.SnapshotTaken<>(snapshot)));
-            var now = running;
-            if (now != null && batching.isDue(now.proposals.queuedCount())) {
-                atTurnEnd();
-            }
-            if (now != null && !snapshots.isEmpty()) {
-                deleteOldSnapshots(now);
-            }
+    /** All writes up to a token are durable, and these snapshots of this node are. */
+    void durable(long token, List<Snapshot> taken) {
+        held.release(token);
+        step(new Input.Persisted<>(token));
+        taken.forEach(snapshot -> step(new Input.SnapshotTaken<>(snapshot)));
+        var now = running;
+        if (now != null && batching.isDue(now.proposals.queuedCount())) {
+            atTurnEnd();
         }
+        if (now != null && !taken.isEmpty()) {
+            deleteOldSnapshots(now);
+        }
+    }
 
-        @Override
-        public void stalled() {
-            step(new Input.StorageStalled<>());
-        }
+    /** A sync takes longer than is bearable; told again and again until it is done. */
+    void stalled() {
+        step(new Input.StorageStalled<>());
     }
 }

@@ -7,6 +7,7 @@ import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.core.Write;
 import dev.gyre.raft.storage.LogStorage;
+import dev.gyre.raft.wire.Proposal;
 import dev.gyre.raft.wire.RaftWire.Newcomer;
 import dev.gyre.raft.wire.RaftWire.OfEntrance;
 import dev.gyre.raft.wire.RaftWire.OfGroup;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>What remains: when a majority of the first voters have lost their logs at the same time, and the others cannot be reached, they found the group anew.
  */
-final class GroupBootstrapOrJoin<V> {
+final class GroupBootstrapOrJoin<E> {
     private static final Logger log = LoggerFactory.getLogger(GroupBootstrapOrJoin.class);
 
     /** A first start without all nodes waits for so many election timeouts, as nodes of a cluster are not started at the same moment. */
@@ -45,8 +46,9 @@ final class GroupBootstrapOrJoin<V> {
     private final GroupMultiplexer part;
     private final String group;
     private final Membership first;
-    private final Function<Membership, LogStorage<V>> opener;
-    private final LateOpenedLogStorage<V> late = new LateOpenedLogStorage<>();
+    private final Function<Membership, LogStorage<Proposal<E>>> opener;
+    private final Group<E> here;
+    private final NewcomerAdmission doorkeeper;
     private final Duration askedEvery;
     private final long patienceNanos;
     private final Timer timer;
@@ -61,7 +63,6 @@ final class GroupBootstrapOrJoin<V> {
     private Place place = Place.READING;
     private boolean wasAdmitted;
     private long begunNanos;
-    private Optional<NewcomerAdmission> doorkeeper = Optional.empty();
 
     private enum Place {
         /** It is not known yet whether there is a log. */
@@ -75,27 +76,25 @@ final class GroupBootstrapOrJoin<V> {
     /**
      * An entrance, where nothing happens yet.
      *
+     * @param here is started when this node comes in
      * @param opener opens the log, with those who take part when there is none
      */
     GroupBootstrapOrJoin(
             GroupMultiplexer part,
-            RaftOptions<?> options,
+            Group<E> here,
             Membership first,
-            Function<Membership, LogStorage<V>> opener) {
+            Function<Membership, LogStorage<Proposal<E>>> opener) {
         this.part = part;
-        this.group = options.group();
+        this.here = here;
+        this.group = here.name();
         this.first = first;
         this.opener = opener;
-        var timing = options.settings().timing();
+        this.doorkeeper = new NewcomerAdmission(part, here, first);
+        var timing = here.options.settings().timing();
         this.askedEvery = Duration.ofNanos(timing.electionTimeoutMinNanos());
         this.patienceNanos = timing.electionTimeoutMaxNanos() * PATIENCE_TIMEOUTS;
         this.timer = part.stoppedTimer(this::ask);
         this.life = part.node().random().nextLong();
-    }
-
-    /** The log of the group, which begins when this node comes in. */
-    LogStorage<V> log() {
-        return late;
     }
 
     /**
@@ -103,8 +102,7 @@ final class GroupBootstrapOrJoin<V> {
      *
      * @param forget deletes a log that holds nothing
      */
-    void begin(Group<?> here, boolean hasLog, Runnable forget) {
-        doorkeeper = Optional.of(new NewcomerAdmission(part, here, first));
+    void begin(boolean hasLog, Runnable forget) {
         if (!hasLog) {
             seek();
             return;
@@ -130,9 +128,9 @@ final class GroupBootstrapOrJoin<V> {
                 && state.snapshot().last().index() == 0;
     }
 
-    private void enter(LogStorage<V> opened, PersistedState<V> state) {
+    private void enter(LogStorage<Proposal<E>> opened, PersistedState<Proposal<E>> state) {
         place = Place.INSIDE;
-        late.begin(opened, state);
+        part.vital(() -> here.start(opened, state));
         timer.reset(askedEvery);
     }
 
@@ -155,7 +153,7 @@ final class GroupBootstrapOrJoin<V> {
         if (isOutside()) {
             others().forEach(node -> part.node().network().send(node, new RaftSeek(group, life, false)));
             found();
-        } else if (doorkeeper.orElseThrow().isWanting()) {
+        } else if (doorkeeper.isWanting()) {
             others().forEach(node -> part.node().network().send(node, new RaftSeek(group, life, true)));
         }
         if (!timer.isActive()) {
@@ -172,9 +170,7 @@ final class GroupBootstrapOrJoin<V> {
     /** Whether a message of the group is for what this node was before it lost its log: as lost, for the network may have held it up. */
     boolean isForAnother(OfGroup message) {
         return isOutside()
-                || (wasAdmitted
-                        && message instanceof RaftHeartbeat beat
-                        && beat.commit() > doorkeeper.orElseThrow().lastIndex());
+                || (wasAdmitted && message instanceof RaftHeartbeat beat && beat.commit() > doorkeeper.lastIndex());
     }
 
     void received(String src, OfEntrance message) {
@@ -189,26 +185,23 @@ final class GroupBootstrapOrJoin<V> {
     }
 
     private void sought(String src, long from, boolean isInside) {
-        if (isOutside()) {
-            if (!isInside) {
-                members.remove(src);
-                newcomers.put(src, from);
-                found();
-            }
+        if (isOutside() && !isInside) {
+            members.remove(src);
+            newcomers.put(src, from);
+            found();
         }
         if (place != Place.INSIDE) {
             return;
         }
-        var keeper = doorkeeper.orElseThrow();
         if (isInside) {
-            keeper.promote(src);
+            doorkeeper.promote(src);
             return;
         }
         var founders = new ArrayList<Newcomer>();
         newcomers.forEach((node, of) -> founders.add(new Newcomer(node, of)));
-        part.node().network().send(src, new RaftKnown(group, wasAdmitted || keeper.isOld(), founders));
+        part.node().network().send(src, new RaftKnown(group, wasAdmitted || doorkeeper.isOld(), founders));
         if (!Long.valueOf(from).equals(newcomers.get(src))) {
-            keeper.letIn(src, from, term -> part.node().network().send(src, new RaftAdmit(group, from, term)));
+            doorkeeper.letIn(src, from, term -> part.node().network().send(src, new RaftAdmit(group, from, term)));
         }
     }
 

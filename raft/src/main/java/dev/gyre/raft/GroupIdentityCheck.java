@@ -89,7 +89,7 @@ final class GroupIdentityCheck {
         take(stored, stored.isCertain() || (hasLog && isWhole && !isNamed));
         var first = state.snapshot().membership();
         boolean isNew = !hasLog && isWhole && !isNamed && state.hardState().equals(HardState.INITIAL);
-        // what an admitting group does instead is told in Entrance
+        // what an admitting group does instead is told in GroupBootstrapOrJoin
         if (isNew
                 && !options.isAdmitting()
                 && first.isVoter(self())

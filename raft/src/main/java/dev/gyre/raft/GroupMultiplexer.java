@@ -136,8 +136,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         return logMemory;
     }
 
-    /** @param inspectedBytesPerSecond see {@link RaftOptions} */
-    void add(Group<?> group, long inspectedBytesPerSecond) {
+    void add(Group<?> group) {
         if (groups.putIfAbsent(group.name(), group) != null) {
             throw new IllegalArgumentException(
                     "there is a group \"" + group.name() + "\" already: name this one otherwise");
@@ -147,7 +146,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         if (journal != null) {
             journal.retain(Math.min(logMemory.turnoverBytes(), Math.min(groups.size(), RETAINED_MIB_MAX) * (1L << 20)));
         }
-        inspections.add(group, inspectedBytesPerSecond);
+        inspections.add(group);
     }
 
     List<String> names() {

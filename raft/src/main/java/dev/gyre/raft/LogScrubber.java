@@ -13,20 +13,17 @@ final class LogScrubber {
     /** Between two files, however small they are. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    private final TreeMap<String, Inspected> groups = new TreeMap<>();
+    private final TreeMap<String, Group<?>> groups = new TreeMap<>();
     private final Timer timer;
     private String last = "";
-
-    private record Inspected(Group<?> group, long bytesPerSecond) {}
 
     LogScrubber(GroupMultiplexer part) {
         timer = part.stoppedTimer(this::next);
     }
 
-    /** @param bytesPerSecond 0 for never */
-    void add(Group<?> group, long bytesPerSecond) {
-        if (bytesPerSecond > 0) {
-            groups.put(group.name(), new Inspected(group, bytesPerSecond));
+    void add(Group<?> group) {
+        if (group.options.inspectedBytesPerSecond() > 0) {
+            groups.put(group.name(), group);
             if (!timer.isActive()) {
                 timer.reset(FIRST_AFTER);
             }
@@ -36,10 +33,10 @@ final class LogScrubber {
     private void next() {
         var next = groups.higherEntry(last) == null ? groups.firstEntry() : groups.higherEntry(last);
         last = next.getKey();
-        var inspected = next.getValue();
-        if (inspected.group.isRunning()) {
-            inspected.group.disk.inspect().whenDone(read -> {
-                double seconds = (double) read.orThrow() / inspected.bytesPerSecond;
+        var group = next.getValue();
+        if (group.isRunning()) {
+            group.disk.inspect().whenDone(read -> {
+                double seconds = (double) read.orThrow() / group.options.inspectedBytesPerSecond();
                 var needed = Duration.ofNanos((long) (seconds * TimeUnit.SECONDS.toNanos(1)));
                 timer.reset(needed.compareTo(PAUSE) > 0 ? needed : PAUSE);
             });

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,13 +23,12 @@ import org.slf4j.LoggerFactory;
 final class LogWriter<V> {
     private static final Logger log = LoggerFactory.getLogger(LogWriter.class);
 
-    private final LogStorage<V> storage;
+    private final Group<?> group;
     private final GroupMultiplexer part;
     private final Duration stallTimeout;
-    private final String label;
-    private final Owner owner;
     private final GroupCounters counters;
     private final Timer stall;
+    private @Nullable LogStorage<V> storage;
     /** Snapshots of this node that are written, and not durable yet. */
     private List<Snapshot> taken = new ArrayList<>();
 
@@ -39,41 +40,27 @@ final class LogWriter<V> {
     private long syncsBefore;
     private long syncsAtRest;
 
-    /** Is told what becomes of what was written. */
-    interface Owner {
-        /** A file that is in use is damaged. A snapshot that is taken now takes its place. */
-        void damaged();
-
-        /** Something waits to be synced at the end of this turn. */
-        void atTurnEnd();
-
-        /** All writes up to a token are durable, and these snapshots of this node are. */
-        void durable(long token, List<Snapshot> snapshots);
-
-        /** A sync takes longer than is bearable; told again and again until it is done. */
-        void stalled();
-    }
-
-    /** @param label who this is, for the log */
-    LogWriter(
-            LogStorage<V> storage,
-            GroupMultiplexer part,
-            Duration stallTimeout,
-            String label,
-            Owner owner,
-            GroupCounters counters) {
-        this.storage = storage;
+    /** @param group is told what becomes of what was written */
+    LogWriter(Group<?> group, GroupMultiplexer part, Duration stallTimeout, GroupCounters counters) {
+        this.group = group;
         this.part = part;
         this.stallTimeout = stallTimeout;
-        this.label = label;
-        this.owner = owner;
         this.counters = counters;
         this.stall = part.stoppedTimer(this::stalled);
     }
 
+    /** The log was read: nothing is written or read here before. */
+    void begin(LogStorage<V> recovered) {
+        storage = recovered;
+    }
+
+    private LogStorage<V> storage() {
+        return Objects.requireNonNull(storage);
+    }
+
     private void stalled() {
-        log.warn("{}: the disk has not answered for {}", label, stallTimeout);
-        owner.stalled();
+        log.warn("{}: the disk has not answered for {}", group.label(), stallTimeout);
+        group.stalled();
         // What is under way may be a snapshot alone, and the core have begun a write since.
         stall.reset(stallTimeout);
     }
@@ -81,7 +68,7 @@ final class LogWriter<V> {
     /** Called from time to time: a log that nobody has written to since is at rest. */
     void rest() {
         if (counters.syncs == syncsBefore && !hasUnsynced && !isSyncing) {
-            storage.rest();
+            storage().rest();
             syncsAtRest = counters.syncs;
         }
         syncsBefore = counters.syncs;
@@ -94,15 +81,15 @@ final class LogWriter<V> {
 
     /** Reads one of its files through, and says how many bytes that were. Where it finds damage, a snapshot is asked for: it covers that. */
     Promise<Long> inspect() {
-        return storage.inspect().map(bytes -> {
-            var found = storage.damagesNow();
+        return storage().inspect().map(bytes -> {
+            var found = storage().damagesNow();
             if (!found.equals(damages)) {
                 var all = found.isEmpty() ? "none any more, a snapshot covers it" : String.join("; ", found);
-                log.warn("{}: DAMAGE on the disk, found while it runs: {}", label, all);
+                log.warn("{}: DAMAGE on the disk, found while it runs: {}", group.label(), all);
                 damages = found;
             }
             if (!found.isEmpty()) {
-                owner.damaged();
+                group.damaged();
             }
             return bytes;
         });
@@ -114,19 +101,19 @@ final class LogWriter<V> {
     }
 
     void write(Write<V> write) {
-        storage.write(write);
+        storage().write(write);
         await();
     }
 
     /** Writes down which group this is; durable before anything that is written later. */
     void identify(GroupIdentity identity) {
-        storage.identify(identity);
+        storage().identify(identity);
         await();
     }
 
     /** Keeps a snapshot that this node makes; see {@link LogStorage#keep(Snapshot, SnapshotWriter)}. */
     Promise<Snapshot> keep(Snapshot described, SnapshotWriter content) {
-        return storage.keep(described, content).map(snapshot -> {
+        return storage().keep(described, content).map(snapshot -> {
             taken.add(snapshot);
             await();
             return snapshot;
@@ -135,7 +122,7 @@ final class LogWriter<V> {
 
     private void await() {
         hasUnsynced = true;
-        owner.atTurnEnd();
+        group.atTurnEnd();
     }
 
     boolean hasUnsynced() {
@@ -152,7 +139,7 @@ final class LogWriter<V> {
         long begun = part.node().nowNanos();
         var written = taken;
         taken = new ArrayList<>();
-        var synced = storage.sync();
+        var synced = storage().sync();
         if (!synced.isDone()) {
             stall.reset(stallTimeout);
         }
@@ -165,9 +152,9 @@ final class LogWriter<V> {
         counters.syncs++;
         counters.syncNanosMax = Math.max(counters.syncNanosMax, part.node().nowNanos() - begunNanos);
         counters.snapshotsTaken += written.size();
-        owner.durable(token, written);
+        group.durable(token, written);
         if (hasUnsynced) {
-            owner.atTurnEnd();
+            group.atTurnEnd();
         }
     }
 
@@ -175,16 +162,16 @@ final class LogWriter<V> {
     void deleteSnapshotsBut(Collection<Snapshot> sent, Collection<Snapshot> restoring) {
         var inUse = new ArrayList<>(sent);
         inUse.addAll(restoring);
-        storage.deleteSnapshotsBut(inUse);
+        storage().deleteSnapshotsBut(inUse);
     }
 
     /** A part of a snapshot's content; empty when it is gone. */
     Optional<byte[]> content(Snapshot snapshot, long offset, int length) {
         var bytes = ByteBuffer.allocate(length);
         try {
-            storage.read(snapshot, offset, bytes);
+            storage().read(snapshot, offset, bytes);
         } catch (IllegalArgumentException e) {
-            log.info("{}: {}", label, e.getMessage());
+            log.info("{}: {}", group.label(), e.getMessage());
             return Optional.empty();
         }
         return bytes.hasRemaining() ? Optional.empty() : Optional.of(bytes.array());
@@ -192,6 +179,6 @@ final class LogWriter<V> {
 
     /** Makes a state of what a snapshot holds; see {@link LogStorage#load}. */
     <T> Promise<T> load(Snapshot snapshot, SnapshotReader<T> reader) {
-        return storage.load(snapshot, reader);
+        return storage().load(snapshot, reader);
     }
 }

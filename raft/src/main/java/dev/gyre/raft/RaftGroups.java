@@ -12,6 +12,7 @@ import dev.gyre.raft.wire.ProposalCodec;
 import dev.gyre.raft.wire.RaftWire;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -86,26 +87,32 @@ public final class RaftGroups<S> {
      */
     public <E> RaftService<E> add(RaftOptions<E> options, Function<RaftEvent<E>, S> toSignal) {
         options.codec().prepare();
-        return addFitting(new MessageSizeLimit(part.node().maxMessageBytes()).fit(options), toSignal);
+        var fitting = new MessageSizeLimit(part.node().maxMessageBytes()).fit(options);
+        var signals = around.vitalSignals();
+        Consumer<RaftEvent<E>> events = event -> signals.send(toSignal.apply(event));
+        return new RaftService<>(
+                part, fitting.isAdmitting() ? addAdmitting(fitting, events) : addOpened(fitting, events));
     }
 
-    private <E> RaftService<E> addFitting(RaftOptions<E> options, Function<RaftEvent<E>, S> toSignal) {
-        var events = around.vitalSignals();
-        if (!options.isAdmitting()) {
-            var group = new Group<>(
-                    options, part, open(options, first(options)), event -> events.send(toSignal.apply(event)));
-            part.add(group, options.inspectedBytesPerSecond());
-            return new RaftService<>(part, group, options);
-        }
-        var entrance =
-                new GroupBootstrapOrJoin<Proposal<E>>(part, options, first(options), members -> open(options, members));
-        var group = new Group<>(options, part, entrance.log(), event -> events.send(toSignal.apply(event)));
-        part.add(group, options.inspectedBytesPerSecond());
+    /** Adds a group that starts as soon as its log is read. */
+    private <E> Group<E> addOpened(RaftOptions<E> options, Consumer<RaftEvent<E>> events) {
+        var log = open(options, first(options));
+        var group = new Group<>(options, part, events);
+        log.recovered().whenDone(state -> part.vital(() -> group.start(log, state.orThrow())));
+        part.add(group);
+        return group;
+    }
+
+    /** Adds a group that starts when it is known how this node takes part. */
+    private <E> Group<E> addAdmitting(RaftOptions<E> options, Consumer<RaftEvent<E>> events) {
+        var group = new Group<>(options, part, events);
+        var entrance = new GroupBootstrapOrJoin<>(part, group, first(options), members -> open(options, members));
+        part.add(group);
         part.add(options.group(), entrance);
         var files = part.files(options.group());
         boolean hasLog = options.durability().isDurable() && !files.list().isEmpty();
-        entrance.begin(group, hasLog, () -> files.list().forEach(files::delete));
-        return new RaftService<>(part, group, options);
+        entrance.begin(hasLog, () -> files.list().forEach(files::delete));
+        return group;
     }
 
     private Membership first(RaftOptions<?> options) {

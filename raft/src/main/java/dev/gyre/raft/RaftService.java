@@ -38,12 +38,10 @@ import java.util.function.Function;
 public final class RaftService<E> {
     private final GroupMultiplexer part;
     private final Group<E> group;
-    private final RaftOptions<E> options;
 
-    RaftService(GroupMultiplexer part, Group<E> group, RaftOptions<E> options) {
+    RaftService(GroupMultiplexer part, Group<E> group) {
         this.part = part;
         this.group = group;
-        this.options = options;
     }
 
     /**
@@ -82,7 +80,7 @@ public final class RaftService<E> {
      * ErrorCode#TEMPORARILY_UNAVAILABLE}, since it may be proposed again.
      */
     public ErrorCode code(RaftEvent.ProposalFailed<E> failed) {
-        return options.codec().encode(failed.entry()).length > options.maxEntryBytes()
+        return group.options.codec().encode(failed.entry()).length > group.options.maxEntryBytes()
                 ? ErrorCode.MALFORMED_REQUEST
                 : ErrorCode.TEMPORARILY_UNAVAILABLE;
     }

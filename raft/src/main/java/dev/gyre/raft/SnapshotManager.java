@@ -7,6 +7,7 @@ import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.storage.SnapshotReader;
 import dev.gyre.raft.storage.SnapshotWriter;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +24,10 @@ final class SnapshotManager<E> {
 
     private final LogWriter<?> disk;
     private final GroupMultiplexer part;
-    private Way way;
+
+    /** How a state comes back: see {@link #load}. */
+    private Function<Snapshot, Promise<Runnable>> loader;
+
     private @Nullable Taking underWay;
     private @Nullable Taking next;
     /** The last entry in the latest that was given. */
@@ -31,21 +35,19 @@ final class SnapshotManager<E> {
     /** Since the last one was begun. */
     private int timesWanted;
 
-    /** How a state comes back. */
-    @FunctionalInterface
-    private interface Way {
-        /** Reads it; what comes of it hands it on, as soon as it is run. */
-        Promise<Runnable> load(Snapshot snapshot);
-    }
-
     /** @param described all but the content */
-    private record Taking(Snapshot described, SnapshotWriter writer, Promise<Long> written) {}
+    private record Taking(Snapshot described, SnapshotWriter writer, Promise<Long> written) {
+        /** Its writer is used no more. */
+        void end() {
+            written.complete(new Outcome.Ok<>(described.last().index()));
+        }
+    }
 
     /** @param events takes a state as an event, unless {@link #restoreBy} says otherwise */
     SnapshotManager(LogWriter<?> disk, GroupMultiplexer part, Consumer<RaftEvent.RestoreSnapshot<E>> events) {
         this.disk = disk;
         this.part = part;
-        this.way = snapshot -> {
+        this.loader = snapshot -> {
             int size = arraySize(snapshot);
             return disk.<byte[]>load(snapshot, in -> in.readNBytes(size))
                     .map(state -> () -> events.accept(new RaftEvent.RestoreSnapshot<>(
@@ -99,8 +101,7 @@ final class SnapshotManager<E> {
             var outdated = next;
             next = taking;
             if (outdated != null) {
-                outdated.written.complete(
-                        new Outcome.Ok<>(outdated.described.last().index()));
+                outdated.end();
             }
         }
         return taking.written;
@@ -117,8 +118,7 @@ final class SnapshotManager<E> {
                     if (waiting != null) {
                         begin(waiting);
                     }
-                    taking.written.complete(
-                            new Outcome.Ok<>(taking.described.last().index()));
+                    taking.end();
                 }));
     }
 
@@ -126,11 +126,11 @@ final class SnapshotManager<E> {
 
     /** Has states read by the service around. */
     <T> void restoreBy(SnapshotReader<T> reader, Consumer<? super T> taker) {
-        way = snapshot -> disk.load(snapshot, reader).map(state -> () -> part.signal(() -> taker.accept(state)));
+        loader = snapshot -> disk.load(snapshot, reader).map(state -> () -> part.signal(() -> taker.accept(state)));
     }
 
     /** Reads a state. What comes of it hands it on to the service around. */
     Promise<Runnable> load(Snapshot snapshot) {
-        return way.load(snapshot);
+        return loader.apply(snapshot);
     }
 }
