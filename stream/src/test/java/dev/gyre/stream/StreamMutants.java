@@ -93,7 +93,7 @@ final class StreamMutants {
             new Mutant(
                     "a group is changed before it is taken down",
                     "operator/KeyedStateOperator",
-                    "keep(group, (G) state);",
+                    "keep(group, state);",
                     ""),
             new Mutant(
                     "a group that is frozen changes all the same",

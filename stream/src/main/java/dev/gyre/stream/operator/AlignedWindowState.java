@@ -26,10 +26,14 @@ final class AlignedWindowState extends WindowOperator.Timed {
     long coverTo = Long.MIN_VALUE;
     Pane[] cover = NONE;
     /** The table of the window when there is one, and it is not over: saves the commonest record two steps through memory. */
-    @Nullable KeyGroupHashTable only;
+    @Nullable
+    KeyGroupHashTable only;
 
     /** In order of ends. */
     private final List<Pane> panes = new ArrayList<>();
+
+    /** Whether accumulators are {@link JoinBuffer}s; else they are of a type that the user chose. */
+    private final boolean isOfJoin;
 
     /** One window. It is over when the frontier reaches its last moment. */
     static final class Pane {
@@ -56,12 +60,14 @@ final class AlignedWindowState extends WindowOperator.Timed {
         void fire(Pane pane, Object key, int hash, Object accumulator);
     }
 
-    AlignedWindowState(long frontier) {
+    AlignedWindowState(long frontier, boolean isOfJoin) {
         super(frontier);
+        this.isOfJoin = isOfJoin;
     }
 
-    boolean isEmpty() {
-        return panes.isEmpty() && frontier == Operator.NO_TIME;
+    @Override
+    int size() {
+        return panes.size();
     }
 
     /** Finds the windows of a time that can still be added to, and for how long they are the right ones. None: the time is late for all. */
@@ -139,43 +145,32 @@ final class AlignedWindowState extends WindowOperator.Timed {
         only = null;
     }
 
-    /** @param areStates whether accumulators are of a type that the user chose */
-    void show(SamplePerClass keys, SamplePerClass states, boolean areStates) {
+    @Override
+    public void show(SamplePerClass keys, SamplePerClass states) {
         for (var pane : panes) {
-            if (areStates) {
-                pane.table.show(keys, states);
-            } else {
+            if (isOfJoin) {
                 pane.table.showKeys(keys);
+            } else {
+                pane.table.show(keys, states);
             }
         }
     }
 
-    /** @param shown makes a value that can be written of an accumulator */
-    void write(ValueWriter out, UnaryOperator<Object> shown) {
-        out.write(frontier);
-        out.write((long) panes.size());
+    @Override
+    void writeEntries(ValueWriter out) {
         for (var pane : panes) {
             out.write(pane.start);
             out.write(pane.last);
             out.write(pane.isFired);
-            pane.table.write(out, shown);
+            pane.table.write(out, isOfJoin ? JoinBuffer::toLists : UnaryOperator.identity());
         }
     }
 
-    /** @param made makes an accumulator of the value that was written for it */
-    static AlignedWindowState read(ValueReader in, UnaryOperator<Object> made) {
-        var group = new AlignedWindowState(number(in));
-        long count = number(in);
-        for (long i = 0; i < count; i++) {
-            var pane = new Pane(number(in), number(in));
-            pane.isFired = (Boolean) Objects.requireNonNull(in.read());
-            pane.table = StateTable.readObjects(in, made);
-            group.panes.add(pane);
-        }
-        return group;
-    }
-
-    static long number(ValueReader in) {
-        return (Long) Objects.requireNonNull(in.read());
+    @Override
+    void readEntry(ValueReader in) {
+        var pane = new Pane(GroupStates.readLong(in), GroupStates.readLong(in));
+        pane.isFired = (Boolean) Objects.requireNonNull(in.read());
+        pane.table = StateTable.readObjects(in, isOfJoin ? JoinBuffer::of : UnaryOperator.identity());
+        panes.add(pane);
     }
 }

@@ -2,10 +2,7 @@ package dev.gyre.stream.operator;
 
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.WindowResult;
-import dev.gyre.stream.codec.ValueReader;
-import dev.gyre.stream.codec.ValueWriter;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** Sums up records in windows that are the same for all keys: tumbling or sliding ones. Of tumbling ones a {@link Combiner} may have summed up some. */
 public final class AlignedWindows extends WindowOperator<AlignedWindowState> implements AlignedWindowState.Firing {
@@ -90,32 +87,12 @@ public final class AlignedWindows extends WindowOperator<AlignedWindowState> imp
     }
 
     @Override
-    protected AlignedWindowState create() {
-        return new AlignedWindowState(frontierHere());
-    }
-
-    @Override
-    protected void show(AlignedWindowState state, SamplePerClass ofKeys, SamplePerClass ofStates) {
-        state.show(ofKeys, ofStates, true);
+    AlignedWindowState create(long frontier) {
+        return new AlignedWindowState(frontier, false);
     }
 
     @Override
     protected Optional<Object> first() {
         return Optional.of(aggregate.create());
-    }
-
-    @Override
-    protected boolean isEmpty(AlignedWindowState state) {
-        return state.isEmpty();
-    }
-
-    @Override
-    protected void write(AlignedWindowState state, ValueWriter out) {
-        state.write(out, UnaryOperator.identity());
-    }
-
-    @Override
-    protected AlignedWindowState read(ValueReader in) {
-        return AlignedWindowState.read(in, UnaryOperator.identity());
     }
 }

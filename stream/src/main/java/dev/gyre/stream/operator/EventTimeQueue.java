@@ -71,9 +71,9 @@ final class EventTimeQueue {
     }
 
     void read(ValueReader in) {
-        long count = AlignedWindowState.number(in);
+        long count = GroupStates.readLong(in);
         for (long i = 0; i < count; i++) {
-            add(AlignedWindowState.number(in), Objects.requireNonNull(in.read()));
+            add(GroupStates.readLong(in), Objects.requireNonNull(in.read()));
         }
     }
 }

@@ -1,7 +1,6 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.stream.codec.ValueReader;
-import dev.gyre.stream.codec.ValueWriter;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -109,28 +108,8 @@ public final class Fold extends KeyedStateOperator<StateTable> {
     }
 
     @Override
-    protected void show(StateTable state, SamplePerClass ofKeys, SamplePerClass ofStates) {
-        state.show(ofKeys, ofStates);
-    }
-
-    @Override
     protected Optional<Object> first() {
         return Optional.of(sample);
-    }
-
-    @Override
-    protected boolean isEmpty(StateTable state) {
-        return state.size() == 0;
-    }
-
-    @Override
-    protected void write(StateTable state, ValueWriter out) {
-        state.write(out);
-    }
-
-    @Override
-    protected Optional<? extends StateTable> freeze(StateTable state) {
-        return state.freeze();
     }
 
     @Override

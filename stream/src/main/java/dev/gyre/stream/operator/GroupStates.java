@@ -17,8 +17,7 @@ public final class GroupStates {
      *
      * @throws IllegalArgumentException when something in it is not among the types: names its class, and says what to do
      */
-    @SuppressWarnings("unchecked") // it was released by the same operator
-    public static <G> Optional<byte[]> write(KeyedStateOperator<G> operator, int group, Types types) {
+    public static Optional<byte[]> write(KeyedStateOperator<?> operator, int group, Types types) {
         var state = operator.release(group);
         if (state.isEmpty()) {
             operator.open(group);
@@ -26,12 +25,12 @@ public final class GroupStates {
         }
         operator.adopt(group, state.get());
         var out = new BytesOut();
-        operator.write((G) state.get(), new ValueWriter(types, out, "\"" + operator.name() + "\""));
+        ((GroupState) state.get()).write(new ValueWriter(types, out, "\"" + operator.name() + "\""));
         return Optional.of(out.toBytes());
     }
 
     /** Makes a group, which is not here, what it was when it was written. */
-    public static <G> void read(KeyedStateOperator<G> operator, int group, Optional<byte[]> bytes, Types types) {
+    public static void read(KeyedStateOperator<?> operator, int group, Optional<byte[]> bytes, Types types) {
         if (bytes.isEmpty()) {
             operator.open(group);
             return;
@@ -47,9 +46,8 @@ public final class GroupStates {
      * @param operator the same one, in any worker
      * @throws IllegalArgumentException when something in it is not among the types: names its class, and says what to do
      */
-    @SuppressWarnings("unchecked") // it was released by the same operator
-    public static <G> void write(KeyedStateOperator<G> operator, Object state, ValueWriter out) {
-        operator.write((G) state, out);
+    public static void write(KeyedStateOperator<?> operator, Object state, ValueWriter out) {
+        ((GroupState) state).write(out);
     }
 
     /**
@@ -58,12 +56,17 @@ public final class GroupStates {
      * @param operator the same one, in any worker
      * @throws RuntimeException of any kind when it is none: it may come from anywhere
      */
-    public static <G> Object read(KeyedStateOperator<G> operator, ValueReader in) {
+    public static Object read(KeyedStateOperator<?> operator, ValueReader in) {
         int from = in.offset();
         var state = Objects.requireNonNull(operator.read(in));
         if (state instanceof IncrementalState incremental) {
             incremental.measured(in.offset() - from);
         }
         return state;
+    }
+
+    /** Reads a count or a time within a state. */
+    static long readLong(ValueReader in) {
+        return (Long) Objects.requireNonNull(in.read());
     }
 }

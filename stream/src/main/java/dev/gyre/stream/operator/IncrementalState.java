@@ -18,7 +18,7 @@ interface IncrementalState {
     void showChanges(SamplePerClass ofKeys, SamplePerClass ofStates);
 
     /**
-     * Notes that the state, or a {@linkplain KeyedStateOperator#freeze frozen} copy of it, was written whole.
+     * Notes that the state, or a {@linkplain GroupState#freeze frozen} copy of it, was written whole.
      *
      * @param bytes how long it was: changes are only followed where the values are large
      */

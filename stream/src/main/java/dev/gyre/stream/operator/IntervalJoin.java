@@ -1,8 +1,6 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.stream.api.EventTime;
-import dev.gyre.stream.codec.ValueReader;
-import dev.gyre.stream.codec.ValueWriter;
 import java.util.function.BiFunction;
 
 /** Pairs each record of the first input with those of the second that have its key and are near it in time, as soon as both are here. */
@@ -45,32 +43,12 @@ public final class IntervalJoin extends JoinOperator<IntervalJoinState> {
     @Override
     void advance(IntervalJoinState group, long time) {
         if (time < Long.MAX_VALUE) {
-            group.advance(time, after, before);
+            group.advance(time);
         }
     }
 
     @Override
-    protected IntervalJoinState create() {
-        return new IntervalJoinState(frontierHere());
-    }
-
-    @Override
-    protected void show(IntervalJoinState state, SamplePerClass ofKeys, SamplePerClass ofStates) {
-        state.show(ofKeys);
-    }
-
-    @Override
-    protected boolean isEmpty(IntervalJoinState state) {
-        return state.isEmpty();
-    }
-
-    @Override
-    protected void write(IntervalJoinState state, ValueWriter out) {
-        state.write(out);
-    }
-
-    @Override
-    protected IntervalJoinState read(ValueReader in) {
-        return IntervalJoinState.read(in, after, before);
+    IntervalJoinState create(long frontier) {
+        return new IntervalJoinState(frontier, after, before);
     }
 }

@@ -16,6 +16,8 @@ final class IntervalJoinState extends WindowOperator.Timed {
     private final KeyGroupHashTable byKey = new KeyGroupHashTable();
     private final PriorityQueue<Waiting> queue = new PriorityQueue<>(
             Comparator.comparingLong((Waiting waiting) -> waiting.dueAt).thenComparingLong(waiting -> waiting.number));
+    private final long leftReach;
+    private final long rightReach;
     private long made;
 
     /** What waits of one key. */
@@ -37,15 +39,19 @@ final class IntervalJoinState extends WindowOperator.Timed {
         }
     }
 
-    IntervalJoinState(long frontier) {
+    /**
+     * A group in which nothing waits.
+     *
+     * @param leftReach how long a record of the first input waits
+     * @param rightReach how long one of the second does
+     */
+    IntervalJoinState(long frontier, long leftReach, long rightReach) {
         super(frontier);
+        this.leftReach = leftReach;
+        this.rightReach = rightReach;
     }
 
-    boolean isEmpty() {
-        return byKey.size() == 0 && frontier == Operator.NO_TIME;
-    }
-
-    /** How many keys have something. */
+    @Override
     int size() {
         return byKey.size();
     }
@@ -68,13 +74,8 @@ final class IntervalJoinState extends WindowOperator.Timed {
         queue.add(waiting);
     }
 
-    /**
-     * Forgets what has no partner to come.
-     *
-     * @param leftReach how long a record of the first input waits
-     * @param rightReach how long one of the second does
-     */
-    void advance(long time, long leftReach, long rightReach) {
+    /** Forgets what has no partner to come. */
+    void advance(long time) {
         while (!queue.isEmpty() && queue.peek().dueAt <= time) {
             var waiting = queue.poll();
             drop(waiting.left, time, leftReach);
@@ -82,7 +83,7 @@ final class IntervalJoinState extends WindowOperator.Timed {
             if (waiting.left.size() == 0 && waiting.right.size() == 0) {
                 byKey.remove(byKey.find(waiting.key, waiting.hash));
             } else {
-                enqueue(waiting, dueAt(waiting, leftReach, rightReach));
+                enqueue(waiting, dueAt(waiting));
             }
         }
     }
@@ -95,19 +96,19 @@ final class IntervalJoinState extends WindowOperator.Timed {
         timeline.drop(over);
     }
 
-    private static long dueAt(Waiting waiting, long leftReach, long rightReach) {
+    private long dueAt(Waiting waiting) {
         long left = waiting.left.size() == 0 ? Long.MAX_VALUE : EventTime.plus(waiting.left.time(0), leftReach);
         long right = waiting.right.size() == 0 ? Long.MAX_VALUE : EventTime.plus(waiting.right.time(0), rightReach);
         return Math.min(left, right);
     }
 
-    void show(SamplePerClass keys) {
+    @Override
+    public void show(SamplePerClass keys, SamplePerClass states) {
         byKey.showKeys(keys);
     }
 
-    void write(ValueWriter out) {
-        out.write(frontier);
-        out.write((long) byKey.size());
+    @Override
+    void writeEntries(ValueWriter out) {
         byKey.forEach((key, value) -> {
             out.write(key);
             ((Waiting) value).left.write(out);
@@ -115,18 +116,14 @@ final class IntervalJoinState extends WindowOperator.Timed {
         });
     }
 
-    static IntervalJoinState read(ValueReader in, long leftReach, long rightReach) {
-        var group = new IntervalJoinState(AlignedWindowState.number(in));
-        long keys = AlignedWindowState.number(in);
-        for (long i = 0; i < keys; i++) {
-            var key = Objects.requireNonNull(in.read());
-            int hash = KeyHash.of(key);
-            var waiting = new Waiting(key, hash);
-            waiting.left.read(in);
-            waiting.right.read(in);
-            group.byKey.add(group.byKey.find(key, hash), key, hash, waiting);
-            group.enqueue(waiting, dueAt(waiting, leftReach, rightReach));
-        }
-        return group;
+    @Override
+    void readEntry(ValueReader in) {
+        var key = Objects.requireNonNull(in.read());
+        int hash = KeyHash.of(key);
+        var waiting = new Waiting(key, hash);
+        waiting.left.read(in);
+        waiting.right.read(in);
+        byKey.add(byKey.find(key, hash), key, hash, waiting);
+        enqueue(waiting, dueAt(waiting));
     }
 }

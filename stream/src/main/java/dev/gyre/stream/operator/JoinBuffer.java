@@ -3,16 +3,9 @@ package dev.gyre.stream.operator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /** The records of both inputs of a join that have one key and are in one window, in the order in which they came. Most keys have one or two, and there are many keys. */
 final class JoinBuffer {
-    /** As values that can be written: a list of two lists. An operator itself cannot make functions of its own. */
-    static final UnaryOperator<Object> SHOWN = sides -> ((JoinBuffer) sides).toLists();
-
-    /** Of what was shown. */
-    static final UnaryOperator<Object> MADE = JoinBuffer::of;
-
     private static final Object[] NONE = {};
 
     private Object[] left = NONE;
@@ -51,15 +44,18 @@ final class JoinBuffer {
         return right[i];
     }
 
-    private List<List<Object>> toLists() {
-        return List.of(list(left, leftSize), list(right, rightSize));
+    /** A buffer as values that can be written: a list of two lists. */
+    static List<List<Object>> toLists(Object buffer) {
+        var sides = (JoinBuffer) buffer;
+        return List.of(list(sides.left, sides.leftSize), list(sides.right, sides.rightSize));
     }
 
     private static List<Object> list(Object[] values, int size) {
         return new ArrayList<>(Arrays.asList(values).subList(0, size));
     }
 
-    private static JoinBuffer of(Object lists) {
+    /** The buffer that {@link #toLists} has made these of. */
+    static JoinBuffer of(Object lists) {
         var sides = new JoinBuffer();
         int side = JoinOperator.LEFT;
         for (var values : (List<?>) lists) {

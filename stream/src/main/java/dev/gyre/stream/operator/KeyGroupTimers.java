@@ -32,7 +32,8 @@ final class KeyGroupTimers extends WindowOperator.Timed {
         final Object key;
         final int hash;
 
-        @Nullable Object state;
+        @Nullable
+        Object state;
 
         private boolean hasTimer;
         private long timer;
@@ -83,11 +84,7 @@ final class KeyGroupTimers extends WindowOperator.Timed {
         return frontier == Operator.NO_TIME ? frontier : EventTime.plus(frontier, 1);
     }
 
-    boolean isEmpty() {
-        return byKey.size() == 0 && frontier == Operator.NO_TIME;
-    }
-
-    /** How many keys something is known of. */
+    @Override
     int size() {
         return byKey.size();
     }
@@ -174,7 +171,8 @@ final class KeyGroupTimers extends WindowOperator.Timed {
         settle(entry);
     }
 
-    void show(SamplePerClass keys, SamplePerClass states) {
+    @Override
+    public void show(SamplePerClass keys, SamplePerClass states) {
         byKey.showKeys(keys);
         byKey.forEach((key, entry) -> {
             if (((Entry) entry).state != null) {
@@ -183,9 +181,8 @@ final class KeyGroupTimers extends WindowOperator.Timed {
         });
     }
 
-    void write(ValueWriter out) {
-        out.write(frontier);
-        out.write((long) byKey.size());
+    @Override
+    void writeEntries(ValueWriter out) {
         byKey.forEach((key, value) -> {
             var entry = (Entry) value;
             out.write(key);
@@ -194,17 +191,13 @@ final class KeyGroupTimers extends WindowOperator.Timed {
         });
     }
 
-    static KeyGroupTimers read(ValueReader in) {
-        var group = new KeyGroupTimers(AlignedWindowState.number(in));
-        long keys = AlignedWindowState.number(in);
-        for (long i = 0; i < keys; i++) {
-            var key = Objects.requireNonNull(in.read());
-            var entry = group.entry(key, KeyHash.of(key));
-            entry.state = in.read();
-            if (in.read() instanceof Long timer) {
-                group.set(entry, timer);
-            }
+    @Override
+    void readEntry(ValueReader in) {
+        var key = Objects.requireNonNull(in.read());
+        var entry = entry(key, KeyHash.of(key));
+        entry.state = in.read();
+        if (in.read() instanceof Long timer) {
+            set(entry, timer);
         }
-        return group;
     }
 }

@@ -5,7 +5,6 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
-import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.Assignment;
 import java.util.BitSet;
 import java.util.Collections;
@@ -23,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <G> the state of a group
  */
-public abstract class KeyedStateOperator<G> extends Operator {
+public abstract class KeyedStateOperator<G extends GroupState> extends Operator {
     private final String name;
     /** Those that are here and may be changed. */
-    private final @Nullable Object[] groups;
+    private final @Nullable G[] groups;
 
     /** Those that are here and may not be changed before it is known that they are. */
-    private final @Nullable Object[] resting;
+    private final @Nullable G[] resting;
 
     /** Those at rest that are in a part of a snapshot as they are. */
     private final BitSet unchanged;
@@ -38,7 +37,7 @@ public abstract class KeyedStateOperator<G> extends Operator {
     private final BitSet followed;
 
     /** As they were when the barrier passed: those that were changed before they were taken down. */
-    private final @Nullable Object[] frozen;
+    private final @Nullable GroupState[] frozen;
 
     private final int shift;
     private @Nullable KeyGroupStateWriter taker;
@@ -62,14 +61,15 @@ public abstract class KeyedStateOperator<G> extends Operator {
      * @param name unique in the job: its state is found under it
      * @param groups how many key groups there are
      */
+    @SuppressWarnings("unchecked") // the arrays never leave this class
     protected KeyedStateOperator(String name, int groups, Operator next) {
         super(next);
         this.name = name;
-        this.groups = new Object[groups];
-        this.resting = new Object[groups];
+        this.groups = (G[]) new GroupState[groups];
+        this.resting = (G[]) new GroupState[groups];
         this.unchanged = new BitSet(groups);
         this.followed = new BitSet(groups);
-        this.frozen = new Object[groups];
+        this.frozen = new GroupState[groups];
         this.shift = Assignment.shiftOf(groups);
     }
 
@@ -81,20 +81,7 @@ public abstract class KeyedStateOperator<G> extends Operator {
     /** The state of a group of which nothing is known. */
     protected abstract G create();
 
-    /** Whether a state is as {@link #create} makes it, and need not be kept. */
-    protected abstract boolean isEmpty(G state);
-
-    /** Writes a state that is not empty. It is not changed meanwhile, and not kept. */
-    protected abstract void write(G state, ValueWriter out);
-
-    /**
-     * A copy of a state, for {@link #write} alone, which stays as it is when the state changes; absent where that cannot be had for much less than writing it.
-     */
-    protected Optional<? extends G> freeze(G state) {
-        return Optional.empty();
-    }
-
-    /** Reads what {@link #write} has written, here or in another run of the job. */
+    /** Reads what {@link GroupState#write} has written, here or in another run of the job. */
     protected abstract G read(ValueReader in);
 
     /** Reads what {@link IncrementalState#writeChanges} has written, into a state that was read before. Returns the state that has both. */
@@ -102,26 +89,21 @@ public abstract class KeyedStateOperator<G> extends Operator {
         throw new CodecException(name, 0, "the snapshot has changes of a key group, and this operator writes none");
     }
 
-    /** Shows the keys of a state that is not empty, and what is kept of each, as far as it is of a type that the user chose. */
-    protected void show(G state, SamplePerClass ofKeys, SamplePerClass ofStates) {}
-
     /** What a key begins with, if that is known before there is a record. */
     protected Optional<Object> first() {
         return Optional.empty();
     }
 
     /** The state of the group of a key. A record of a group that is not here was routed wrongly. */
-    @SuppressWarnings("unchecked")
     protected final G own(Object key, int hash) {
         var state = groups[hash >>> shift];
-        return state == null ? wake(hash >>> shift, key) : (G) state;
+        return state == null ? wake(hash >>> shift, key) : state;
     }
 
     /** As {@link #own(Object, int)}, of a key that is a number: an object is made of it only where it is looked at. */
-    @SuppressWarnings("unchecked")
     protected final G own(long key, int hash) {
         var state = groups[hash >>> shift];
-        return state == null ? wake(hash >>> shift, (Long) key) : (G) state;
+        return state == null ? wake(hash >>> shift, (Long) key) : state;
     }
 
     /** A group at rest has a record. All rest when they have come, so the first key that a worker has passes here. */
@@ -134,9 +116,8 @@ public abstract class KeyedStateOperator<G> extends Operator {
     }
 
     /** The state of the group of a key; nothing when {@link #own} has more to do for it. */
-    @SuppressWarnings("unchecked")
     protected final @Nullable G awake(int hash) {
-        return (G) groups[hash >>> shift];
+        return groups[hash >>> shift];
     }
 
     /** Another object has the state of the group of a key from now on, which is {@linkplain #own here and may be changed}. */
@@ -145,24 +126,23 @@ public abstract class KeyedStateOperator<G> extends Operator {
     }
 
     /** A group at rest is about to be changed. */
-    @SuppressWarnings("unchecked")
     private G wake(int group) {
         var state = resting[group];
         if (state == null) {
             throw missing(group);
         }
-        keep(group, (G) state);
+        keep(group, state);
         unchanged.clear(group);
         resting[group] = null;
         groups[group] = state;
-        return (G) state;
+        return state;
     }
 
     /** Sees to it that a group which is about to be changed is taken down as it was when the barrier passed. A record waits for that, so it should not take long. */
     private void keep(int group, G state) {
         if (untaken != null && untaken.get(group)) {
             if (!unchanged.get(group)) {
-                frozen[group] = freeze(state).orElse(null);
+                frozen[group] = state.freeze().orElse(null);
             }
             if (frozen[group] == null) {
                 take(group);
@@ -171,7 +151,7 @@ public abstract class KeyedStateOperator<G> extends Operator {
     }
 
     /**
-     * A barrier passes: the state as it is now belongs to a snapshot. Groups are taken down later, by {@link #takeSome}; one that is changed before is {@linkplain #freeze
+     * A barrier passes: the state as it is now belongs to a snapshot. Groups are taken down later, by {@link #takeSome}; one that is changed before is {@linkplain GroupState#freeze
      * frozen}, or taken down at once: so records flow on, whatever the size of the state.
      */
     public final void beginTaking(KeyGroupStateWriter newTaker) {
@@ -221,18 +201,17 @@ public abstract class KeyedStateOperator<G> extends Operator {
         taker = null;
     }
 
-    @SuppressWarnings("unchecked")
     private void take(int group) {
         if (untaken == null || taker == null || !untaken.get(group)) {
             return;
         }
         untaken.clear(group);
-        var kept = (G) frozen[group];
-        var state = kept == null ? (G) resting[group] : kept;
+        var kept = frozen[group];
+        var state = kept == null ? resting[group] : kept;
         if (state == null || (unchanged.get(group) && taker.refer(name, group))) {
             return;
         }
-        if (!isEmpty(state)) {
+        if (!state.isEmpty()) {
             write(group, state, taker);
             if (!taker.isForSnapshot()) {
                 return;
@@ -242,12 +221,12 @@ public abstract class KeyedStateOperator<G> extends Operator {
             }
             unchanged.set(group, kept == null);
         }
-        followed.set(group, !isEmpty(state));
+        followed.set(group, !state.isEmpty());
         frozen[group] = null;
     }
 
     /** Writes a group: only its changes, where these are few and the taker has the rest. */
-    private void write(int group, G state, KeyGroupStateWriter to) {
+    private void write(int group, GroupState state, KeyGroupStateWriter to) {
         if (state instanceof IncrementalState changing && followed.get(group) && changing.hasFewChanges()) {
             var changes = to.beginChanges(name, group);
             if (changes.isPresent()) {
@@ -257,8 +236,8 @@ public abstract class KeyedStateOperator<G> extends Operator {
                 return;
             }
         }
-        show(state, keys, states);
-        write(state, to.begin(name, group));
+        state.show(keys, states);
+        state.write(to.begin(name, group));
         int bytes = to.end();
         if ((groups[group] == null ? resting[group] : groups[group]) instanceof IncrementalState now) {
             now.measured(bytes);
@@ -270,7 +249,6 @@ public abstract class KeyedStateOperator<G> extends Operator {
     }
 
     /** Shows each group that is here, and may be changed. */
-    @SuppressWarnings("unchecked")
     protected final void forEachOwned(Consumer<G> action) {
         for (int group = 0; group < groups.length; group++) {
             if (resting[group] != null && !isOnTrial) {
@@ -278,11 +256,11 @@ public abstract class KeyedStateOperator<G> extends Operator {
             }
             var state = groups[group];
             if (state != null) {
-                action.accept((G) state);
+                action.accept(state);
             } else if (resting[group] != null) { // until a key has come: see wake
-                keep(group, (G) resting[group]);
+                keep(group, resting[group]);
                 unchanged.clear(group);
-                action.accept((G) resting[group]);
+                action.accept(resting[group]);
             }
         }
     }
@@ -301,30 +279,28 @@ public abstract class KeyedStateOperator<G> extends Operator {
     }
 
     /** Owns a group no more. Its state, if there is something to keep. */
-    @SuppressWarnings("unchecked")
     public final Optional<Object> release(int group) {
-        var awake = (G) groups[group];
+        var awake = groups[group];
         var state = awake == null ? wake(group) : awake;
         groups[group] = null; // it goes
-        return isEmpty(state) ? Optional.empty() : Optional.of(state);
+        return state.isEmpty() ? Optional.empty() : Optional.of(state);
     }
 
     /** Owns a group from now on, as it is in a snapshot. */
     public final void restore(int group, ValueReader in) {
         var state = read(in);
-        show(state, keys, states);
+        state.show(keys, states);
         open(group, state);
     }
 
     /** Adds what has changed of a {@linkplain #restore restored} group in a later snapshot. */
-    @SuppressWarnings("unchecked")
     public final void restoreChanges(int group, ValueReader in) {
-        var state = (G) resting[group];
+        var state = resting[group];
         if (state == null) {
             throw missing(group);
         }
         var changed = readChanges(state, in);
-        show(changed, keys, states);
+        changed.show(keys, states);
         resting[group] = changed;
     }
 
@@ -358,7 +334,7 @@ public abstract class KeyedStateOperator<G> extends Operator {
     public final StateTypes typesOf(ValueReader in, Types types) {
         var ofKeys = new SamplePerClass();
         var ofStates = new SamplePerClass();
-        show(read(in), ofKeys, ofStates);
+        read(in).show(ofKeys, ofStates);
         return new StateTypes(ofKeys.names(types), ofStates.names(types), Collections.emptySortedSet());
     }
 

@@ -1,7 +1,6 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.stream.codec.ValueReader;
-import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.Numbers;
 import java.util.Optional;
 import java.util.function.LongBinaryOperator;
@@ -84,28 +83,8 @@ public final class NumberFold extends KeyedStateOperator<LongStateTable> {
     }
 
     @Override
-    protected void show(LongStateTable state, SamplePerClass ofKeys, SamplePerClass ofStates) {
-        state.show(ofKeys, ofStates);
-    }
-
-    @Override
     protected Optional<Object> first() {
         return Optional.of(initial);
-    }
-
-    @Override
-    protected boolean isEmpty(LongStateTable state) {
-        return state.size() == 0;
-    }
-
-    @Override
-    protected void write(LongStateTable state, ValueWriter out) {
-        state.write(out);
-    }
-
-    @Override
-    protected Optional<LongStateTable> freeze(LongStateTable state) {
-        return state.freeze();
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.gyre.stream.exchange.KeyHash;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.PriorityQueue;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,8 @@ final class SessionWindowState extends WindowOperator.Timed {
         Object accumulator;
         boolean isFired;
         /** The next one of the same key. */
-        @Nullable Session next;
+        @Nullable
+        Session next;
 
         /** Where it lies in the heap: no later than when something is due. */
         private long dueAt;
@@ -58,18 +60,13 @@ final class SessionWindowState extends WindowOperator.Timed {
         void fire(Session session);
     }
 
-    /** Makes one accumulator of two. */
-    @FunctionalInterface
-    interface Merging {
-        Object merge(Object earlier, Object later);
-    }
-
     SessionWindowState(long frontier) {
         super(frontier);
     }
 
-    boolean isEmpty() {
-        return byKey.size() == 0 && frontier == Operator.NO_TIME;
+    @Override
+    int size() {
+        return byKey.size();
     }
 
     /** Whether a session with this last moment can still be added to. */
@@ -78,7 +75,8 @@ final class SessionWindowState extends WindowOperator.Timed {
     }
 
     /** The earliest session of a key that a span of time touches; nothing when there is none. */
-    @Nullable Session find(Object key, int hash, long start, long last) {
+    @Nullable
+    Session find(Object key, int hash, long start, long last) {
         int place = byKey.find(key, hash);
         var session = place < 0 ? null : (Session) byKey.value(place);
         while (session != null && session.last < start) {
@@ -120,12 +118,12 @@ final class SessionWindowState extends WindowOperator.Timed {
     }
 
     /** Makes a session longer, and one with those that it touches then. */
-    void stretch(Session session, long start, long last, Merging merging) {
+    void stretch(Session session, long start, long last, BinaryOperator<Object> merge) {
         session.start = Math.min(session.start, start);
         session.last = Math.max(session.last, last);
         var next = session.next;
         while (next != null && next.start <= session.last) {
-            session.accumulator = merging.merge(session.accumulator, next.accumulator);
+            session.accumulator = merge.apply(session.accumulator, next.accumulator);
             session.last = Math.max(session.last, next.last);
             next.isGone = true;
             next = next.next;
@@ -182,14 +180,14 @@ final class SessionWindowState extends WindowOperator.Timed {
         before.next = session.next;
     }
 
-    void show(SamplePerClass keys, SamplePerClass states) {
+    @Override
+    public void show(SamplePerClass keys, SamplePerClass states) {
         byKey.showKeys(keys);
         byKey.forEach((key, first) -> states.see(((Session) first).accumulator));
     }
 
-    void write(ValueWriter out) {
-        out.write(frontier);
-        out.write((long) byKey.size());
+    @Override
+    void writeEntries(ValueWriter out) {
         byKey.forEach((key, first) -> {
             out.write(key);
             long count = 0;
@@ -206,22 +204,18 @@ final class SessionWindowState extends WindowOperator.Timed {
         });
     }
 
-    static SessionWindowState read(ValueReader in) {
-        var group = new SessionWindowState(AlignedWindowState.number(in));
-        long keys = AlignedWindowState.number(in);
-        for (long i = 0; i < keys; i++) {
-            var key = Objects.requireNonNull(in.read());
-            int hash = KeyHash.of(key);
-            long count = AlignedWindowState.number(in);
-            for (long j = 0; j < count; j++) {
-                long start = AlignedWindowState.number(in);
-                long last = AlignedWindowState.number(in);
-                boolean isFired = (Boolean) Objects.requireNonNull(in.read());
-                var session = new Session(key, hash, start, last, Objects.requireNonNull(in.read()));
-                session.isFired = isFired;
-                group.add(session);
-            }
+    @Override
+    void readEntry(ValueReader in) {
+        var key = Objects.requireNonNull(in.read());
+        int hash = KeyHash.of(key);
+        long count = GroupStates.readLong(in);
+        for (long i = 0; i < count; i++) {
+            long start = GroupStates.readLong(in);
+            long last = GroupStates.readLong(in);
+            boolean isFired = (Boolean) Objects.requireNonNull(in.read());
+            var session = new Session(key, hash, start, last, Objects.requireNonNull(in.read()));
+            session.isFired = isFired;
+            add(session);
         }
-        return group;
     }
 }

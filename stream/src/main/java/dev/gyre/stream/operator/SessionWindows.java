@@ -4,8 +4,6 @@ import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
-import dev.gyre.stream.codec.ValueReader;
-import dev.gyre.stream.codec.ValueWriter;
 import java.util.Optional;
 
 /** Sums up records in windows that are as long as records of their key come. */
@@ -61,32 +59,12 @@ public final class SessionWindows extends WindowOperator<SessionWindowState> imp
     }
 
     @Override
-    protected SessionWindowState create() {
-        return new SessionWindowState(frontierHere());
-    }
-
-    @Override
-    protected void show(SessionWindowState state, SamplePerClass ofKeys, SamplePerClass ofStates) {
-        state.show(ofKeys, ofStates);
+    SessionWindowState create(long frontier) {
+        return new SessionWindowState(frontier);
     }
 
     @Override
     protected Optional<Object> first() {
         return Optional.of(aggregate.create());
-    }
-
-    @Override
-    protected boolean isEmpty(SessionWindowState state) {
-        return state.isEmpty();
-    }
-
-    @Override
-    protected void write(SessionWindowState state, ValueWriter out) {
-        state.write(out);
-    }
-
-    @Override
-    protected SessionWindowState read(ValueReader in) {
-        return SessionWindowState.read(in);
     }
 }

@@ -4,20 +4,25 @@ import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The values of one key group's keys, kept in the way that suits them. However they are kept, they are written alike. */
-sealed interface StateTable permits KeyGroupHashTable, LongStateTable, StringLongTable {
+sealed interface StateTable extends GroupState permits KeyGroupHashTable, LongStateTable, StringLongTable {
     /** Room is made for no more keys before they are read: a count may be damaged. */
     int MAX_RESERVED = 1 << 16;
 
     /** How many keys there are. */
     int size();
 
+    @Override
+    default boolean isEmpty() {
+        return size() == 0;
+    }
+
     /** The value of a key; null if there is none. */
-    @Nullable Object get(Object key, int hash);
+    @Nullable
+    Object get(Object key, int hash);
 
     /**
      * Sets the value of a key.
@@ -29,14 +34,9 @@ sealed interface StateTable permits KeyGroupHashTable, LongStateTable, StringLon
     /** Lets an empty table make room for so many keys at once. */
     default void reserve(int count) {}
 
-    /** Shows all keys and their values, or at least one of each class. */
-    void show(SamplePerClass keys, SamplePerClass states);
-
     /** Writes how many keys there are, and each with its value. */
+    @Override
     void write(ValueWriter out);
-
-    /** A copy to be written once, and for nothing else; absent where that cannot be had for much less than writing it. */
-    Optional<? extends StateTable> freeze();
 
     /**
      * Puts what was {@linkplain #write written} into a table. A key that is there already gets the value that is read.
@@ -54,7 +54,7 @@ sealed interface StateTable permits KeyGroupHashTable, LongStateTable, StringLon
 
     private static StateTable read(StateTable into, ValueReader in, UnaryOperator<Object> made) {
         var table = into;
-        long count = (Long) Objects.requireNonNull(in.read());
+        long count = GroupStates.readLong(in);
         table.reserve(Math.clamp(count, 0, MAX_RESERVED));
         for (long i = 0; i < count; i++) {
             var key = Objects.requireNonNull(in.read());

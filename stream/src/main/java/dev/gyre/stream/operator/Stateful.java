@@ -5,7 +5,6 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.codec.Copies;
 import dev.gyre.stream.codec.ValueReader;
-import dev.gyre.stream.codec.ValueWriter;
 import java.util.Optional;
 
 /** A function of records and of what is known of their keys. It is itself the view of the state at hand: no object is made for a record. */
@@ -75,26 +74,6 @@ public final class Stateful extends KeyedStateOperator<KeyGroupHashTable> implem
     @Override
     protected KeyGroupHashTable create() {
         return new KeyGroupHashTable();
-    }
-
-    @Override
-    protected void show(KeyGroupHashTable state, SamplePerClass ofKeys, SamplePerClass ofStates) {
-        state.show(ofKeys, ofStates);
-    }
-
-    @Override
-    protected boolean isEmpty(KeyGroupHashTable state) {
-        return state.size() == 0;
-    }
-
-    @Override
-    protected void write(KeyGroupHashTable state, ValueWriter out) {
-        state.write(out);
-    }
-
-    @Override
-    protected Optional<KeyGroupHashTable> freeze(KeyGroupHashTable state) {
-        return state.freeze();
     }
 
     @Override

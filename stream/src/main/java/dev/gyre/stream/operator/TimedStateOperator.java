@@ -4,8 +4,6 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
 import dev.gyre.stream.codec.Copies;
-import dev.gyre.stream.codec.ValueReader;
-import dev.gyre.stream.codec.ValueWriter;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -113,27 +111,7 @@ public final class TimedStateOperator extends WindowOperator<KeyGroupTimers>
     }
 
     @Override
-    protected KeyGroupTimers create() {
-        return new KeyGroupTimers(frontierHere());
-    }
-
-    @Override
-    protected void show(KeyGroupTimers state, SamplePerClass ofKeys, SamplePerClass ofStates) {
-        state.show(ofKeys, ofStates);
-    }
-
-    @Override
-    protected boolean isEmpty(KeyGroupTimers state) {
-        return state.isEmpty();
-    }
-
-    @Override
-    protected void write(KeyGroupTimers state, ValueWriter out) {
-        state.write(out);
-    }
-
-    @Override
-    protected KeyGroupTimers read(ValueReader in) {
-        return KeyGroupTimers.read(in);
+    KeyGroupTimers create(long frontier) {
+        return new KeyGroupTimers(frontier);
     }
 }

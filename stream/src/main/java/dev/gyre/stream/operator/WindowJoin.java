@@ -1,8 +1,6 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.stream.api.Windows;
-import dev.gyre.stream.codec.ValueReader;
-import dev.gyre.stream.codec.ValueWriter;
 import java.util.function.BiFunction;
 
 /** Pairs the records of two inputs that have one key and are in one window, when it is over. An accumulator is {@link JoinBuffer}. */
@@ -59,27 +57,7 @@ public final class WindowJoin extends JoinOperator<AlignedWindowState> implement
     }
 
     @Override
-    protected AlignedWindowState create() {
-        return new AlignedWindowState(frontierHere());
-    }
-
-    @Override
-    protected void show(AlignedWindowState state, SamplePerClass ofKeys, SamplePerClass ofStates) {
-        state.show(ofKeys, ofStates, false);
-    }
-
-    @Override
-    protected boolean isEmpty(AlignedWindowState state) {
-        return state.isEmpty();
-    }
-
-    @Override
-    protected void write(AlignedWindowState state, ValueWriter out) {
-        state.write(out, JoinBuffer.SHOWN);
-    }
-
-    @Override
-    protected AlignedWindowState read(ValueReader in) {
-        return AlignedWindowState.read(in, JoinBuffer.MADE);
+    AlignedWindowState create(long frontier) {
+        return new AlignedWindowState(frontier, true);
     }
 }

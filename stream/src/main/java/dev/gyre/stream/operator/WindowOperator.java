@@ -1,6 +1,8 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.codec.ValueWriter;
 import java.util.Optional;
 
 /**
@@ -28,14 +30,34 @@ public abstract class WindowOperator<G extends WindowOperator.Timed> extends Key
     private long dropped;
     private long lastDropped;
 
-    /** The state of a group. */
-    abstract static class Timed {
+    /** The state of a group. It is written as its frontier, the number of its entries, and these. */
+    abstract static class Timed implements GroupState {
         /** How far time was when this group was last told; never the end of all records. */
         long frontier;
 
         /** Where a snapshot of format 1 has the end of all records, nothing is known: how far time was before is not in it. */
         Timed(long frontier) {
             this.frontier = frontier == Long.MAX_VALUE ? NO_TIME : frontier;
+        }
+
+        /** How many entries it has: windows, or keys. */
+        abstract int size();
+
+        abstract void writeEntries(ValueWriter out);
+
+        /** Adds one of the entries that {@link #writeEntries} has written. */
+        abstract void readEntry(ValueReader in);
+
+        @Override
+        public final boolean isEmpty() {
+            return size() == 0 && frontier == NO_TIME;
+        }
+
+        @Override
+        public final void write(ValueWriter out) {
+            out.write(frontier);
+            out.write((long) size());
+            writeEntries(out);
         }
     }
 
@@ -57,9 +79,22 @@ public abstract class WindowOperator<G extends WindowOperator.Timed> extends Key
     /** Gives what is due in a group at a time that is behind its frontier, and forgets what is over. With {@link Long#MAX_VALUE} all that is open is due, and the frontier stays. */
     abstract void advance(G group, long time);
 
-    /** How far time is, for a group that begins now. */
-    protected final long frontierHere() {
-        return frontier;
+    /** The state of a group that has no entries, and in which time is so far. */
+    abstract G create(long frontier);
+
+    @Override
+    protected final G create() {
+        return create(frontier);
+    }
+
+    @Override
+    protected final G read(ValueReader in) {
+        var group = create(GroupStates.readLong(in));
+        long entries = GroupStates.readLong(in);
+        for (long i = 0; i < entries; i++) {
+            group.readEntry(in);
+        }
+        return group;
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.function.Function;
 
 /** Several instances of an operator that share the key groups, as workers do: groups move between them, and all of them are now and then made anew from what was written. */
-final class Instances<G> {
+final class Instances<G extends GroupState> {
     static final int GROUPS = 8;
     private static final int SHIFT = 29;
 
@@ -68,7 +68,6 @@ final class Instances<G> {
     }
 
     /** Everything is written, and read by instances that know of nothing else. */
-    @SuppressWarnings("unchecked") // a state is of the operator that gives it
     void restore() {
         var old = new ArrayList<KeyedStateOperator<G>>();
         for (int i = 0; i < ports.size(); i++) {
@@ -84,7 +83,7 @@ final class Instances<G> {
                 continue;
             }
             var bytes = new BytesOut();
-            from.write((G) state.get(), new ValueWriter(Types.builtIn(), bytes, "test"));
+            ((GroupState) state.get()).write(new ValueWriter(Types.builtIn(), bytes, "test"));
             to.adopt(group, to.read(new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "test"))));
         }
     }

@@ -170,16 +170,16 @@ class JoinsTest {
 
     @Test
     void recordsWithoutPartnersToComeAreForgotten() {
-        var group = new IntervalJoinState(Operator.NO_TIME);
+        var group = new IntervalJoinState(Operator.NO_TIME, 5, 10);
         group.find("a", 1, 15).side(JoinOperator.LEFT).add(10, "left");
         group.find("a", 1, 30).side(JoinOperator.RIGHT).add(20, "right");
         group.find("b", 2, 100).side(JoinOperator.LEFT).add(95, "left");
-        group.advance(15, 5, 10);
+        group.advance(15);
         assertThat(group.find("a", 1, 0).left.size()).isZero();
         assertThat(group.find("a", 1, 0).right.size()).isEqualTo(1);
-        group.advance(30, 5, 10);
+        group.advance(30);
         assertThat(group.size()).isEqualTo(1);
-        group.advance(Long.MAX_VALUE, 5, 10);
+        group.advance(Long.MAX_VALUE);
         assertThat(group.size()).isZero();
     }
 }

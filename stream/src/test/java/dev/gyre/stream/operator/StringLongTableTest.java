@@ -84,7 +84,7 @@ class StringLongTableTest {
     @Test
     void frozenCopyDoesNotChange() {
         var table = put(new StringLongTable(), "a", 1L);
-        var frozen = table.freeze().orElseThrow();
+        var frozen = (StateTable) table.freeze().orElseThrow();
         put(put(table, "a", 2L), "b", 3L);
 
         assertThat(content(frozen)).isEqualTo(Map.of("a", 1L));

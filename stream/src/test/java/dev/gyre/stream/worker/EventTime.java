@@ -2,8 +2,10 @@ package dev.gyre.stream.worker;
 
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.operator.GroupState;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.operator.SamplePerClass;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
@@ -64,8 +66,24 @@ final class EventTime {
         }
     }
 
+    /** How many timers of a group are set to each time. */
+    record Pending(NavigableMap<Long, Long> timers) implements GroupState {
+        @Override
+        public boolean isEmpty() {
+            return timers.isEmpty();
+        }
+
+        @Override
+        public void show(SamplePerClass keys, SamplePerClass states) {}
+
+        @Override
+        public void write(ValueWriter out) {
+            out.write(timers);
+        }
+    }
+
     /** Sets a timer for each record at its own time. */
-    static final class Timers extends KeyedStateOperator<NavigableMap<Long, Long>> {
+    static final class Timers extends KeyedStateOperator<Pending> {
         private final EventTime world;
         private long last = NO_TIME;
 
@@ -85,14 +103,15 @@ final class EventTime {
             if (!world.hasIdle) {
                 late("a record", time);
             }
-            own(key, hash).merge(time, 1L, Long::sum);
+            own(key, hash).timers().merge(time, 1L, Long::sum);
             next.record(key, hash, value, time);
         }
 
         @Override
         public void epoch(long time) {
             late("an epoch", time);
-            forEachOwned(timers -> {
+            forEachOwned(group -> {
+                var timers = group.timers();
                 while (!timers.isEmpty() && timers.firstKey() <= time) {
                     if (!world.hasIdle) {
                         late("a timer", timers.firstKey());
@@ -105,24 +124,14 @@ final class EventTime {
         }
 
         @Override
-        protected NavigableMap<Long, Long> create() {
-            return new TreeMap<>();
-        }
-
-        @Override
-        protected boolean isEmpty(NavigableMap<Long, Long> timers) {
-            return timers.isEmpty();
-        }
-
-        @Override
-        protected void write(NavigableMap<Long, Long> timers, ValueWriter out) {
-            out.write(timers);
+        protected Pending create() {
+            return new Pending(new TreeMap<>());
         }
 
         @Override
         @SuppressWarnings("unchecked") // as it was written
-        protected NavigableMap<Long, Long> read(ValueReader in) {
-            return new TreeMap<>((TreeMap<Long, Long>) in.read());
+        protected Pending read(ValueReader in) {
+            return new Pending(new TreeMap<>((TreeMap<Long, Long>) in.read()));
         }
     }
 }
