@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Records are collected by receiver, and sent when a batch is full or the stage has nothing to do. An epoch waits for that: it may be late, not early, and so
  * it does not cut batches short. Records are sent only while each receiver has credit; one more batch of input may overdraw it, by what comes of that.
  */
-public final class ExchangeOutlet extends Outlet {
+public final class ExchangeOutlet extends Terminal {
     /** Records that a receiver may have waiting for each sender at most: enough to keep both at work while the one or the other is not scheduled. */
     public static final int WINDOW = 16 * Batch.CAPACITY;
 
@@ -56,7 +56,8 @@ public final class ExchangeOutlet extends Outlet {
         final FanOutEstimate part = new FanOutEstimate();
         long sent;
 
-        @Nullable Batch open;
+        @Nullable
+        Batch open;
 
         Numbers openNumbers = Numbers.NONE;
 
@@ -225,7 +226,7 @@ public final class ExchangeOutlet extends Outlet {
         return transport.reached(edge);
     }
 
-    @Override
+    /** Whether every receiver has credit: else the stage takes nothing more in. */
     public boolean isReady() {
         for (var peer : peers) {
             if (peer.credit <= peer.collected()) {
@@ -262,7 +263,7 @@ public final class ExchangeOutlet extends Outlet {
         }
     }
 
-    @Override
+    /** Sends what was collected, and the latest epoch behind it. */
     public void flush() {
         for (var peer : peers) {
             send(peer);
@@ -308,7 +309,7 @@ public final class ExchangeOutlet extends Outlet {
         sendAll(new Item.End());
     }
 
-    @Override
+    /** Sends an item to every receiver, behind all that came before. */
     public void control(Item.Control item) {
         if (before != null) {
             before.giveUp();

@@ -41,14 +41,5 @@ public abstract class JoinOperator<G extends WindowOperator.Timed> extends Windo
         public void record(Object key, int hash, Object value, long time) {
             join.take(RIGHT, key, hash, value, time);
         }
-
-        @Override
-        public void epoch(long time) {}
-
-        @Override
-        public void idle() {}
-
-        @Override
-        public void end() {}
     }
 }

@@ -21,7 +21,7 @@ public abstract class Operator {
     /** The event time of records that have none. */
     public static final long NO_TIME = Long.MIN_VALUE;
 
-    /** What follows; the end of a chain has {@link EndOfChain}. Public fields of a chain are final, so that a compiler can see through them. */
+    /** What follows; a {@link Terminal} has nothing here. Public fields of a chain are final, so that a compiler can see through them. */
     protected final Operator next;
 
     /** An operator that is followed by another. */

@@ -1,10 +1,11 @@
 package dev.gyre.stream.operator;
 
-/** The end of a chain. */
+/** The end of a chain: what a subclass does not take ends here. */
 public abstract class Terminal extends Operator {
     /** An operator behind which nothing follows. */
+    @SuppressWarnings("NullAway") // it has nothing behind it, and asks nothing of it
     protected Terminal() {
-        super(EndOfChain.INSTANCE);
+        super(null);
     }
 
     /** What is to be thrown when the last one who takes a record has thrown. */
@@ -13,7 +14,7 @@ public abstract class Terminal extends Operator {
     }
 
     @Override
-    public abstract void epoch(long time);
+    public void epoch(long time) {}
 
     @Override
     public long reached() {
@@ -21,8 +22,14 @@ public abstract class Terminal extends Operator {
     }
 
     @Override
-    public abstract void idle();
+    public void idle() {}
 
     @Override
-    public abstract void end();
+    public void news(PartitionEvent news) {}
+
+    @Override
+    public void pause() {}
+
+    @Override
+    public void end() {}
 }

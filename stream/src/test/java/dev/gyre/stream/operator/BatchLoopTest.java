@@ -19,7 +19,7 @@ class BatchLoopTest {
             batch.addLongKey(1000 + i, 10 + i, values.get(i), 20 + i);
         }
         var taken = new ArrayList<List<Object>>();
-        var loop = new BatchLoop.Loop(new Operator(EndOfChain.INSTANCE) {
+        var loop = new BatchLoop.Loop(new Operator(new Recorder()) {
             @Override
             public void record(Object key, int hash, Object value, long time) {
                 if (value.equals("bad")) {

@@ -137,11 +137,7 @@ class ChangesTest {
             var kept = new Kept();
             states.clear();
             var fold = new Fold(
-                    "text",
-                    GROUPS,
-                    () -> "0" + TEXT,
-                    (Object old, Object one) -> next((String) old),
-                    EndOfChain.INSTANCE);
+                    "text", GROUPS, () -> "0" + TEXT, (Object old, Object one) -> next((String) old), new Recorder());
             for (int group = 0; group < GROUPS; group++) {
                 fold.open(group);
             }

@@ -62,7 +62,7 @@ class FreezeTest {
 
     private static Fold sum() {
         return opened(new Fold(
-                "sum", GROUPS, () -> 0L, (Object old, Object value) -> (Long) old + (Long) value, EndOfChain.INSTANCE));
+                "sum", GROUPS, () -> 0L, (Object old, Object value) -> (Long) old + (Long) value, new Recorder()));
     }
 
     private static void add(Fold fold, long key, Object value) {
@@ -144,7 +144,7 @@ class FreezeTest {
                     list.add(value);
                     return list;
                 },
-                EndOfChain.INSTANCE));
+                new Recorder()));
         add(fold, 7, 1L);
         var written = new Written();
 
@@ -156,7 +156,7 @@ class FreezeTest {
 
     @Test
     void numbersAreFrozenToo() {
-        var fold = opened(new NumberFold("sum", GROUPS, 0, Long::sum, EndOfChain.INSTANCE));
+        var fold = opened(new NumberFold("sum", GROUPS, 0, Long::sum, new Recorder()));
         fold.numbers(one(7, 1));
         var written = new Written();
 

@@ -83,7 +83,7 @@ class NumbersTest {
         objects.put("text", KeyHash.of("text"), 1L);
         var bytes = new BytesOut();
         objects.write(new ValueWriter(Types.builtIn(), bytes, "group"));
-        var fold = new NumberFold("sum", GROUPS, 3, Long::sum, EndOfChain.INSTANCE);
+        var fold = new NumberFold("sum", GROUPS, 3, Long::sum, new Recorder());
         assertThatThrownBy(() ->
                         fold.restore(0, new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "group"))))
                 .isInstanceOf(IllegalArgumentException.class)
