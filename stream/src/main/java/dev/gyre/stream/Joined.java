@@ -3,10 +3,11 @@ package dev.gyre.stream;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.Windows;
-import dev.gyre.stream.graph.JoinOperators;
 import dev.gyre.stream.graph.TimeOperators;
+import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.IntervalBounds;
 import dev.gyre.stream.operator.RollbackOnThrowFunctions;
+import dev.gyre.stream.operator.WindowOperator;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +32,7 @@ public final class Joined<K, T, U> {
 
     /** Those in the same window; the pairs of a window come when it is over, and their event time is its last moment. */
     public Pairs<K, T, U> window(Windows.Aligned windows) {
-        return new Pairs<>(this, new Range.InWindow(windows), Optional.empty(), Optional.empty(), Optional.empty());
+        return pairs((frame, function) -> TimeOperators.join(frame, windows, function));
     }
 
     /**
@@ -46,15 +47,18 @@ public final class Joined<K, T, U> {
             throw new IllegalArgumentException(
                     "records are joined within zero or more, not " + before + " before and " + after + " after");
         }
-        var range = new Range.Within(EventTime.nanos(before), EventTime.nanos(after));
-        return new Pairs<>(this, range, Optional.empty(), Optional.empty(), Optional.empty());
+        var reach = new IntervalBounds(EventTime.nanos(before), EventTime.nanos(after));
+        return pairs((frame, function) -> TimeOperators.join(frame, reach, function));
     }
 
-    /** Which records belong to each other. */
-    private sealed interface Range {
-        record InWindow(Windows.Aligned windows) implements Range {}
+    private Pairs<K, T, U> pairs(Range range) {
+        return new Pairs<>(this, range, Optional.empty(), Optional.empty(), FailedRecordPolicy.NONE);
+    }
 
-        record Within(long before, long after) implements Range {}
+    /** Which records belong to each other: makes the join that finds them. */
+    @FunctionalInterface
+    private interface Range {
+        Vertex.PortsFactory join(WindowOperator.Frame frame, BiFunction<?, ?, ?> function);
     }
 
     /**
@@ -70,14 +74,14 @@ public final class Joined<K, T, U> {
         private final Range range;
         private final Optional<Consumer<KeyedStream<K, T>>> lateLeft;
         private final Optional<Consumer<KeyedStream<K, U>>> lateRight;
-        private final Optional<FailedRecordPolicy> errors;
+        private final FailedRecordPolicy errors;
 
         private Pairs(
                 Joined<K, T, U> joined,
                 Range range,
                 Optional<Consumer<KeyedStream<K, T>>> lateLeft,
                 Optional<Consumer<KeyedStream<K, U>>> lateRight,
-                Optional<FailedRecordPolicy> errors) {
+                FailedRecordPolicy errors) {
             this.joined = joined;
             this.range = range;
             this.lateLeft = lateLeft;
@@ -97,13 +101,13 @@ public final class Joined<K, T, U> {
 
         /** Pairs at which the function throws are left out, and counted in the status of the job. */
         public Pairs<K, T, U> onError() {
-            return new Pairs<>(joined, range, lateLeft, lateRight, Optional.of(FailedRecordPolicy.LEFT_OUT));
+            return new Pairs<>(joined, range, lateLeft, lateRight, FailedRecordPolicy.LEFT_OUT);
         }
 
         /** Pairs at which the function throws go another way, with what was thrown. */
         public Pairs<K, T, U> onError(Consumer<KeyedStream<K, FailedRecord<Map.Entry<T, U>>>> handler) {
-            var by = new FailedRecordPolicy(Optional.of(failed -> handler.accept(joined.left.then(failed))));
-            return new Pairs<>(joined, range, lateLeft, lateRight, Optional.of(by));
+            var by = FailedRecordPolicy.sentTo(failed -> handler.accept(joined.left.then(failed)));
+            return new Pairs<>(joined, range, lateLeft, lateRight, by);
         }
 
         /**
@@ -116,22 +120,16 @@ public final class Joined<K, T, U> {
             var left = joined.left;
             var graph = left.graph();
             boolean keepsLate = lateLeft.isPresent() || lateRight.isPresent();
-            BiFunction<?, ?, ?> called = errors.isPresent() ? RollbackOnThrowFunctions.pairs(function) : function;
-            var factory = switch (range) {
-                case Range.InWindow(var windows) -> JoinOperators.inWindow(name, windows, called, keepsLate);
-                case Range.Within(long before, long after) ->
-                    JoinOperators.within(name, new IntervalBounds(before, after), called, keepsLate);
-            };
+            BiFunction<?, ?, ?> called = errors.tried(function, RollbackOnThrowFunctions::pairs);
+            var factory = range.join(new WindowOperator.Frame(name, 0, keepsLate), called);
             var pairs = graph.join(name, factory, left.timedInput(name), joined.right.timedInput(name));
-            var vertex = errors.isPresent() ? errors.get().sift(graph, name, pairs) : pairs;
+            var vertex = errors.sift(graph, name, pairs);
             if (!keepsLate) {
                 return left.then(vertex);
             }
-            lateLeft.ifPresent(
-                    handler -> handler.accept(left.then(graph.stateless("late", JoinOperators.tooLate(0), vertex))));
-            lateRight.ifPresent(
-                    handler -> handler.accept(left.then(graph.stateless("late", JoinOperators.tooLate(1), vertex))));
-            return left.then(graph.stateless("on time", TimeOperators.onTime(), vertex));
+            lateLeft.ifPresent(handler -> handler.accept(left.then(TimeOperators.tooLate(graph, vertex, 0))));
+            lateRight.ifPresent(handler -> handler.accept(left.then(TimeOperators.tooLate(graph, vertex, 1))));
+            return left.then(TimeOperators.onTime(graph, vertex));
         }
     }
 }

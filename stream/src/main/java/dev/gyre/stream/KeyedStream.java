@@ -14,14 +14,13 @@ import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.RollbackOnThrowFunctions;
+import dev.gyre.stream.operator.Stateless;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * Records by key: all of a key are on one worker, which knows the state of the key. What is done to the values leaves the keys as they are.
@@ -34,15 +33,14 @@ public final class KeyedStream<K, T> {
     private final Vertex vertex;
     private final boolean isExchanged;
     private final String key;
-    private final Optional<FailedRecordPolicy> errors;
+    private final FailedRecordPolicy errors;
     private Vertex exchanged;
 
     KeyedStream(Graph graph, Vertex vertex, boolean isExchanged, String key) {
-        this(graph, vertex, isExchanged, key, Optional.empty());
+        this(graph, vertex, isExchanged, key, FailedRecordPolicy.NONE);
     }
 
-    private KeyedStream(
-            Graph graph, Vertex vertex, boolean isExchanged, String key, Optional<FailedRecordPolicy> errors) {
+    private KeyedStream(Graph graph, Vertex vertex, boolean isExchanged, String key, FailedRecordPolicy errors) {
         this.errors = errors;
         this.graph = graph;
         this.vertex = vertex;
@@ -64,28 +62,21 @@ public final class KeyedStream<K, T> {
     }
 
     private Vertex plain(String what) {
-        if (errors.isPresent()) {
-            throw FailedRecordPolicy.useless(what);
-        }
+        errors.requireNone(what);
         return here();
     }
 
     private Vertex calling(String what, Vertex.OperatorFactory factory) {
-        return errors.isPresent()
-                ? errors.get().guard(graph, factory, guarded -> graph.stateless(what, guarded, here()))
-                : graph.stateless(what, factory, here());
+        return errors.guard(graph, factory, guarded -> graph.stateless(what, guarded, here()));
     }
 
     /** Adds an operator with state. */
     Vertex keeping(String name, Vertex.OperatorFactory factory, Vertex input) {
-        return errors.isPresent()
-                ? errors.get().guard(graph, factory, guarded -> graph.stateful(name, guarded, input))
-                : graph.stateful(name, factory, input);
+        return errors.guard(graph, factory, guarded -> graph.stateful(name, guarded, input));
     }
 
-    /** A function, or what is to be called in its place where records may fail. */
-    <F> F tried(F function, UnaryOperator<F> attempt) {
-        return errors.isPresent() ? attempt.apply(function) : function;
+    FailedRecordPolicy errors() {
+        return errors;
     }
 
     /**
@@ -102,11 +93,11 @@ public final class KeyedStream<K, T> {
      * @param handler is given the stream of those records
      */
     public KeyedStream<K, T> onError(Consumer<KeyedStream<K, FailedRecord<T>>> handler) {
-        return guarded(new FailedRecordPolicy(Optional.of(failed -> handler.accept(then(failed)))));
+        return guarded(FailedRecordPolicy.sentTo(failed -> handler.accept(then(failed))));
     }
 
     private KeyedStream<K, T> guarded(FailedRecordPolicy by) {
-        return new KeyedStream<>(graph, here(), true, key, Optional.of(by));
+        return new KeyedStream<>(graph, here(), true, key, by);
     }
 
     /** This stream for an operator that needs event time. */
@@ -130,7 +121,7 @@ public final class KeyedStream<K, T> {
 
     /** One value of each. */
     public <U> KeyedStream<K, U> map(Function<? super T, ? extends U> function) {
-        return then(calling("map", Operators.map(function)));
+        return then(calling("map", Operators.of(Stateless.Map.class, function)));
     }
 
     /** One value of each, by a function that is made for each worker; see {@link Stream#mapWith}. */
@@ -140,7 +131,7 @@ public final class KeyedStream<K, T> {
 
     /** Those that satisfy a predicate. */
     public KeyedStream<K, T> filter(Predicate<? super T> predicate) {
-        return then(calling("filter", Operators.filter(predicate)));
+        return then(calling("filter", Operators.of(Stateless.Filter.class, predicate)));
     }
 
     /**
@@ -169,8 +160,8 @@ public final class KeyedStream<K, T> {
     }
 
     private <S> KeyedStream<K, S> folded(String name, Supplier<?> initial, BiFunction<?, ?, ?> function) {
-        return then(
-                keeping(name, Operators.fold(name, initial, tried(function, RollbackOnThrowFunctions::fold)), here()));
+        var factory = Operators.fold(name, initial, errors.tried(function, RollbackOnThrowFunctions::fold));
+        return then(keeping(name, factory, here()));
     }
 
     /**
@@ -179,7 +170,8 @@ public final class KeyedStream<K, T> {
      * @param name of the state
      */
     public <S, O> KeyedStream<K, O> stateful(String name, KeyedFunction<K, T, S, O> function) {
-        return then(keeping(name, Operators.stateful(name, tried(function, RollbackOnThrowFunctions::keyed)), here()));
+        var factory = Operators.stateful(name, errors.tried(function, RollbackOnThrowFunctions::keyed));
+        return then(keeping(name, factory, here()));
     }
 
     /**
@@ -202,8 +194,8 @@ public final class KeyedStream<K, T> {
      * @throws IllegalArgumentException when records come from a source without being given a time: names both
      */
     public <S, O> KeyedStream<K, O> stateful(String name, TimedFunction<K, T, S, O> function) {
-        return then(
-                keeping(name, Operators.timers(name, tried(function, RollbackOnThrowFunctions::timed)), timed(name)));
+        var factory = Operators.timers(name, errors.tried(function, RollbackOnThrowFunctions::timed));
+        return then(keeping(name, factory, timed(name)));
     }
 
     /**
@@ -231,33 +223,23 @@ public final class KeyedStream<K, T> {
      */
     public <L> KeyedStream<SubKey<K, L>, T> keyLocal(String name, Function<? super T, ? extends L> inner) {
         graph.type(SubKey.class);
-        return new KeyedStream<>(
-                graph, calling("keyLocal " + name, Operators.subKey(inner)), true, key + " and " + name);
+        var subKeyed = calling("keyLocal " + name, Operators.of(Stateless.SubKeyed.class, inner));
+        return new KeyedStream<>(graph, subKeyed, true, key + " and " + name);
     }
 
     /** The records of each key in windows of event time; it is said next what is made of them. */
     public Windowed<K, T> window(Windows windows) {
-        return new Windowed<>(
-                this,
-                (name, aggregate, lateness, keepsLate) ->
-                        TimeOperators.windows(name, windows, aggregate, lateness, keepsLate),
-                0,
-                Optional.empty());
+        return new Windowed<>(this, (frame, aggregate) -> TimeOperators.windows(frame, windows, aggregate));
     }
 
     /** The same in windows that lie one behind the other, such as the days of a time zone: {@code window(Spans.days(ZoneId.of("Europe/Berlin")))}. */
     public Windowed<K, T> window(Spans spans) {
-        return new Windowed<>(
-                this,
-                (name, aggregate, lateness, keepsLate) ->
-                        TimeOperators.windows(name, spans, aggregate, lateness, keepsLate),
-                0,
-                Optional.empty());
+        return new Windowed<>(this, (frame, aggregate) -> TimeOperators.windows(frame, spans, aggregate));
     }
 
     /** The records of this stream with those of another that have the same key; it is said next how near each other they are. */
     public <U> Joined<K, T, U> join(KeyedStream<K, U> other) {
-        if (errors.isPresent() || other.errors.isPresent()) {
+        if (errors.skips() || other.errors.skips()) {
             throw new IllegalArgumentException(
                     "a join calls its function for pairs: call onError(…) behind join(…).window(…) or within(…)");
         }
@@ -271,7 +253,7 @@ public final class KeyedStream<K, T> {
 
     /** The values with their keys. */
     public Stream<Keyed<K, T>> entries() {
-        return new Stream<>(graph, graph.stateless("entries", Operators.entry(), plain("entries")));
+        return new Stream<>(graph, graph.stateless("entries", Operators.of(Stateless.Entry.class), plain("entries")));
     }
 
     /** Values leave the job. */

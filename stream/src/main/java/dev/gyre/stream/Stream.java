@@ -8,6 +8,8 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.operator.HandlerOperator;
+import dev.gyre.stream.operator.Stateless;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -35,13 +37,13 @@ import java.util.stream.IntStream;
 public final class Stream<T> {
     private final Graph graph;
     private final Vertex vertex;
-    private final Optional<FailedRecordPolicy> errors;
+    private final FailedRecordPolicy errors;
 
     Stream(Graph graph, Vertex vertex) {
-        this(graph, vertex, Optional.empty());
+        this(graph, vertex, FailedRecordPolicy.NONE);
     }
 
-    Stream(Graph graph, Vertex vertex, Optional<FailedRecordPolicy> errors) {
+    Stream(Graph graph, Vertex vertex, FailedRecordPolicy errors) {
         this.graph = graph;
         this.vertex = vertex;
         this.errors = errors;
@@ -49,16 +51,12 @@ public final class Stream<T> {
 
     /** This stream for what calls no function. */
     private Vertex plain(String what) {
-        if (errors.isPresent()) {
-            throw FailedRecordPolicy.useless(what);
-        }
+        errors.requireNone(what);
         return vertex;
     }
 
     private Vertex calling(String what, Vertex.OperatorFactory factory) {
-        return errors.isPresent()
-                ? errors.get().guard(graph, factory, guarded -> graph.stateless(what, guarded, vertex))
-                : graph.stateless(what, factory, vertex);
+        return errors.guard(graph, factory, guarded -> graph.stateless(what, guarded, vertex));
     }
 
     /**
@@ -66,7 +64,7 @@ public final class Stream<T> {
      * the last of them, is in the status of the job. Without this, the job goes on from its last snapshot, and ends if that does not help. What a function has given on before it has thrown stays.
      */
     public Stream<T> onError() {
-        return new Stream<>(graph, vertex, Optional.of(FailedRecordPolicy.LEFT_OUT));
+        return new Stream<>(graph, vertex, FailedRecordPolicy.LEFT_OUT);
     }
 
     /**
@@ -80,15 +78,12 @@ public final class Stream<T> {
      * @param handler is given the stream of those records
      */
     public Stream<T> onError(Consumer<Stream<FailedRecord<T>>> handler) {
-        return new Stream<>(
-                graph,
-                vertex,
-                Optional.of(new FailedRecordPolicy(Optional.of(failed -> handler.accept(then(failed))))));
+        return new Stream<>(graph, vertex, FailedRecordPolicy.sentTo(failed -> handler.accept(then(failed))));
     }
 
     /** For functions that are called where nothing can be passed over: they are called here first. */
     private Vertex checked(Consumer<T> call) {
-        return errors.isPresent() ? calling("check", Operators.inspect(call)) : vertex;
+        return errors.skips() ? calling("check", Operators.of(Stateless.Inspect.class, call)) : vertex;
     }
 
     private <U> Stream<U> then(Vertex next) {
@@ -97,7 +92,7 @@ public final class Stream<T> {
 
     /** One value of each. */
     public <U> Stream<U> map(Function<? super T, ? extends U> function) {
-        return then(calling("map", Operators.map(function)));
+        return then(calling("map", Operators.of(Stateless.Map.class, function)));
     }
 
     /**
@@ -118,27 +113,28 @@ public final class Stream<T> {
 
     /** Those that satisfy a predicate. */
     public Stream<T> filter(Predicate<? super T> predicate) {
-        return then(calling("filter", Operators.filter(predicate)));
+        return then(calling("filter", Operators.of(Stateless.Filter.class, predicate)));
     }
 
     /** One value, or none, of each. */
     public <U> Stream<U> filterMap(Function<T, Optional<U>> function) {
-        return then(calling("filterMap", Operators.filterMap(function)));
+        return then(calling("filterMap", Operators.of(Stateless.FilterMap.class, function)));
     }
 
     /** Any number of values of each. */
     public <U> Stream<U> flatMap(BiConsumer<T, Output<U>> function) {
-        return then(calling("flatMap", Operators.flatMap(function)));
+        return then(calling("flatMap", Operators.of(Stateless.FlatMap.class, function)));
     }
 
     /** The same; an observer sees each record, on the worker's thread. */
     public Stream<T> inspect(Consumer<? super T> observer) {
-        return then(calling("inspect", Operators.inspect(observer)));
+        return then(calling("inspect", Operators.of(Stateless.Inspect.class, observer)));
     }
 
     /** The same; an observer sees each epoch, in nanoseconds of event time, on the worker's thread. */
     public Stream<T> inspectFrontier(LongConsumer observer) {
-        return then(graph.stateless("inspectFrontier", Operators.inspectFrontier(observer), plain("inspectFrontier")));
+        var factory = Operators.of(Stateless.InspectFrontier.class, observer);
+        return then(graph.stateless("inspectFrontier", factory, plain("inspectFrontier")));
     }
 
     /**
@@ -148,7 +144,7 @@ public final class Stream<T> {
      * @param handlers makes one: for each worker, and when the graph is drawn
      */
     public <U> Stream<U> handle(String what, Supplier<? extends Handler<? super T, U>> handlers) {
-        return then(calling(what, Operators.handling(handlers)));
+        return then(calling(what, Operators.of(HandlerOperator.class, handlers)));
     }
 
     /**
@@ -202,7 +198,7 @@ public final class Stream<T> {
 
     /** The records by key: those of one key come to one worker, in the order in which each worker sent them. */
     public <K> KeyedStream<K, T> keyBy(String name, Function<? super T, ? extends K> key) {
-        return new KeyedStream<>(graph, calling("keyBy " + name, Operators.key(key)), false, name);
+        return new KeyedStream<>(graph, calling("keyBy " + name, Operators.of(Stateless.Key.class, key)), false, name);
     }
 
     /**
@@ -217,13 +213,13 @@ public final class Stream<T> {
 
     /** The same records, spread evenly over the workers. */
     public Stream<T> distribute() {
-        return then(
-                graph.exchange("distribute", graph.stateless("distribute", Operators.spread(), plain("distribute"))));
+        var spread = graph.stateless("distribute", Operators.of(Stateless.Spread.class), plain("distribute"));
+        return then(graph.exchange("distribute", spread));
     }
 
     /** Records leave the job. */
     public void sink(String name, Sink<? super T> sink) {
-        graph.sink(name, sink, errors.isPresent() ? errors.get().guardSink(graph, name, vertex) : vertex);
+        graph.sink(name, sink, errors.guardSink(graph, name, vertex));
     }
 
     /** Nobody needs the records: what came before has had its effect. */

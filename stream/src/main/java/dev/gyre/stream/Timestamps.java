@@ -103,7 +103,7 @@ public final class Timestamps<T> {
         if (late.isEmpty()) {
             return new Stream<>(graph, timed);
         }
-        late.get().accept(new Stream<>(graph, graph.stateless("late", TimeOperators.tooLate(), timed)));
-        return new Stream<>(graph, graph.stateless("on time", TimeOperators.onTime(), timed));
+        late.get().accept(new Stream<>(graph, TimeOperators.tooLate(graph, timed, 0)));
+        return new Stream<>(graph, TimeOperators.onTime(graph, timed));
     }
 }

@@ -7,6 +7,7 @@ import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.Aggregates;
 import dev.gyre.stream.operator.RollbackOnThrowFunctions;
+import dev.gyre.stream.operator.WindowOperator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,10 +30,15 @@ public final class Windowed<K, T> {
     /** Makes the operator that sums up the records of windows. */
     @FunctionalInterface
     interface Cut {
-        Vertex.OperatorFactory operator(String name, Aggregate<?, ?, ?> aggregate, long lateness, boolean keepsLate);
+        Vertex.OperatorFactory operator(WindowOperator.Frame frame, Aggregate<?, ?, ?> aggregate);
     }
 
-    Windowed(KeyedStream<K, T> stream, Cut cut, long latenessNanos, Optional<Consumer<KeyedStream<K, T>>> late) {
+    Windowed(KeyedStream<K, T> stream, Cut cut) {
+        this(stream, cut, 0, Optional.empty());
+    }
+
+    private Windowed(
+            KeyedStream<K, T> stream, Cut cut, long latenessNanos, Optional<Consumer<KeyedStream<K, T>>> late) {
         this.stream = stream;
         this.cut = cut;
         this.latenessNanos = latenessNanos;
@@ -69,8 +75,8 @@ public final class Windowed<K, T> {
      */
     public <A, R> KeyedStream<K, WindowResult<R>> aggregate(
             String name, Aggregate<? super T, A, ? extends R> aggregate) {
-        Aggregate<?, ?, ?> called = stream.tried(aggregate, RollbackOnThrowFunctions::aggregate);
-        var factory = cut.operator(name, called, latenessNanos, late.isPresent());
+        Aggregate<?, ?, ?> called = stream.errors().tried(aggregate, RollbackOnThrowFunctions::aggregate);
+        var factory = cut.operator(new WindowOperator.Frame(name, latenessNanos, late.isPresent()), called);
         return split(stream.keeping(name, factory, stream.timed(name)));
     }
 
@@ -78,8 +84,8 @@ public final class Windowed<K, T> {
         if (late.isEmpty()) {
             return stream.then(vertex);
         }
-        late.get().accept(stream.then(stream.graph().stateless("late", TimeOperators.tooLate(), vertex)));
-        return stream.then(stream.graph().stateless("on time", TimeOperators.onTime(), vertex));
+        late.get().accept(stream.then(TimeOperators.tooLate(stream.graph(), vertex, 0)));
+        return stream.then(TimeOperators.onTime(stream.graph(), vertex));
     }
 
     /** How many records there are in each window. */

@@ -1,13 +1,11 @@
 package dev.gyre.stream.graph;
 
-import dev.gyre.stream.api.Handler;
+import static dev.gyre.stream.graph.SpecialisedFactory.GROUPS;
+
 import dev.gyre.stream.api.KeyedFunction;
-import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.graph.Vertex.OperatorFactory;
-import dev.gyre.stream.operator.FailedRecordSkipper;
 import dev.gyre.stream.operator.Fold;
-import dev.gyre.stream.operator.HandlerOperator;
 import dev.gyre.stream.operator.NumberFold;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.SpecialisedClass;
@@ -15,15 +13,11 @@ import dev.gyre.stream.operator.Split;
 import dev.gyre.stream.operator.Stateful;
 import dev.gyre.stream.operator.Stateless;
 import dev.gyre.stream.operator.TimedStateOperator;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongBinaryOperator;
-import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -34,45 +28,14 @@ import java.util.function.ToLongFunction;
 public final class Operators {
     private Operators() {}
 
-    private static OperatorFactory stateless(Class<? extends Operator> type, Object function) {
-        var copy = SpecialisedClass.of(type);
-        var functions = FunctionCopies.of(function);
-        return (site, next) -> (Operator) copy.create(functions.at(site.worker()), next);
+    /** An operator that is made of the next one alone. */
+    public static OperatorFactory of(Class<? extends Operator> type) {
+        return new SpecialisedFactory(type);
     }
 
-    /**
-     * An operator that lets records go at which its function throws.
-     *
-     * @param sends see {@link FailedRecordSkipper}
-     */
-    public static OperatorFactory guarded(OperatorFactory factory, boolean sends) {
-        return (site, next) -> FailedRecordSkipper.of(factory.create(site, next), next, sends);
-    }
-
-    /** See {@link FailedRecordSkipper#ofSink}. */
-    public static OperatorFactory guardedSink(boolean sends) {
-        return (site, next) -> FailedRecordSkipper.ofSink(next, sends);
-    }
-
-    /** See {@link FailedRecordSkipper.Sieve}. */
-    public static OperatorFactory sieve(boolean sends) {
-        return (site, next) -> new FailedRecordSkipper.Sieve(next, sends);
-    }
-
-    /** See {@link FailedRecordSkipper.Passed}. */
-    public static OperatorFactory passed() {
-        var copy = SpecialisedClass.of(FailedRecordSkipper.Passed.class);
-        return (site, next) -> (Operator) copy.create(next);
-    }
-
-    /** See {@link FailedRecordSkipper.Fallen}. */
-    public static OperatorFactory fallen() {
-        return (site, next) -> new FailedRecordSkipper.Fallen(next);
-    }
-
-    /** See {@link Stateless.Map}. */
-    public static OperatorFactory map(Function<?, ?> function) {
-        return stateless(Stateless.Map.class, function);
+    /** An operator that is made of a user's function, of the type that its constructor names, and of the next one. */
+    public static OperatorFactory of(Class<? extends Operator> type, Object function) {
+        return new SpecialisedFactory(type, FunctionCopies.of(function));
     }
 
     /** See {@link Stateless.Map}; each worker has a function that is made for it. */
@@ -81,98 +44,33 @@ public final class Operators {
         return (site, next) -> (Operator) copy.create(functions.get(), next);
     }
 
-    /** See {@link Stateless.Filter}. */
-    public static OperatorFactory filter(Predicate<?> predicate) {
-        return stateless(Stateless.Filter.class, predicate);
-    }
-
-    /** See {@link Stateless.FilterMap}. */
-    public static <T, U> OperatorFactory filterMap(Function<T, Optional<U>> function) {
-        return stateless(Stateless.FilterMap.class, function);
-    }
-
-    /** See {@link Stateless.FlatMap}. */
-    public static <T, U> OperatorFactory flatMap(BiConsumer<T, Output<U>> function) {
-        return stateless(Stateless.FlatMap.class, function);
-    }
-
-    /** See {@link Stateless.Inspect}. */
-    public static OperatorFactory inspect(Consumer<?> observer) {
-        return stateless(Stateless.Inspect.class, observer);
-    }
-
-    /** See {@link Stateless.InspectFrontier}. */
-    public static OperatorFactory inspectFrontier(LongConsumer observer) {
-        return stateless(Stateless.InspectFrontier.class, observer);
-    }
-
-    /** See {@link HandlerOperator}. */
-    public static OperatorFactory handling(Supplier<? extends Handler<?, ?>> maker) {
-        return stateless(HandlerOperator.class, maker);
-    }
-
-    /** See {@link Stateless.SubKeyed}. */
-    public static OperatorFactory subKey(Function<?, ?> function) {
-        return stateless(Stateless.SubKeyed.class, function);
-    }
-
-    /** See {@link Stateless.Key}. */
-    public static OperatorFactory key(Function<?, ?> function) {
-        return stateless(Stateless.Key.class, function);
-    }
-
     /** See {@link Stateless.Numeric}. */
     public static OperatorFactory number(ToLongFunction<?> key, ToLongFunction<?> number) {
-        var copy = SpecialisedClass.of(Stateless.Numeric.class);
-        var keys = FunctionCopies.of(key);
-        var numbers = FunctionCopies.of(number);
-        return (site, next) -> (Operator) copy.create(keys.at(site.worker()), numbers.at(site.worker()), next);
+        return new SpecialisedFactory(Stateless.Numeric.class, FunctionCopies.of(key), FunctionCopies.of(number));
     }
 
     /** See {@link NumberFold}. */
     public static OperatorFactory numberFold(String name, long initial, LongBinaryOperator function) {
-        var copy = SpecialisedClass.of(NumberFold.class);
-        var functions = FunctionCopies.of(function);
-        return (site, next) -> (Operator) copy.create(name, site.groups(), initial, functions.at(site.worker()), next);
-    }
-
-    /** See {@link Stateless.Entry}. */
-    public static OperatorFactory entry() {
-        var copy = SpecialisedClass.of(Stateless.Entry.class);
-        return (site, next) -> (Operator) copy.create(next);
-    }
-
-    /** See {@link Stateless.Spread}. */
-    public static OperatorFactory spread() {
-        var copy = SpecialisedClass.of(Stateless.Spread.class);
-        return (site, next) -> (Operator) copy.create(next);
+        return new SpecialisedFactory(NumberFold.class, name, GROUPS, initial, FunctionCopies.of(function));
     }
 
     /** See {@link Split}. */
     public static OperatorFactory split(int branches, int branch, BiConsumer<?, IntConsumer> router) {
-        var copy = SpecialisedClass.of(Split.class);
-        var routers = FunctionCopies.of(router);
-        return (site, next) -> (Operator) copy.create(branches, branch, routers.at(site.worker()), next);
+        return new SpecialisedFactory(Split.class, branches, branch, FunctionCopies.of(router));
     }
 
     /** See {@link Fold}. */
     public static OperatorFactory fold(String name, Supplier<?> initial, BiFunction<?, ?, ?> function) {
-        var copy = SpecialisedClass.of(Fold.class);
-        var functions = FunctionCopies.of(function);
-        return (site, next) -> (Operator) copy.create(name, site.groups(), initial, functions.at(site.worker()), next);
+        return new SpecialisedFactory(Fold.class, name, GROUPS, initial, FunctionCopies.of(function));
     }
 
     /** See {@link Stateful}. */
     public static OperatorFactory stateful(String name, KeyedFunction<?, ?, ?, ?> function) {
-        var copy = SpecialisedClass.of(Stateful.class);
-        var functions = FunctionCopies.of(function);
-        return (site, next) -> (Operator) copy.create(name, site.groups(), functions.at(site.worker()), next);
+        return new SpecialisedFactory(Stateful.class, name, GROUPS, FunctionCopies.of(function));
     }
 
     /** See {@link TimedStateOperator}. */
     public static OperatorFactory timers(String name, TimedFunction<?, ?, ?, ?> function) {
-        var copy = SpecialisedClass.of(TimedStateOperator.class);
-        var functions = FunctionCopies.of(function);
-        return (site, next) -> (Operator) copy.create(name, site.groups(), functions.at(site.worker()), next);
+        return new SpecialisedFactory(TimedStateOperator.class, name, GROUPS, FunctionCopies.of(function));
     }
 }

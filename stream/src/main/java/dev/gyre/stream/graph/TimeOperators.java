@@ -1,20 +1,27 @@
 package dev.gyre.stream.graph;
 
+import static dev.gyre.stream.graph.SpecialisedFactory.GROUPS;
+
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Spans;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.graph.Vertex.OperatorFactory;
+import dev.gyre.stream.graph.Vertex.PortsFactory;
 import dev.gyre.stream.operator.AlignedWindows;
 import dev.gyre.stream.operator.Combiner;
+import dev.gyre.stream.operator.IntervalBounds;
+import dev.gyre.stream.operator.IntervalJoin;
+import dev.gyre.stream.operator.JoinOperator;
 import dev.gyre.stream.operator.LateSplit;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.operator.PreExchangeBuffer;
 import dev.gyre.stream.operator.SessionWindows;
-import dev.gyre.stream.operator.SpecialisedClass;
 import dev.gyre.stream.operator.WatermarkGenerator;
 import dev.gyre.stream.operator.WindowAssigner;
+import dev.gyre.stream.operator.WindowJoin;
 import dev.gyre.stream.operator.WindowOperator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.ToLongFunction;
 
 /** Makes the operators that have to do with event time; see {@link Operators}. */
@@ -22,19 +29,11 @@ public final class TimeOperators {
     private TimeOperators() {}
 
     /** Makes a generator of epochs. A type of its own, so that it is found in a graph. */
-    private static final class EpochFactory implements OperatorFactory {
-        private final SpecialisedClass copy = SpecialisedClass.of(WatermarkGenerator.class);
-        private final FunctionCopies functions;
-        private final WatermarkGenerator.Bounds bounds;
-
-        EpochFactory(ToLongFunction<?> function, WatermarkGenerator.Bounds bounds) {
-            this.functions = FunctionCopies.of(function);
-            this.bounds = bounds;
-        }
-
+    private record EpochFactory(OperatorFactory generators, WatermarkGenerator.Bounds bounds)
+            implements OperatorFactory {
         @Override
         public Operator create(Vertex.Site site, Operator next) {
-            return (Operator) copy.create(functions.at(site.worker()), bounds, next);
+            return generators.create(site, next);
         }
     }
 
@@ -44,78 +43,66 @@ public final class TimeOperators {
      * @param bounds what may be expected of records, and what is to be done with those that are not as expected
      */
     public static OperatorFactory epochs(ToLongFunction<?> function, WatermarkGenerator.Bounds bounds) {
-        return new EpochFactory(function, bounds);
+        return new EpochFactory(
+                new SpecialisedFactory(WatermarkGenerator.class, FunctionCopies.of(function), bounds), bounds);
     }
 
-    /** See {@link LateSplit.OnTime}. */
-    public static OperatorFactory onTime() {
-        var copy = SpecialisedClass.of(LateSplit.OnTime.class);
-        return (site, next) -> (Operator) copy.create(next);
-    }
-
-    /** See {@link LateSplit.TooLate}. */
-    public static OperatorFactory tooLate() {
-        return (site, next) -> new LateSplit.TooLate(0, next);
+    /** The records that are not late, of an operator that tells them from those that are. */
+    public static Vertex onTime(Graph graph, Vertex all) {
+        return graph.stateless("on time", Operators.of(LateSplit.OnTime.class), all);
     }
 
     /**
-     * Sums up records by window.
+     * Those that are late.
      *
-     * @param lateness how long a window that is over can be added to, in nanoseconds
-     * @param keepsLate whether there is a way for late ones
+     * @param side the number of the input that they came by: 0, or 1 for the second one of a join
      */
-    public static OperatorFactory windows(
-            String name, Windows windows, Aggregate<?, ?, ?> aggregate, long lateness, boolean keepsLate) {
-        var frame = new WindowOperator.Frame(name, lateness, keepsLate);
+    public static Vertex tooLate(Graph graph, Vertex all, int side) {
+        return graph.stateless("late", (site, next) -> new LateSplit.TooLate(side, next), all);
+    }
+
+    /** Sums up records by window. */
+    public static OperatorFactory windows(WindowOperator.Frame frame, Windows windows, Aggregate<?, ?, ?> aggregate) {
+        var aggregates = FunctionCopies.of(aggregate);
         return switch (windows) {
-            case Windows.Aligned aligned -> new AlignedFactory(frame, aligned, aggregate);
-            case Windows.Session session -> {
-                var copy = SpecialisedClass.of(SessionWindows.class);
-                var aggregates = FunctionCopies.of(aggregate);
-                yield (site, next) ->
-                        (Operator) copy.create(frame, windows, aggregates.at(site.worker()), site.groups(), next);
-            }
+            case Windows.Aligned aligned -> aligned(frame, aligned, aggregates);
+            case Windows.Session session ->
+                new SpecialisedFactory(SessionWindows.class, frame, session, aggregates, GROUPS);
         };
     }
 
-    /** As {@link #windows(String, Windows, Aggregate, long, boolean)}, in windows of any length. */
-    public static OperatorFactory windows(
-            String name, Spans spans, Aggregate<?, ?, ?> aggregate, long lateness, boolean keepsLate) {
-        var copy = SpecialisedClass.of(AlignedWindows.class);
-        var frame = new WindowOperator.Frame(name, lateness, keepsLate);
-        var aggregates = FunctionCopies.of(aggregate);
-        return (site, next) -> (Operator)
-                copy.create(frame, new WindowAssigner.Uneven(spans), aggregates.at(site.worker()), site.groups(), next);
+    /** The same in windows of any length. */
+    public static OperatorFactory windows(WindowOperator.Frame frame, Spans spans, Aggregate<?, ?, ?> aggregate) {
+        var uneven = new WindowAssigner.Uneven(spans);
+        return new SpecialisedFactory(AlignedWindows.class, frame, uneven, FunctionCopies.of(aggregate), GROUPS);
     }
 
-    /** Makes windows that are the same for all keys, and what sums up their records before the exchange. */
-    private static final class AlignedFactory implements Vertex.Combining {
-        private final SpecialisedClass copy = SpecialisedClass.of(AlignedWindows.class);
-        private final Optional<SpecialisedClass> combiner;
-        private final WindowOperator.Frame frame;
-        private final Windows.Aligned windows;
-        private final FunctionCopies aggregates;
+    /** A sum may be added to one window alone, so there is none of overlapping windows; and who wants late records wants them one by one. */
+    private static OperatorFactory aligned(
+            WindowOperator.Frame frame, Windows.Aligned windows, FunctionCopies aggregates) {
+        var even = new WindowAssigner.Even(windows);
+        var operators = new SpecialisedFactory(AlignedWindows.class, frame, even, aggregates, GROUPS);
+        boolean isCombined = windows.size() == windows.slide() && !frame.keepsLate();
+        return isCombined
+                ? new Vertex.Combining(operators, new SpecialisedFactory(Combiner.class, windows, aggregates))
+                : operators;
+    }
 
-        /** A sum may be added to one window alone, so there is none of overlapping windows; and who wants late records wants them one by one. */
-        AlignedFactory(WindowOperator.Frame frame, Windows.Aligned windows, Aggregate<?, ?, ?> aggregate) {
-            this.frame = frame;
-            this.windows = windows;
-            this.aggregates = FunctionCopies.of(aggregate);
-            boolean isCombined = windows.size() == windows.slide() && !frame.keepsLate();
-            this.combiner = isCombined ? Optional.of(SpecialisedClass.of(Combiner.class)) : Optional.empty();
-        }
+    /** See {@link WindowJoin}. */
+    public static PortsFactory join(WindowOperator.Frame frame, Windows.Aligned windows, BiFunction<?, ?, ?> function) {
+        return ports(new SpecialisedFactory(WindowJoin.class, frame, windows, FunctionCopies.of(function), GROUPS));
+    }
 
-        @Override
-        public Operator create(Vertex.Site site, Operator next) {
-            return (Operator) copy.create(
-                    frame, new WindowAssigner.Even(windows), aggregates.at(site.worker()), site.groups(), next);
-        }
+    /** See {@link IntervalJoin}. */
+    public static PortsFactory join(WindowOperator.Frame frame, IntervalBounds reach, BiFunction<?, ?, ?> function) {
+        return ports(new SpecialisedFactory(IntervalJoin.class, frame, reach, FunctionCopies.of(function), GROUPS));
+    }
 
-        @Override
-        public Optional<PreExchangeBuffer> before(Vertex.Site site, Operator exchange) {
-            return combiner.map(
-                    each -> (PreExchangeBuffer) each.create(windows, aggregates.at(site.worker()), exchange));
-        }
+    private static PortsFactory ports(OperatorFactory joins) {
+        return (site, next) -> {
+            var join = (JoinOperator<?>) joins.create(site, next);
+            return List.of(join, new JoinOperator.Right(join));
+        };
     }
 
     /**

@@ -73,10 +73,16 @@ public final class Vertex {
         Operator create(Site site, Operator next);
     }
 
-    /** Makes an operator behind an exchange that has a part to do before it. */
-    public interface Combining extends OperatorFactory {
-        /** What sums up records before they are sent; empty when they must be sent as they are. */
-        Optional<PreExchangeBuffer> before(Site site, Operator exchange);
+    /**
+     * Makes an operator behind an exchange that has a part to do before it.
+     *
+     * @param before makes the {@link PreExchangeBuffer} that sums up records before they are sent
+     */
+    record Combining(OperatorFactory behind, OperatorFactory before) implements OperatorFactory {
+        @Override
+        public Operator create(Site site, Operator next) {
+            return behind.create(site, next);
+        }
     }
 
     /** Makes the operators of one worker that take the inputs of an exchange, one each. */
@@ -135,7 +141,7 @@ public final class Vertex {
         return consumers.size() == 1
                         && inputs.size() == 1
                         && consumers.getFirst().vertex().part() instanceof Part.Applies(Combining factory)
-                ? factory.before(site, exchange)
+                ? Optional.of((PreExchangeBuffer) factory.before().create(site, exchange))
                 : Optional.empty();
     }
 

@@ -15,6 +15,7 @@ import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.operator.Stateless;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -90,16 +92,21 @@ final class RescaleRun {
         var graph = new Graph("rescaled");
         var numbers = graph.source("items", new Numbers());
         var ticks = graph.stateless("ticks", (site, next) -> new EventTime.Ticks(RUN.get().time, next), numbers);
-        var first = keyed(graph, "first", Operators.key((Item item) -> item.key()), ticks);
-        var second = keyed(graph, "second", Operators.key((Item item) -> "k" + item.key() / 2), first);
-        var key = graph.stateless("key", Operators.key((Item item) -> item.key()), second);
+        var first = keyed(graph, "first", keyBy(item -> item.key()), ticks);
+        var second = keyed(graph, "second", keyBy(item -> "k" + item.key() / 2), first);
+        var key = graph.stateless("key", keyBy(item -> item.key()), second);
         var timers = timers(graph, "late", graph.exchange("again", key));
         var count = Operators.fold("count", () -> 0L, (Long sum, Item item) -> sum + 1);
-        var entries = graph.stateless("entries", Operators.entry(), graph.stateful("count", count, timers));
+        var entries =
+                graph.stateless("entries", Operators.of(Stateless.Entry.class), graph.stateful("count", count, timers));
         Sink<Keyed<Long, Long>> sink =
                 context -> (entry, time) -> RUN.get().totals.put(entry.key(), entry.value());
         graph.sink("totals", sink, entries);
         return graph.finish(64);
+    }
+
+    private static Vertex.OperatorFactory keyBy(Function<Item, Object> key) {
+        return Operators.of(Stateless.Key.class, key);
     }
 
     private static Vertex keyed(Graph graph, String name, Vertex.OperatorFactory key, Vertex input) {
