@@ -29,10 +29,7 @@ final class AppendingWriter implements Sink.Writer<Object> {
     @Override
     public void flush() {
         if (!lines.isEmpty()) {
-            SinkFileSystem.on(file, "written", () -> {
-                disk.write(channel(), lines.take());
-                return file;
-            });
+            SinkFileSystem.change(file, "written", () -> disk.write(channel(), lines.take()));
         }
     }
 
@@ -41,10 +38,7 @@ final class AppendingWriter implements Sink.Writer<Object> {
         flush();
         var open = channel;
         if (open != null) {
-            SinkFileSystem.on(file, "forced to the disk", () -> {
-                disk.force(open);
-                return file;
-            });
+            SinkFileSystem.change(file, "forced to the disk", () -> disk.force(open));
         }
         return Optional.empty();
     }
@@ -61,10 +55,7 @@ final class AppendingWriter implements Sink.Writer<Object> {
         var open = channel;
         channel = null;
         if (open != null) {
-            SinkFileSystem.on(file, "closed", () -> {
-                open.close();
-                return file;
-            });
+            SinkFileSystem.change(file, "closed", open::close);
         }
     }
 }

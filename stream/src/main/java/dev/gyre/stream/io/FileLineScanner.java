@@ -371,9 +371,6 @@ final class FileLineScanner implements AutoCloseable {
 
     @Override
     public void close() {
-        SinkFileSystem.on(file, "closed", () -> {
-            source.close();
-            return file;
-        });
+        SinkFileSystem.change(file, "closed", source::close);
     }
 }

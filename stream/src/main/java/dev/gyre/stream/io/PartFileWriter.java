@@ -77,12 +77,11 @@ final class PartFileWriter implements Sink.Writer<Object> {
     }
 
     private void writeOut() {
-        SinkFileSystem.on(writing(), "written", () -> {
+        SinkFileSystem.change(writing(), "written", () -> {
             if (channel == null) {
                 channel = disk.create(writing());
             }
             disk.write(channel, lines.take());
-            return writing();
         });
     }
 
@@ -95,13 +94,12 @@ final class PartFileWriter implements Sink.Writer<Object> {
         if (open != null) {
             var name = names.prepared(generation, worker, snapshot);
             requireFree(folder.resolve(names.part(name)));
-            SinkFileSystem.on(writing(), "prepared as " + name, () -> {
+            SinkFileSystem.change(writing(), "prepared as " + name, () -> {
                 disk.force(open);
                 channel = null;
                 open.close();
                 disk.move(writing(), folder.resolve(name));
                 disk.forceFolder(folder);
-                return name;
             });
             prepared.put(snapshot, name);
         }
@@ -138,20 +136,16 @@ final class PartFileWriter implements Sink.Writer<Object> {
 
     /** Makes parts of what is prepared and is none yet. */
     private void show(List<String> preparedNames) {
-        boolean any = false;
         for (var name : preparedNames) {
             var part = folder.resolve(names.part(name));
-            any |= SinkFileSystem.on(part, "made of " + name, () -> move(folder.resolve(name), part));
+            SinkFileSystem.change(part, "made of " + name, () -> move(folder.resolve(name), part));
         }
-        if (any) {
-            SinkFileSystem.on(folder, "forced to the disk", () -> {
-                disk.forceFolder(folder);
-                return folder;
-            });
+        if (!preparedNames.isEmpty()) {
+            SinkFileSystem.change(folder, "forced to the disk", () -> disk.forceFolder(folder));
         }
     }
 
-    private boolean move(Path from, Path part) throws IOException {
+    private void move(Path from, Path part) throws IOException {
         try {
             disk.move(from, part);
         } catch (NoSuchFileException e) {
@@ -159,17 +153,13 @@ final class PartFileWriter implements Sink.Writer<Object> {
             // it. The force of the folder may be due.
             log.debug("{} has been made of {} before", part, from, e);
         }
-        return true;
     }
 
     private void deleteLeftovers(boolean isPreparedToo) {
         for (var name : SinkFileSystem.on(folder, "listed", () -> disk.list(folder))) {
             if (names.isLeftover(name, generation, isPreparedToo)) {
                 log.debug("{} was left by an older generation, and is deleted", folder.resolve(name));
-                SinkFileSystem.on(folder.resolve(name), "deleted", () -> {
-                    disk.delete(folder.resolve(name));
-                    return name;
-                });
+                SinkFileSystem.change(folder.resolve(name), "deleted", () -> disk.delete(folder.resolve(name)));
             }
         }
     }
@@ -179,10 +169,9 @@ final class PartFileWriter implements Sink.Writer<Object> {
         var open = channel;
         channel = null;
         if (open != null) {
-            SinkFileSystem.on(writing(), "deleted", () -> {
+            SinkFileSystem.change(writing(), "deleted", () -> {
                 open.close();
                 disk.delete(writing());
-                return folder;
             });
         }
     }

@@ -33,9 +33,24 @@ class SinkFileSystem {
         }
     }
 
+    /** Something that is done to a disk, and has no result. */
+    @FunctionalInterface
+    interface Change {
+        void run() throws IOException;
+    }
+
+    /** As {@link #on}, without a result. */
+    static void change(Path path, String what, Change change) {
+        try {
+            change.run();
+        } catch (IOException e) {
+            throw failure(path, what, e);
+        }
+    }
+
     /** Makes a folder and those around it, as far as they are not there; the name of each is on the disk behind this. */
     static void makeFolder(Path folder) {
-        on(folder, "made", () -> {
+        change(folder, "made", () -> {
             var missing = new ArrayDeque<Path>();
             var there = folder.toAbsolutePath();
             while (there != null && !Files.exists(there)) {
@@ -51,7 +66,6 @@ class SinkFileSystem {
                     parent.force(true);
                 }
             }
-            return folder;
         });
     }
 

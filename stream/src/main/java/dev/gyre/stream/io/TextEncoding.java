@@ -65,10 +65,11 @@ record TextEncoding(Charset charset, int mark, int width, byte lineFeed, byte ca
         return Optional.of(begins(first, size, 0xFE, 0xFF) ? of(StandardCharsets.UTF_16BE, 2) : of(expected, 0));
     }
 
+    /** Whether a file begins with these bytes, among which a question mark stands for any. */
     private static boolean begins(byte[] first, int size, int... mark) {
         boolean begins = size >= mark.length;
         for (int i = 0; begins && i < mark.length; i++) {
-            begins = first[i] == (byte) mark[i];
+            begins = mark[i] == '?' || first[i] == (byte) mark[i];
         }
         return begins;
     }
@@ -105,17 +106,9 @@ record TextEncoding(Charset charset, int mark, int width, byte lineFeed, byte ca
     /** What a file was packed with that begins so, if that is known. */
     static Optional<String> packer(byte[] first, int size) {
         return PACKERS.stream()
-                .filter(packer -> begins(first, size, packer.begin))
+                .filter(packer -> begins(first, size, packer.begin.chars().toArray()))
                 .map(Packer::name)
                 .findFirst();
-    }
-
-    private static boolean begins(byte[] first, int size, String with) {
-        boolean begins = size >= with.length();
-        for (int i = 0; begins && i < with.length(); i++) {
-            begins = with.charAt(i) == '?' || first[i] == (byte) with.charAt(i);
-        }
-        return begins;
     }
 
     boolean isLineFeed(byte[] bytes, int at) {
