@@ -48,20 +48,13 @@ final class BuiltInTypes {
         if (!type.getPackageName().startsWith("java.util") || EnumSet.class.isAssignableFrom(type)) {
             return false;
         }
-        boolean isCollection = isAny(type, List.class, Map.class, Set.class);
+        boolean isCollection = List.class.isAssignableFrom(type)
+                || Map.class.isAssignableFrom(type)
+                || Set.class.isAssignableFrom(type);
         return Map.Entry.class.isAssignableFrom(type) || (isCollection && isInterfaceOrHidden(type));
     }
 
     private static boolean isInterfaceOrHidden(Class<?> type) {
         return type.isInterface() || !Modifier.isPublic(type.getModifiers());
-    }
-
-    private static boolean isAny(Class<?> type, Class<?>... supertypes) {
-        for (var supertype : supertypes) {
-            if (supertype.isAssignableFrom(type)) {
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -62,9 +62,9 @@ public final class Copies {
         return switch (value) {
             case Optional<?> optional ->
                 optional.isEmpty() ? Optional.of(optional) : of(optional.get()).map(Optional::of);
-            case Collection<?> collection when isBuiltIn(type) -> collection(collection);
-            case Map<?, ?> map when isBuiltIn(type) -> map(map);
-            case Map.Entry<?, ?> entry when isBuiltIn(type) -> entry(entry);
+            case Collection<?> collection when BuiltInTypes.has(type) -> collection(collection);
+            case Map<?, ?> map when BuiltInTypes.has(type) -> map(map);
+            case Map.Entry<?, ?> entry when BuiltInTypes.has(type) -> entry(entry);
             default -> type.isArray() ? array(value) : type.isRecord() ? tuple(value) : other(value);
         };
     }
@@ -73,10 +73,6 @@ public final class Copies {
     public static Object orSame(Object value) {
         // A function may fall back on null, whatever its types say.
         return value == null ? value : of(value).orElse(value);
-    }
-
-    private static boolean isBuiltIn(Class<?> type) {
-        return BuiltInTypes.has(type);
     }
 
     /** Copies of all; absent when there is none of one. */

@@ -81,8 +81,7 @@ public final class ValueReader {
                 yield new BigDecimal(bigInteger(), scale);
             }
             case TypeTags.UUID -> new UUID(in.readLong(), in.readLong());
-            case TypeTags.INSTANT, TypeTags.DURATION, TypeTags.LOCAL_DATE -> time(tag, at);
-            case TypeTags.CALENDAR_TIME -> calendarTime(at);
+            case TypeTags.INSTANT, TypeTags.DURATION, TypeTags.LOCAL_DATE, TypeTags.CALENDAR_TIME -> time(tag, at);
             case TypeTags.EMPTY -> Optional.empty();
             default -> nested(tag, at);
         };
@@ -114,23 +113,17 @@ public final class ValueReader {
         return new BigInteger(bytes);
     }
 
-    private Object calendarTime(int at) {
-        try {
-            return CalendarTimes.read(in);
-        } catch (DateTimeException | NumberFormatException e) {
-            throw new CodecException(in.what(), at, "no time: " + e.getMessage(), e);
-        }
-    }
-
     private Object time(byte tag, int at) {
-        long first = in.readZigzag();
         try {
             return switch (tag) {
-                case TypeTags.INSTANT -> Instant.ofEpochSecond(first, in.readVarint(0, MAX_NANO, "a nanosecond"));
-                case TypeTags.DURATION -> Duration.ofSeconds(first, in.readVarint(0, MAX_NANO, "a nanosecond"));
-                default -> LocalDate.ofEpochDay(first);
+                case TypeTags.INSTANT ->
+                    Instant.ofEpochSecond(in.readZigzag(), in.readVarint(0, MAX_NANO, "a nanosecond"));
+                case TypeTags.DURATION ->
+                    Duration.ofSeconds(in.readZigzag(), in.readVarint(0, MAX_NANO, "a nanosecond"));
+                case TypeTags.LOCAL_DATE -> LocalDate.ofEpochDay(in.readZigzag());
+                default -> CalendarTimes.read(in);
             };
-        } catch (DateTimeException | ArithmeticException e) {
+        } catch (DateTimeException | ArithmeticException | NumberFormatException e) {
             throw new CodecException(in.what(), at, "no time: " + e.getMessage(), e);
         }
     }
@@ -226,9 +219,10 @@ public final class ValueReader {
                         "\"" + name + "\" is not among the types of this job (" + types.names()
                                 + "): add it, or give it the name that it had"));
         var written = switch (shape) {
-            case TypeTags.RECORD -> record(form, names(), at);
-            case TypeTags.ENUM -> constants(form, names(), at);
-            case TypeTags.CODED -> coded(form, at);
+            case TypeTags.RECORD -> record(names(), as(RegisteredRecord.class, "a record", form, at), at);
+            case TypeTags.ENUM -> constants(names(), as(RegisteredType.Constants.class, "an enum", form, at));
+            case TypeTags.CODED ->
+                new Written.OfCodec(as(RegisteredType.Coded.class, "a class with a codec", form, at));
             default -> throw in.malformed(at, "no shape of types is " + shape);
         };
         defined.add(written);
@@ -244,38 +238,29 @@ public final class ValueReader {
         return names;
     }
 
-    private Written record(RegisteredType form, List<String> names, int at) {
-        if (form instanceof RegisteredRecord now) {
-            if (now.canRead(names)) {
-                return new Written.OfRecord(now, names.size());
-            }
-            throw in.malformed(
-                    at,
-                    "record \"" + form.name() + "\" was written with the components " + names + ", and "
-                            + form.type().getName() + " has " + now.names()
-                            + ": only Optional or Nullable ones may be added, at the end");
+    private Written record(List<String> names, RegisteredRecord form, int at) {
+        if (form.canRead(names)) {
+            return new Written.OfRecord(form, names.size());
         }
-        throw otherShape(form, "a record", at);
+        throw in.malformed(
+                at,
+                "record \"" + form.name() + "\" was written with the components " + names + ", and "
+                        + form.type().getName() + " has " + form.names()
+                        + ": only Optional or Nullable ones may be added, at the end");
     }
 
-    private Written constants(RegisteredType form, List<String> names, int at) {
-        if (form instanceof RegisteredType.Constants now) {
-            var constants = new ArrayList<@Nullable Enum<?>>();
-            names.forEach(name -> constants.add(now.find(name)));
-            return new Written.OfEnum(now, names, constants);
-        }
-        throw otherShape(form, "an enum", at);
+    private static Written constants(List<String> names, RegisteredType.Constants form) {
+        var constants = new ArrayList<@Nullable Enum<?>>();
+        names.forEach(name -> constants.add(form.find(name)));
+        return new Written.OfEnum(form, names, constants);
     }
 
-    private Written coded(RegisteredType form, int at) {
-        if (form instanceof RegisteredType.Coded now) {
-            return new Written.OfCodec(now);
+    /** A registered type, which must still have the shape that it was written in. */
+    private <F extends RegisteredType> F as(Class<F> shape, String was, RegisteredType form, int at) {
+        if (shape.isInstance(form)) {
+            return shape.cast(form);
         }
-        throw otherShape(form, "a class with a codec", at);
-    }
-
-    private CodecException otherShape(RegisteredType form, String was, int at) {
-        return in.malformed(
+        throw in.malformed(
                 at,
                 "\"" + form.name() + "\" was " + was + " when it was written, and is "
                         + switch (form) {

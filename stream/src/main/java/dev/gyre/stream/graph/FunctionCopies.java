@@ -69,37 +69,29 @@ final class FunctionCopies {
 
     /** A copy of what serves one thread, or of what holds such a thing; absent when it is neither, or cannot be copied. */
     private static Optional<Object> copy(Object value, int depth) {
-        return switch (value) {
-            case Format format -> Optional.of(format.clone());
-            case Calendar calendar -> Optional.of(calendar.clone());
-            case Matcher matcher -> Optional.of(matcher.pattern().matcher(""));
-            case BreakIterator iterator -> Optional.of(iterator.clone());
-            case CharsetDecoder decoder ->
-                Optional.of(decoder.charset()
-                        .newDecoder()
-                        .onMalformedInput(decoder.malformedInputAction())
-                        .onUnmappableCharacter(decoder.unmappableCharacterAction())
-                        .replaceWith(decoder.replacement()));
-            case CharsetEncoder encoder ->
-                Optional.of(encoder.charset()
-                        .newEncoder()
-                        .onMalformedInput(encoder.malformedInputAction())
-                        .onUnmappableCharacter(encoder.unmappableCharacterAction())
-                        .replaceWith(encoder.replacement()));
-            case MessageDigest digest -> cloned(digest::clone);
-            case Mac mac -> cloned(mac::clone);
-            default ->
-                depth < MAX_DEPTH && isMadeOfParts(value.getClass()) ? remade(value, depth + 1) : Optional.empty();
-        };
-    }
-
-    private interface Cloning {
-        Object run() throws CloneNotSupportedException;
-    }
-
-    private static Optional<Object> cloned(Cloning cloning) {
         try {
-            return Optional.of(cloning.run());
+            return switch (value) {
+                case Format format -> Optional.of(format.clone());
+                case Calendar calendar -> Optional.of(calendar.clone());
+                case Matcher matcher -> Optional.of(matcher.pattern().matcher(""));
+                case BreakIterator iterator -> Optional.of(iterator.clone());
+                case CharsetDecoder decoder ->
+                    Optional.of(decoder.charset()
+                            .newDecoder()
+                            .onMalformedInput(decoder.malformedInputAction())
+                            .onUnmappableCharacter(decoder.unmappableCharacterAction())
+                            .replaceWith(decoder.replacement()));
+                case CharsetEncoder encoder ->
+                    Optional.of(encoder.charset()
+                            .newEncoder()
+                            .onMalformedInput(encoder.malformedInputAction())
+                            .onUnmappableCharacter(encoder.unmappableCharacterAction())
+                            .replaceWith(encoder.replacement()));
+                case MessageDigest digest -> Optional.of(digest.clone());
+                case Mac mac -> Optional.of(mac.clone());
+                default ->
+                    depth < MAX_DEPTH && isMadeOfParts(value.getClass()) ? remade(value, depth + 1) : Optional.empty();
+            };
         } catch (CloneNotSupportedException e) {
             return Optional.empty(); // it is of a provider whose digests cannot
         }

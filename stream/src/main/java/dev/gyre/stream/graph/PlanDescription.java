@@ -115,34 +115,22 @@ final class PlanDescription {
         return new FanOut();
     }
 
-    /** Where in a stage a line is. */
-    private record Place(int depth, boolean isBranch) {
-        Row row(Kind kind, String text) {
-            return new Row(depth, isBranch, kind, text);
-        }
-    }
-
-    private void follow(Vertex vertex, int depth, int stage, List<Row> rows) {
+    /** Adds a row for each operator behind a vertex, as far as its stage goes. */
+    private void follow(Vertex vertex, int outerDepth, int stage, List<Row> rows) {
         boolean isFork = vertex.consumers().size() > 1;
+        int depth = isFork ? outerDepth + 1 : outerDepth;
         for (var consumer : vertex.consumers()) {
-            take(consumer, new Place(isFork ? depth + 1 : depth, isFork), stage, rows);
-        }
-    }
-
-    private void take(Vertex.Consumer consumer, Place place, int stage, List<Row> rows) {
-        var next = consumer.vertex();
-        switch (next.part()) {
-            case Vertex.Part.Applies(var factory) -> {
+            var next = consumer.vertex();
+            if (next.part() instanceof Vertex.Part.Applies(var factory)) {
                 boolean hasState =
                         FailedRecordSkipper.behind(factory.create(site(), nothing())) instanceof KeyedStateOperator<?>;
-                rows.add(place.row(hasState ? Kind.STATE : Kind.STATELESS, next.name()));
-                follow(next, place.depth(), stage, rows);
-            }
-            case Vertex.Part.Writes sink -> rows.add(place.row(Kind.SINK, next.name()));
-            case Vertex.Part.WritesNumbers sink -> rows.add(place.row(Kind.SINK, next.name()));
-            default -> {
+                rows.add(new Row(depth, isFork, hasState ? Kind.STATE : Kind.STATELESS, next.name()));
+                follow(next, depth, stage, rows);
+            } else if (next.part().isSink()) {
+                rows.add(new Row(depth, isFork, Kind.SINK, next.name()));
+            } else {
                 int to = stageByRoot.getOrDefault(next.id(), -1);
-                rows.add(place.row(Kind.EXIT, "stage " + (to + 1)));
+                rows.add(new Row(depth, isFork, Kind.EXIT, "stage " + (to + 1)));
                 arrows.add(new Arrow(stage, rows.size() - 1, to, label(consumer)));
             }
         }

@@ -119,7 +119,7 @@ public final class DistributorKit {
         };
     }
 
-    private static int hash(Object key) {
+    static int hash(Object key) {
         return key.equals(Operator.NO_KEY) ? 0 : KeyHash.of(key);
     }
 

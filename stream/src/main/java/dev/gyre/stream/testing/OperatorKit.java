@@ -6,7 +6,6 @@ import dev.gyre.stream.Stream;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Item;
-import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.operator.Terminal;
@@ -173,8 +172,7 @@ public final class OperatorKit<T, O> {
     private void take(Message message) {
         switch (message) {
             case Message.Data(var key, var value, var time) -> {
-                int hash = key.equals(Operator.NO_KEY) ? 0 : KeyHash.of(key);
-                chain.head().record(key, hash, value, time);
+                chain.head().record(key, DistributorKit.hash(key), value, time);
                 chain.head().pause();
             }
             case Message.Control(Item.Epoch(var time)) -> chain.head().epoch(time);

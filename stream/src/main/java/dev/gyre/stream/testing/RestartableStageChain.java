@@ -26,7 +26,7 @@ final class RestartableStageChain {
         this.site = new Vertex.Site(me, assignment.groups());
         this.assignment = assignment;
         this.end = end;
-        this.head = make();
+        this.head = behind(root);
         grouped.forEach(operator -> ownedGroups().forEach(operator::open));
     }
 
@@ -48,16 +48,12 @@ final class RestartableStageChain {
     void renew(Types types) {
         var before = grouped;
         grouped = new ArrayList<>();
-        head = make();
+        head = behind(root);
         for (int i = 0; i < grouped.size(); i++) {
             for (int group : ownedGroups()) {
                 GroupStates.read(grouped.get(i), group, GroupStates.write(before.get(i), group, types), types);
             }
         }
-    }
-
-    private Operator make() {
-        return behind(root);
     }
 
     private Operator behind(Vertex vertex) {
