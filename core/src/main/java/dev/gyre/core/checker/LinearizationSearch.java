@@ -1,5 +1,6 @@
 package dev.gyre.core.checker;
 
+import dev.gyre.core.checker.internal.Interner;
 import dev.gyre.core.history.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,7 +53,6 @@ final class LinearizationSearch<S, I, O> {
     private int state;
 
     private final BitSet placed = new BitSet();
-    private int placedCount;
     private int frontier;
 
     /** Buffers for the configuration as the set of those seen takes it. */
@@ -104,7 +104,7 @@ final class LinearizationSearch<S, I, O> {
     Ending run() {
         while (true) {
             placeReads();
-            if (placedCount == certain.size()) {
+            if (frontier == certain.size()) {
                 return Ending.LINEARIZABLE;
             }
             boolean isNew = visit();
@@ -173,7 +173,6 @@ final class LinearizationSearch<S, I, O> {
             }
             timeline.putBack(operation);
             placed.clear(operation);
-            placedCount--;
             frontier = Math.min(frontier, operation);
             if (!readOnly.get(operation)) {
                 entry = timeline.after(CallReturnList.call(operation));
@@ -188,7 +187,6 @@ final class LinearizationSearch<S, I, O> {
         push(operation, after);
         timeline.lift(operation);
         placed.set(operation);
-        placedCount++;
         frontier = placed.nextClearBit(frontier);
     }
 

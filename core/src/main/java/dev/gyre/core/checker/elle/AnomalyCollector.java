@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** Collects anomalies by type: the first few of each, and how many there are. */
@@ -27,6 +28,11 @@ final class AnomalyCollector {
         }
     }
 
+    /** Notes an anomaly that is no cycle, told in a sentence without a full stop. */
+    void add(AnomalyType type, String text, Integer... transactions) {
+        add(type, new FoundAnomaly(List.of(transactions), text, List.of()));
+    }
+
     /** Notes cycles, told step by step. */
     void addCycles(List<Cycle> cycles, Function<Step, String> explain) {
         for (var cycle : cycles) {
@@ -37,9 +43,9 @@ final class AnomalyCollector {
         }
     }
 
-    /** The types found. */
+    /** The types found, in their order: a copy. */
     Set<AnomalyType> types() {
-        return kept.keySet();
+        return new TreeSet<>(kept.keySet());
     }
 
     /** How many of a type there are; of cycles, how many were looked up. */

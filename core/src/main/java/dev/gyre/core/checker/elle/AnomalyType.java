@@ -104,8 +104,7 @@ public enum AnomalyType {
             default -> {
                 for (var other : values()) {
                     if (cycle.isPresent()
-                            && other.cycle.isPresent()
-                            && cycle.get().implies(other.cycle.get())) {
+                            && other.cycle.filter(cycle.get()::implies).isPresent()) {
                         all.add(other);
                     }
                 }
@@ -127,10 +126,5 @@ public enum AnomalyType {
     /** The kind of cycle that it is, if it is one. */
     Optional<CycleKind> cycle() {
         return cycle;
-    }
-
-    /** What a checker must know beyond data to see it. */
-    Order order() {
-        return cycle.isPresent() ? cycle.get().order() : Order.DATA;
     }
 }

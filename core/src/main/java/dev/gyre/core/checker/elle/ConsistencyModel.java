@@ -5,10 +5,13 @@ import dev.gyre.core.checker.elle.graph.CycleKind.Order;
 import dev.gyre.core.checker.elle.graph.CycleKind.Shape;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What a database promises about its transactions, told by the anomalies that it forbids. The lattice is Elle's, which
@@ -16,7 +19,7 @@ import java.util.Set;
  * for Transactional Consistency Models with Atomic Visibility") and Daudjee and Salem ("Lazy Database Replication with
  * Ordering Guarantees"), without what no test over keys can tell apart.
  */
-// The lists and sets are unmodifiable, which their types cannot tell Error Prone.
+// The lists and sets never change after construction, which their types cannot tell Error Prone.
 @SuppressWarnings("ImmutableEnumChecker")
 public enum ConsistencyModel {
     /** Writes do not interleave in a cycle. */
@@ -103,14 +106,17 @@ public enum ConsistencyModel {
             List.of(AnomalyType.G2_ITEM_REALTIME));
 
     private final List<String> names;
-    private final List<ConsistencyModel> weaker;
+    /** All models below this one in the lattice. */
+    private final Set<ConsistencyModel> weaker = new LinkedHashSet<>();
+
     private final Set<AnomalyType> forbidden;
 
-    ConsistencyModel(List<String> names, List<ConsistencyModel> weaker, List<AnomalyType> forbids) {
+    ConsistencyModel(List<String> names, List<ConsistencyModel> nextWeaker, List<AnomalyType> forbids) {
         this.names = names;
-        this.weaker = weaker;
         var all = EnumSet.noneOf(AnomalyType.class);
-        for (var model : weaker) {
+        for (var model : nextWeaker) {
+            weaker.add(model);
+            weaker.addAll(model.weaker);
             all.addAll(model.forbidden);
         }
         for (var type : AnomalyType.values()) {
@@ -137,15 +143,11 @@ public enum ConsistencyModel {
      * @throws IllegalArgumentException with the names there are, if it is none
      */
     public static ConsistencyModel named(String name) {
-        for (var model : values()) {
-            for (var alias : model.names) {
-                if (alias.equalsIgnoreCase(name)) {
-                    return model;
-                }
-            }
-        }
         var known = new ArrayList<String>();
         for (var model : values()) {
+            if (model.names.stream().anyMatch(alias -> alias.equalsIgnoreCase(name))) {
+                return model;
+            }
             known.addAll(model.names);
         }
         throw new IllegalArgumentException(
@@ -154,36 +156,25 @@ public enum ConsistencyModel {
 
     /** The models that cannot hold where these anomalies are. */
     static Set<ConsistencyModel> ruledOutBy(Set<AnomalyType> anomalies) {
-        var out = EnumSet.noneOf(ConsistencyModel.class);
-        for (var model : values()) {
-            if (!Collections.disjoint(model.forbidden, anomalies)) {
-                out.add(model);
-            }
-        }
+        var out = EnumSet.allOf(ConsistencyModel.class);
+        out.removeIf(model -> Collections.disjoint(model.forbidden, anomalies));
         return out;
     }
 
     /** Of some models, those that are not merely stronger than another of them. */
     static Set<ConsistencyModel> weakest(Set<ConsistencyModel> models) {
-        var weakest = EnumSet.noneOf(ConsistencyModel.class);
-        for (var model : models) {
-            if (model.weakerThan(EnumSet.noneOf(ConsistencyModel.class)).stream()
-                    .noneMatch(models::contains)) {
-                weakest.add(model);
-            }
-        }
+        var weakest = new TreeSet<>(models);
+        weakest.removeIf(model -> !Collections.disjoint(model.weaker, models));
         return weakest;
     }
 
     /** What order a checker must know to judge these models. */
     static Order order(Set<ConsistencyModel> models) {
-        var order = Order.DATA;
-        for (var model : models) {
-            for (var type : model.forbidden) {
-                order = type.order().compareTo(order) > 0 ? type.order() : order;
-            }
-        }
-        return order;
+        return models.stream()
+                .flatMap(ConsistencyModel::forbiddenCycles)
+                .map(CycleKind::order)
+                .max(Comparator.naturalOrder())
+                .orElse(Order.DATA);
     }
 
     /**
@@ -193,8 +184,7 @@ public enum ConsistencyModel {
     static Set<CycleKind> hardestCycles(Set<ConsistencyModel> models) {
         var hardest = new LinkedHashSet<CycleKind>();
         for (var model : models) {
-            model.forbidden.stream()
-                    .flatMap(type -> type.cycle().stream())
+            model.forbiddenCycles()
                     .filter(kind -> kind.shape().compareTo(Shape.G_NONADJACENT) >= 0)
                     .reduce((weaker, harder) -> harder)
                     .ifPresent(hardest::add);
@@ -202,12 +192,7 @@ public enum ConsistencyModel {
         return hardest;
     }
 
-    private Set<ConsistencyModel> weakerThan(Set<ConsistencyModel> collected) {
-        for (var model : weaker) {
-            if (collected.add(model)) {
-                model.weakerThan(collected);
-            }
-        }
-        return collected;
+    private Stream<CycleKind> forbiddenCycles() {
+        return forbidden.stream().flatMap(type -> type.cycle().stream());
     }
 }

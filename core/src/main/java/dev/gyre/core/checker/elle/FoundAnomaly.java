@@ -9,9 +9,4 @@ import java.util.List;
  * @param text what happened, in one sentence without a full stop
  * @param steps for a cycle, why each transaction comes before the next; empty for others
  */
-record FoundAnomaly(List<Integer> transactions, String text, List<String> steps) {
-    /** An anomaly that is no cycle. */
-    static FoundAnomaly of(String text, Integer... transactions) {
-        return new FoundAnomaly(List.of(transactions), text, List.of());
-    }
-}
+record FoundAnomaly(List<Integer> transactions, String text, List<String> steps) {}

@@ -8,6 +8,7 @@ import dev.gyre.core.checker.elle.graph.DependencyGraph;
 import dev.gyre.core.checker.elle.graph.Relation;
 import dev.gyre.core.checker.elle.graph.Step;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -91,24 +92,13 @@ final class InferredVersionOrder {
                 counts[versions.key(version)]++;
             }
         }
-        long sum = 0;
-        for (long count : counts) {
-            sum += count * (count - 1) / 2;
-        }
-        return sum;
+        return Arrays.stream(counts).map(count -> count * (count - 1) / 2).sum();
     }
 
     private void inferInitial() {
-        int[] initial = new int[versions.keyCount()];
         for (int version = 0; version < versions.size(); version++) {
-            if (versions.isInitial(version)) {
-                initial[versions.key(version)] = version;
-            }
-        }
-        int size = versions.size();
-        for (int version = 0; version < size; version++) {
-            if (!versions.isInitial(version) && versions.isInitial(initial[versions.key(version)])) {
-                propose(initial[versions.key(version)], version, FIRST);
+            if (!versions.isInitial(version)) {
+                propose(versions.initial(versions.key(version)), version, FIRST);
             }
         }
     }
@@ -116,7 +106,7 @@ final class InferredVersionOrder {
     private void inferWritesFollowReads() {
         for (int t = 0; t < transactions.size(); t++) {
             for (var access : versions.accesses(t)) {
-                if (access.read() != RegisterAccessIndex.NONE && access.write() != RegisterAccessIndex.NONE) {
+                if (access.read() != Versions.NONE && access.write() != Versions.NONE) {
                     propose(access.read(), access.write(), new Reason(Evidence.WRITES_FOLLOW_READS, t, t));
                 }
             }
@@ -177,10 +167,7 @@ final class InferredVersionOrder {
     }
 
     private void inferRealtimeOrder() {
-        var met = new ArrayList<List<Met>>();
-        for (int k = 0; k < versions.keyCount(); k++) {
-            met.add(new ArrayList<>());
-        }
+        List<List<Met>> met = versions.listPerKey();
         for (int t = 0; t < transactions.size(); t++) {
             for (var access : versions.accesses(t)) {
                 met.get(access.key()).add(new Met(t, access));

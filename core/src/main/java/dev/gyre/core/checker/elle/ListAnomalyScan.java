@@ -1,5 +1,6 @@
 package dev.gyre.core.checker.elle;
 
+import dev.gyre.core.checker.elle.ListOp.Append;
 import dev.gyre.core.checker.elle.ListOp.Read;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +15,23 @@ final class ListAnomalyScan {
     private static final int EMPTY = -2;
 
     private record Seen(int key, int version) {}
+
+    /** What is known of a list: all of it, or how it ends. */
+    private record Expected(boolean whole, List<Long> elements) {
+        boolean allows(List<Long> read) {
+            if (whole) {
+                return read.equals(elements);
+            }
+            int start = read.size() - elements.size();
+            return start >= 0 && read.subList(start, read.size()).equals(elements);
+        }
+
+        Expected append(long element) {
+            var more = new ArrayList<>(elements);
+            more.add(element);
+            return new Expected(whole, more);
+        }
+    }
 
     private final TransactionsByOutcome<ListOp> transactions;
     private final ListVersions versions;
@@ -44,7 +62,8 @@ final class ListAnomalyScan {
                     checkRead(t, read);
                 }
             }
-            new ListInternalConsistency(t, transactions, findings).run();
+            checkInternal(t, transactions.answer(t));
+            checkFuture(t, transactions.answer(t));
             findLostUpdates(t);
         }
         for (int k = 0; k < versions.keyCount(); k++) {
@@ -57,19 +76,18 @@ final class ListAnomalyScan {
     private void checkRead(int t, Read read) {
         int k = versions.keyId(read.key());
         var elements = read.elements();
-        var longest = versions.longest(k);
+        var longest = versions.longest(k).elements();
         boolean prefix = elements.equals(longest.subList(0, elements.size()));
         if (!prefix) {
-            int reader = versions.longestReader(k);
+            int reader = versions.longest(k).reader();
             findings.add(
                     AnomalyType.INCOMPATIBLE_ORDER,
-                    FoundAnomaly.of(
-                            transactions.name(t) + " read key " + read.key() + " as " + TransactionText.list(elements)
-                                    + " and "
-                                    + transactions.name(reader) + " as " + TransactionText.list(longest)
-                                    + ", and neither is the beginning of the other",
-                            t,
-                            reader));
+                    transactions.name(t) + " read key " + read.key() + " as " + TransactionText.list(elements)
+                            + " and "
+                            + transactions.name(reader) + " as " + TransactionText.list(longest)
+                            + ", and neither is the beginning of the other",
+                    t,
+                    reader);
         }
         if (!prefix || elements.size() > soundLength[k]) {
             checkElements(t, k, elements);
@@ -85,16 +103,15 @@ final class ListAnomalyScan {
             int version = versions.id(k, element);
             String readBy = transactions.name(t) + " read " + element + " in key " + versions.keyName(k);
             if (!seen.add(element)) {
-                findings.add(AnomalyType.DUPLICATE_ELEMENTS, FoundAnomaly.of(readBy + " more than once", t));
+                findings.add(AnomalyType.DUPLICATE_ELEMENTS, readBy + " more than once", t);
             } else if (version < 0) {
-                findings.add(AnomalyType.UNWRITTEN_READ, FoundAnomaly.of(readBy + ", which nobody appended", t));
+                findings.add(AnomalyType.UNWRITTEN_READ, readBy + ", which nobody appended", t);
             } else if (versions.writer(version) < 0) {
                 findings.add(
                         AnomalyType.G1A,
-                        FoundAnomaly.of(
-                                readBy + ", which " + versions.writerName(version) + " had appended, but "
-                                        + versions.writerName(version) + " failed",
-                                t));
+                        readBy + ", which " + versions.writerName(version) + " had appended, but "
+                                + versions.writerName(version) + " failed",
+                        t);
             }
         }
     }
@@ -104,11 +121,56 @@ final class ListAnomalyScan {
         if (version >= 0 && !versions.isLast(version) && versions.writer(version) != t) {
             findings.add(
                     AnomalyType.G1B,
-                    FoundAnomaly.of(
-                            transactions.name(t) + " read key " + versions.keyName(k) + " up to " + element
-                                    + ", after which its writer " + versions.writerName(version)
-                                    + " appended more in the same transaction",
-                            t));
+                    transactions.name(t) + " read key " + versions.keyName(k) + " up to " + element
+                            + ", after which its writer " + versions.writerName(version)
+                            + " appended more in the same transaction",
+                    t);
+        }
+    }
+
+    /** What a transaction reads must end with what it appended since it last read, and start with what it then saw. Reported once. */
+    private void checkInternal(int t, List<ListOp> answer) {
+        Map<String, Expected> expected = new HashMap<>();
+        for (var op : answer) {
+            var known = expected.get(op.key());
+            switch (op) {
+                case Append(var key, var value) ->
+                    expected.put(key, (known == null ? new Expected(false, List.of()) : known).append(value));
+                case Read(var key, var elements) -> {
+                    if (known != null && !known.allows(elements)) {
+                        String should = known.whole() ? "" : "an end of ";
+                        findings.add(
+                                AnomalyType.INTERNAL,
+                                transactions.name(t) + " read key " + key + " as "
+                                        + TransactionText.list(elements)
+                                        + ", where its own earlier parts call for "
+                                        + should + TransactionText.list(known.elements()),
+                                t);
+                        return;
+                    }
+                    expected.put(key, new Expected(true, elements));
+                }
+            }
+        }
+    }
+
+    /** What a transaction reads must not hold what it appends only later. Reported once. */
+    private void checkFuture(int t, List<ListOp> answer) {
+        for (int later = 1; later < answer.size(); later++) {
+            if (answer.get(later) instanceof Append(var key, var value)) {
+                for (int earlier = 0; earlier < later; earlier++) {
+                    if (answer.get(earlier) instanceof Read(var readKey, var elements)
+                            && readKey.equals(key)
+                            && elements.contains(value)) {
+                        findings.add(
+                                AnomalyType.FUTURE_READ,
+                                transactions.name(t) + " read " + value + " in key " + key
+                                        + " before it appended it itself",
+                                t);
+                        return;
+                    }
+                }
+            }
         }
     }
 
@@ -122,14 +184,14 @@ final class ListAnomalyScan {
                 firstSeen.putIfAbsent(k, elements.isEmpty() ? EMPTY : versions.id(k, elements.getLast()));
                 continue;
             }
-            int version = firstSeen.getOrDefault(k, ListVersions.NONE);
+            int version = firstSeen.getOrDefault(k, Versions.NONE);
             if (version == EMPTY || (version >= 0 && versions.writer(version) != t)) {
                 Integer other = updaters.putIfAbsent(new Seen(k, version), t);
                 if (other != null) {
                     addLostUpdate(other, t, k, version);
                 }
             }
-            firstSeen.put(k, ListVersions.NONE);
+            firstSeen.put(k, Versions.NONE);
         }
     }
 
@@ -137,29 +199,27 @@ final class ListAnomalyScan {
         String state = version >= 0 ? "up to " + versions.value(version) : "as empty";
         findings.add(
                 AnomalyType.LOST_UPDATE,
-                FoundAnomaly.of(
-                        transactions.name(one) + " and " + transactions.name(other) + " both read key "
-                                + versions.keyName(k) + " " + state
-                                + " and then appended to it, neither having seen the other's append",
-                        one,
-                        other));
+                transactions.name(one) + " and " + transactions.name(other) + " both read key "
+                        + versions.keyName(k) + " " + state
+                        + " and then appended to it, neither having seen the other's append",
+                one,
+                other);
     }
 
     private void findDirtyUpdates(int k) {
-        int aborted = ListVersions.NONE;
+        int aborted = Versions.NONE;
         for (int version : versions.order(k)) {
             if (version >= 0 && versions.writer(version) < 0) {
                 aborted = version;
             } else if (version >= 0 && aborted >= 0 && transactions.happened(versions.writer(version))) {
                 findings.add(
                         AnomalyType.DIRTY_UPDATE,
-                        FoundAnomaly.of(
-                                versions.writerName(version) + " appended " + versions.value(version) + " to key "
-                                        + versions.keyName(k) + " after " + versions.value(aborted) + ", which "
-                                        + versions.writerName(aborted) + " had appended, but "
-                                        + versions.writerName(aborted) + " failed",
-                                versions.writer(version)));
-                aborted = ListVersions.NONE;
+                        versions.writerName(version) + " appended " + versions.value(version) + " to key "
+                                + versions.keyName(k) + " after " + versions.value(aborted) + ", which "
+                                + versions.writerName(aborted) + " had appended, but "
+                                + versions.writerName(aborted) + " failed",
+                        versions.writer(version));
+                aborted = Versions.NONE;
             }
         }
     }
@@ -167,7 +227,7 @@ final class ListAnomalyScan {
     /** A transaction's own appends to a key must show in its order, and none without those before it. Ours. */
     private void findAppendsOutOfOrder() {
         Map<Integer, Integer> previous = new HashMap<>();
-        int transaction = ListVersions.NONE;
+        int transaction = Versions.NONE;
         for (int version = 0; version < versions.size(); version++) {
             if (versions.writer(version) != transaction) {
                 transaction = versions.writer(version);
@@ -184,18 +244,13 @@ final class ListAnomalyScan {
     }
 
     private void addOutOfOrder(int earlier, int later, String how) {
-        int reader = versions.longestReader(versions.key(later));
-        var involved = new ArrayList<>(List.of(versions.writer(later)));
-        if (reader != versions.writer(later)) {
-            involved.add(reader);
-        }
-        findings.add(
-                AnomalyType.INCOMPATIBLE_ORDER,
-                new FoundAnomaly(
-                        involved,
-                        versions.writerName(later) + " appended " + versions.value(earlier) + " and then "
-                                + versions.value(later) + " to key " + versions.keyName(versions.key(later))
-                                + ", but what " + transactions.name(reader) + " read " + how,
-                        List.of()));
+        int k = versions.key(later);
+        int writer = versions.writer(later);
+        int reader = versions.longest(k).reader();
+        String text = versions.writerName(later) + " appended " + versions.value(earlier) + " and then "
+                + versions.value(later) + " to key " + versions.keyName(k) + ", but what " + transactions.name(reader)
+                + " read " + how;
+        var involved = reader == writer ? List.of(writer) : List.of(writer, reader);
+        findings.add(AnomalyType.INCOMPATIBLE_ORDER, new FoundAnomaly(involved, text, List.of()));
     }
 }

@@ -1,9 +1,6 @@
 package dev.gyre.core.checker.elle;
 
 import dev.gyre.core.checker.CheckResult;
-import dev.gyre.core.checker.elle.graph.CycleFinder;
-import dev.gyre.core.checker.elle.graph.CycleKind.Order;
-import dev.gyre.core.checker.elle.graph.DependencyGraph;
 import dev.gyre.core.history.Operation;
 import java.util.List;
 import java.util.Set;
@@ -30,8 +27,7 @@ public final class ListAppendChecker {
      */
     public static final int DEPENDENCIES_MAX_DEFAULT = 8_000_000;
 
-    private final Set<ConsistencyModel> models;
-    private final int dependenciesMax;
+    private final CheckerSettings settings;
 
     /** Judges by these models, at least one; orders of processes and of real time count only if one of them does. */
     public ListAppendChecker(Set<ConsistencyModel> models) {
@@ -46,38 +42,20 @@ public final class ListAppendChecker {
      * @param dependenciesMax the most dependencies to look at, at least 1; those of real time cost nothing
      */
     public ListAppendChecker(Set<ConsistencyModel> models, int dependenciesMax) {
-        this.models = CheckerPreconditions.checked(models);
-        this.dependenciesMax = CheckerPreconditions.checkedMax(dependenciesMax);
+        settings = new CheckerSettings(models, dependenciesMax);
     }
 
     /** Judges a history. Answers must repeat their requests with the elements of reads filled in. */
     public CheckResult check(List<Operation<List<ListOp>, List<ListOp>>> history) {
         var findings = new AnomalyCollector();
-        var transactions = new TransactionsByOutcome<>(history, ListAppendChecker::answers);
-        var verdict = new VerdictBuilder<>(models, transactions, findings, TransactionText::of);
+        var transactions = new TransactionsByOutcome<>(history, ListAppendChecker::answers, findings);
+        var verdict = new VerdictBuilder<>(settings, transactions, findings, TransactionText::of, List.of());
         var versions = new ListVersions(transactions);
         if (versions.repeated().isPresent()) {
-            return verdict.unknown(
-                    "Cannot judge: " + versions.repeated().get() + ", so nobody can tell which transaction wrote it.");
-        }
-        for (int t : transactions.unexpected()) {
-            findings.add(AnomalyType.UNEXPECTED_REPLY, CheckerPreconditions.unexpected(transactions, t));
+            return verdict.ambiguous(versions.repeated().get());
         }
         new ListAnomalyScan(transactions, versions, findings).run();
-        var order = ConsistencyModel.order(models);
-        var graph = new DependencyGraph.Builder(transactions.size(), dependenciesMax);
-        var edges = new ListDependencies(transactions, versions, graph);
-        edges.run();
-        transactions.vertices().addOrder(graph, order);
-        var known = graph.build();
-        findings.addCycles(CycleFinder.find(known, order), edges::explain);
-        var seen = VerdictBuilder.Seen.of(graph);
-        if (verdict.isClean() && seen == VerdictBuilder.Seen.ALL) {
-            transactions.vertices().addOrder(graph, Order.REALTIME);
-            seen = new VersionOrderSearch(known, graph.build(), edges.unseen(), edges::explain)
-                    .decide(models, findings);
-        }
-        return verdict.of(CheckerPreconditions.dependencies(graph), seen);
+        return verdict.of(new ListDependencies(transactions, versions));
     }
 
     private static boolean answers(ListOp request, ListOp answer) {

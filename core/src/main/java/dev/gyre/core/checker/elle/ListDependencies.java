@@ -14,30 +14,29 @@ import java.util.List;
  * failed ones; a reader follows the writer of the last element that it saw, and comes before the writer of the next.
  * An append that no read shows follows all that the longest read shows, provided that it happened at all.
  */
-final class ListDependencies {
+final class ListDependencies implements Dependencies {
     private final TransactionsByOutcome<ListOp> transactions;
     private final ListVersions versions;
-    private final DependencyGraph.Builder graph;
     private final List<int[]> next = new ArrayList<>();
-    private final List<List<Integer>> unseen = new ArrayList<>();
+    private final List<List<Integer>> unseen;
 
-    ListDependencies(TransactionsByOutcome<ListOp> transactions, ListVersions versions, DependencyGraph.Builder graph) {
+    ListDependencies(TransactionsByOutcome<ListOp> transactions, ListVersions versions) {
         this.transactions = transactions;
         this.versions = versions;
-        this.graph = graph;
+        unseen = versions.listPerKey();
     }
 
-    /** Adds them to the graph. */
-    void run() {
+    @Override
+    public void addTo(DependencyGraph.Builder graph) {
         findUnseen();
         for (int k = 0; k < versions.keyCount(); k++) {
             next.add(nextCommitted(versions.order(k)));
-            addWrites(k);
+            addWrites(graph, k);
         }
         for (int t = 0; t < transactions.size(); t++) {
             for (var op : transactions.answer(t)) {
                 if (op instanceof Read(var name, var elements)) {
-                    addRead(t, versions.keyId(name), elements);
+                    addRead(graph, t, versions.keyId(name), elements);
                 }
             }
         }
@@ -54,46 +53,35 @@ final class ListDependencies {
     }
 
     private void findUnseen() {
-        for (int k = 0; k < versions.keyCount(); k++) {
-            unseen.add(new ArrayList<>());
-        }
-        boolean[] happened = new boolean[transactions.size()];
-        for (int t = 0; t < transactions.size(); t++) {
-            happened[t] = transactions.happened(t);
-        }
-        for (int version = 0; version < versions.size(); version++) {
-            if (versions.position(version) >= 0 && versions.writer(version) >= 0) {
-                happened[versions.writer(version)] = true;
-            }
-        }
+        var happened = versions.happened();
         for (int version = 0; version < versions.size(); version++) {
             int writer = versions.writer(version);
-            if (versions.position(version) < 0 && writer >= 0 && happened[writer]) {
+            if (!versions.isRead(version) && writer >= 0 && happened.get(writer)) {
                 unseen.get(versions.key(version)).add(version);
             }
         }
     }
 
-    private void addWrites(int k) {
+    private void addWrites(DependencyGraph.Builder graph, int k) {
         int previous = Step.NO_VERSION;
         for (int version : versions.order(k)) {
             if (version >= 0 && versions.writer(version) >= 0) {
-                addWrite(previous, version);
+                addWrite(graph, previous, version);
                 previous = version;
             }
         }
         for (int version : unseen.get(k)) {
-            addWrite(previous, version);
+            addWrite(graph, previous, version);
         }
     }
 
-    private void addWrite(int previous, int version) {
+    private void addWrite(DependencyGraph.Builder graph, int previous, int version) {
         if (previous >= 0) {
             graph.add(versions.writer(previous), versions.writer(version), Relation.WW, previous, version);
         }
     }
 
-    private void addRead(int t, int k, List<Long> elements) {
+    private void addRead(DependencyGraph.Builder graph, int t, int k, List<Long> elements) {
         int seen = elements.isEmpty() ? Step.NO_VERSION : versions.id(k, elements.getLast());
         if (!elements.isEmpty() && (seen < 0 || versions.writer(seen) == t)) {
             return;
@@ -118,7 +106,8 @@ final class ListDependencies {
     }
 
     /** The appends that no read shows: in which order they came is open. */
-    List<RegisterAccesses> unseen() {
+    @Override
+    public List<RegisterAccesses> unordered() {
         var registers = new ArrayList<RegisterAccesses>();
         for (var ofKey : unseen) {
             var last = new LinkedHashMap<Integer, RegisterAccesses.Write>();
@@ -131,8 +120,8 @@ final class ListDependencies {
         return registers;
     }
 
-    /** Says why one transaction comes before another. */
-    String explain(Step step) {
+    @Override
+    public String explain(Step step) {
         String from = transactions.name(step.from());
         String to = transactions.name(step.to());
         return switch (step.relation()) {

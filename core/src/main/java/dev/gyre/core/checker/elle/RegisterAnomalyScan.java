@@ -25,7 +25,7 @@ final class RegisterAnomalyScan {
     /** Adds what it finds to the findings. */
     void run() {
         for (int t = 0; t < transactions.size(); t++) {
-            if (transactions.answer(t).isEmpty()) {
+            if (!transactions.isAnswered(t)) {
                 continue;
             }
             for (var op : transactions.answer(t)) {
@@ -44,16 +44,15 @@ final class RegisterAnomalyScan {
         int writer = versions.writer(version);
         String readBy = transactions.name(t) + " read key " + versions.keyName(k) + " = " + TransactionText.value(value)
                 + ", which ";
-        if (!versions.isWritten(k, value)) {
-            findings.add(AnomalyType.UNWRITTEN_READ, FoundAnomaly.of(readBy + "nobody wrote", t));
+        if (versions.isInitial(version)) {
+            findings.add(AnomalyType.UNWRITTEN_READ, readBy + "nobody wrote", t);
         } else if (writer < 0) {
             String name = versions.writerName(version);
-            findings.add(AnomalyType.G1A, FoundAnomaly.of(readBy + name + " had written, but " + name + " failed", t));
+            findings.add(AnomalyType.G1A, readBy + name + " had written, but " + name + " failed", t);
         } else if (!versions.isLast(version) && writer != t) {
             String name = versions.writerName(version);
             findings.add(
-                    AnomalyType.G1B,
-                    FoundAnomaly.of(readBy + name + " wrote and then overwrote in the same transaction", t, writer));
+                    AnomalyType.G1B, readBy + name + " wrote and then overwrote in the same transaction", t, writer);
         }
     }
 
@@ -68,11 +67,10 @@ final class RegisterAnomalyScan {
                     if (known != null && !known.equals(value)) {
                         findings.add(
                                 AnomalyType.INTERNAL,
-                                FoundAnomaly.of(
-                                        transactions.name(t) + " read key " + key + " = " + TransactionText.value(value)
-                                                + ", where its own earlier parts call for "
-                                                + TransactionText.value(known),
-                                        t));
+                                transactions.name(t) + " read key " + key + " = " + TransactionText.value(value)
+                                        + ", where its own earlier parts call for "
+                                        + TransactionText.value(known),
+                                t);
                         return;
                     }
                 }
@@ -91,10 +89,9 @@ final class RegisterAnomalyScan {
                     if (versions.writer(version) == t && !written.contains(version)) {
                         findings.add(
                                 AnomalyType.FUTURE_READ,
-                                FoundAnomaly.of(
-                                        transactions.name(t) + " read key " + key + " = " + TransactionText.value(value)
-                                                + " before it wrote that itself",
-                                        t));
+                                transactions.name(t) + " read key " + key + " = " + TransactionText.value(value)
+                                        + " before it wrote that itself",
+                                t);
                         return;
                     }
                 }
@@ -106,22 +103,19 @@ final class RegisterAnomalyScan {
     private void findLostUpdates(int t) {
         for (var access : versions.accesses(t)) {
             int read = access.read();
-            if (read == RegisterAccessIndex.NONE
-                    || access.write() == RegisterAccessIndex.NONE
-                    || versions.writer(read) == t) {
+            if (read == Versions.NONE || access.write() == Versions.NONE || versions.writer(read) == t) {
                 continue;
             }
             Integer other = updaters.putIfAbsent(read, t);
             if (other != null) {
                 findings.add(
                         AnomalyType.LOST_UPDATE,
-                        FoundAnomaly.of(
-                                transactions.name(other) + " and " + transactions.name(t) + " both read key "
-                                        + versions.keyName(access.key()) + " = "
-                                        + TransactionText.value(versions.value(read))
-                                        + " and then wrote it, neither having seen the other's write",
-                                other,
-                                t));
+                        transactions.name(other) + " and " + transactions.name(t) + " both read key "
+                                + versions.keyName(access.key()) + " = "
+                                + TransactionText.value(versions.value(read))
+                                + " and then wrote it, neither having seen the other's write",
+                        other,
+                        t);
             }
         }
     }

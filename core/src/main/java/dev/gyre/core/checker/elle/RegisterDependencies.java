@@ -4,32 +4,21 @@ import dev.gyre.core.checker.elle.InferredVersionOrder.Evidence;
 import dev.gyre.core.checker.elle.InferredVersionOrder.Pair;
 import dev.gyre.core.checker.elle.InferredVersionOrder.Reason;
 import dev.gyre.core.checker.elle.graph.DependencyGraph;
+import dev.gyre.core.checker.elle.graph.RegisterAccesses;
 import dev.gyre.core.checker.elle.graph.Relation;
 import dev.gyre.core.checker.elle.graph.Step;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The dependencies that registers show: a reader follows the writer of what it read; and for each two versions whose
  * order is known, the writer of the later one follows the writer and the readers of the earlier one.
  */
-final class RegisterDependencies {
-    private final TransactionsByOutcome<RegisterOp> transactions;
-    private final RegisterAccessIndex versions;
-    private final InferredVersionOrder order;
-    private final DependencyGraph.Builder graph;
-
-    RegisterDependencies(
-            TransactionsByOutcome<RegisterOp> transactions,
-            RegisterAccessIndex versions,
-            InferredVersionOrder order,
-            DependencyGraph.Builder graph) {
-        this.transactions = transactions;
-        this.versions = versions;
-        this.order = order;
-        this.graph = graph;
-    }
-
-    /** Adds them to the graph. */
-    void run() {
+record RegisterDependencies(
+        TransactionsByOutcome<RegisterOp> transactions, RegisterAccessIndex versions, InferredVersionOrder order)
+        implements Dependencies {
+    @Override
+    public void addTo(DependencyGraph.Builder graph) {
         for (int version = 0; version < versions.size(); version++) {
             if (versions.writer(version) >= 0) {
                 for (int reader : versions.readers(version)) {
@@ -43,12 +32,12 @@ final class RegisterDependencies {
             boolean adds =
                     reason.evidence() != Evidence.INITIAL || (versions.isLast(pair.after()) && !follows[pair.after()]);
             if (adds && !graph.full() && versions.writer(pair.after()) >= 0) {
-                add(pair);
+                add(graph, pair);
             }
         });
     }
 
-    private void add(Pair pair) {
+    private void add(DependencyGraph.Builder graph, Pair pair) {
         int later = versions.writer(pair.after());
         if (versions.writer(pair.before()) >= 0) {
             graph.add(versions.writer(pair.before()), later, Relation.WW, pair.before(), pair.after());
@@ -58,8 +47,24 @@ final class RegisterDependencies {
         }
     }
 
-    /** Says why one transaction comes before another. */
-    String explain(Step step) {
+    @Override
+    public List<RegisterAccesses> unordered() {
+        return versions.registers();
+    }
+
+    @Override
+    public boolean isPartial() {
+        return order.full();
+    }
+
+    @Override
+    public void addDetails(Map<String, Object> details) {
+        details.put("version-edge-count", order.pairs().size());
+        details.put("version-pair-count", order.pairCount());
+    }
+
+    @Override
+    public String explain(Step step) {
         String from = transactions.name(step.from());
         String to = transactions.name(step.to());
         return switch (step.relation()) {

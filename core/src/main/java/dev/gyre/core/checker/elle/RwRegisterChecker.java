@@ -1,9 +1,6 @@
 package dev.gyre.core.checker.elle;
 
 import dev.gyre.core.checker.CheckResult;
-import dev.gyre.core.checker.elle.graph.CycleFinder;
-import dev.gyre.core.checker.elle.graph.CycleKind.Order;
-import dev.gyre.core.checker.elle.graph.DependencyGraph;
 import dev.gyre.core.history.Operation;
 import java.util.EnumSet;
 import java.util.List;
@@ -27,9 +24,8 @@ import java.util.Set;
  * trace. The other details are those of {@link ListAppendChecker}.
  */
 public final class RwRegisterChecker {
-    private final Set<ConsistencyModel> models;
+    private final CheckerSettings settings;
     private final Set<KeyAssumption> assumptions;
-    private final int dependenciesMax;
 
     /** Judges by these models, at least one, and assumes nothing of keys. */
     public RwRegisterChecker(Set<ConsistencyModel> models) {
@@ -45,46 +41,25 @@ public final class RwRegisterChecker {
      * @param dependenciesMax the most dependencies, of transactions and of versions, to look at, at least 1
      */
     public RwRegisterChecker(Set<ConsistencyModel> models, Set<KeyAssumption> assumptions, int dependenciesMax) {
-        this.models = CheckerPreconditions.checked(models);
+        this.settings = new CheckerSettings(models, dependenciesMax);
         this.assumptions = EnumSet.noneOf(KeyAssumption.class);
         this.assumptions.addAll(assumptions);
-        this.dependenciesMax = CheckerPreconditions.checkedMax(dependenciesMax);
     }
 
     /** Judges a history. Answers must repeat their requests with the values of reads filled in. */
     public CheckResult check(List<Operation<List<RegisterOp>, List<RegisterOp>>> history) {
         var findings = new AnomalyCollector();
-        var transactions = new TransactionsByOutcome<>(history, RwRegisterChecker::answers);
-        var verdict = new VerdictBuilder<>(models, transactions, findings, TransactionText::of)
-                .tolerating(AnomalyType.UNWRITTEN_READ);
+        var transactions = new TransactionsByOutcome<>(history, RwRegisterChecker::answers, findings);
+        var tolerated = List.of(AnomalyType.UNWRITTEN_READ);
+        var verdict = new VerdictBuilder<>(settings, transactions, findings, TransactionText::of, tolerated);
         var versions = new RegisterAccessIndex(transactions);
         if (versions.repeated().isPresent()) {
-            return verdict.unknown(
-                    "Cannot judge: " + versions.repeated().get() + ", so nobody can tell which transaction wrote it.");
-        }
-        for (int t : transactions.unexpected()) {
-            findings.add(AnomalyType.UNEXPECTED_REPLY, CheckerPreconditions.unexpected(transactions, t));
+            return verdict.ambiguous(versions.repeated().get());
         }
         new RegisterAnomalyScan(transactions, versions, findings).run();
-        var versionOrder = new InferredVersionOrder(transactions, versions, findings, dependenciesMax);
+        var versionOrder = new InferredVersionOrder(transactions, versions, findings, settings.dependenciesMax());
         versionOrder.run(assumptions);
-        var order = ConsistencyModel.order(models);
-        var graph = new DependencyGraph.Builder(transactions.size(), dependenciesMax);
-        var edges = new RegisterDependencies(transactions, versions, versionOrder, graph);
-        edges.run();
-        transactions.vertices().addOrder(graph, order);
-        var known = graph.build();
-        findings.addCycles(CycleFinder.find(known, order), edges::explain);
-        var seen = versionOrder.full() ? VerdictBuilder.Seen.PART : VerdictBuilder.Seen.of(graph);
-        if (verdict.isClean() && seen == VerdictBuilder.Seen.ALL) {
-            transactions.vertices().addOrder(graph, Order.REALTIME);
-            seen = new VersionOrderSearch(known, graph.build(), versions.registers(), edges::explain)
-                    .decide(models, findings);
-        }
-        var counts = CheckerPreconditions.dependencies(graph);
-        counts.put("version-edge-count", versionOrder.pairs().size());
-        counts.put("version-pair-count", versionOrder.pairCount());
-        return verdict.of(counts, seen);
+        return verdict.of(new RegisterDependencies(transactions, versions, versionOrder));
     }
 
     private static boolean answers(RegisterOp request, RegisterOp answer) {

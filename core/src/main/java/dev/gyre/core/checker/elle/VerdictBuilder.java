@@ -2,6 +2,8 @@ package dev.gyre.core.checker.elle;
 
 import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.Validity;
+import dev.gyre.core.checker.elle.graph.CycleFinder;
+import dev.gyre.core.checker.elle.graph.CycleKind.Order;
 import dev.gyre.core.checker.elle.graph.DependencyGraph;
 import dev.gyre.core.checker.elle.graph.Relation;
 import java.util.ArrayList;
@@ -16,18 +18,18 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /**
- * Turns findings into a verdict on the models asked for.
+ * Looks for cycles among the dependencies, and turns them and the other findings into a verdict on the models asked for.
  *
  * @param <M> the parts of transactions
+ * @param describe tells a part, as it was asked for or as it was answered
+ * @param tolerated anomalies that are reported and not judged, whatever the models say of them
  */
-final class VerdictBuilder<M> {
-    private final Set<ConsistencyModel> models;
-    private final TransactionsByOutcome<M> transactions;
-    private final AnomalyCollector findings;
-    private final BiFunction<M, Boolean, String> describe;
-    private final SequencedMap<String, Object> details = new LinkedHashMap<>();
-    private final Set<AnomalyType> tolerated = EnumSet.noneOf(AnomalyType.class);
-
+record VerdictBuilder<M>(
+        CheckerSettings settings,
+        TransactionsByOutcome<M> transactions,
+        AnomalyCollector findings,
+        BiFunction<M, Boolean, String> describe,
+        List<AnomalyType> tolerated) {
     /** How much the dependencies between transactions show. */
     enum Seen {
         /** All there are. */
@@ -37,52 +39,29 @@ final class VerdictBuilder<M> {
         /** All there are, but too many orders of versions agree with them to try each. */
         UNDECIDED,
         /** There is none. */
-        NOTHING;
-
-        static Seen of(DependencyGraph.Builder graph) {
-            int count = graph.count(Relation.WW) + graph.count(Relation.WR) + graph.count(Relation.RW);
-            return graph.full() ? PART : count == 0 ? NOTHING : ALL;
-        }
+        NOTHING
     }
 
-    VerdictBuilder(
-            Set<ConsistencyModel> models,
-            TransactionsByOutcome<M> transactions,
-            AnomalyCollector findings,
-            BiFunction<M, Boolean, String> describe) {
-        this.models = models;
-        this.transactions = transactions;
-        this.findings = findings;
-        this.describe = describe;
+    /** What to say when a value was written twice. */
+    CheckResult ambiguous(String repeated) {
+        var details = new LinkedHashMap<String, Object>();
+        details.put("transaction-count", transactions.size() + transactions.failed());
+        String sentence = "Cannot judge: " + repeated + ", so nobody can tell which transaction wrote it.";
+        return new CheckResult(Validity.UNKNOWN, sentence, details);
     }
 
-    /** Has an anomaly reported and not judged, whatever the models say of it. */
-    VerdictBuilder<M> tolerating(AnomalyType type) {
-        tolerated.add(type);
-        return this;
-    }
-
-    /** What to say when nothing can be said, and why. */
-    CheckResult unknown(String why) {
-        details.put(
-                "transaction-count", transactions.size() + transactions.failed().size());
-        return new CheckResult(Validity.UNKNOWN, why, details);
-    }
-
-    /**
-     * What to say of the findings.
-     *
-     * @param dependencies how many dependencies there are, by kind
-     * @param seen how much they show
-     */
-    CheckResult of(SequencedMap<String, Object> dependencies, Seen seen) {
+    /** What to say of the findings so far, and of the cycles among these dependencies. */
+    CheckResult of(Dependencies dependencies) {
+        var graph = new DependencyGraph.Builder(transactions.size(), settings.dependenciesMax());
+        var seen = findCycles(dependencies, graph);
         var bad = bad();
-        var also = EnumSet.noneOf(AnomalyType.class);
-        also.addAll(findings.types());
+        var also = findings.types();
         also.removeAll(bad);
-        warn(also);
-        fillDetails(bad, also);
-        details.putAll(dependencies);
+        var details = details(bad, also);
+        details.put("ww-count", graph.count(Relation.WW));
+        details.put("wr-count", graph.count(Relation.WR));
+        details.put("rw-count", graph.count(Relation.RW));
+        dependencies.addDetails(details);
         if (!bad.isEmpty()) {
             return new CheckResult(Validity.INVALID, invalidSentence(bad), details);
         }
@@ -105,30 +84,46 @@ final class VerdictBuilder<M> {
                     + transactions.served() + " of them surely done) no read shows what came before or after what.";
             return new CheckResult(Validity.UNKNOWN, sentence, details);
         }
-        String extra = also.isEmpty() ? "" : "; it allows what was found: " + labels(also);
+        String extra = also.isEmpty() ? "" : "; it allows what was found: " + String.join(", ", list(also));
         String sentence = transactions.size() + " transactions (" + transactions.served() + " of them surely done) show"
                 + " nothing that " + asked() + " forbids" + extra + ".";
         return new CheckResult(Validity.VALID, sentence, details);
     }
 
-    /** Whether nothing was found that the models forbid. */
-    boolean isClean() {
-        return bad().isEmpty();
-    }
-
-    private EnumSet<AnomalyType> bad() {
-        var forbidden = EnumSet.noneOf(AnomalyType.class);
-        for (var model : models) {
-            forbidden.addAll(model.forbidden());
+    /** Fills the graph and notes its cycles. If nothing is forbidden so far, goes on to the orders of versions that it leaves open. */
+    private Seen findCycles(Dependencies dependencies, DependencyGraph.Builder graph) {
+        var order = ConsistencyModel.order(settings.models());
+        dependencies.addTo(graph);
+        transactions.vertices().addOrder(graph, order);
+        var known = graph.build();
+        findings.addCycles(CycleFinder.find(known, order), dependencies::explain);
+        if (graph.full() || dependencies.isPartial()) {
+            return Seen.PART;
         }
-        forbidden.removeAll(tolerated);
-        forbidden.retainAll(findings.types());
-        return forbidden;
+        if (graph.count(Relation.WW) + graph.count(Relation.WR) + graph.count(Relation.RW) == 0) {
+            return Seen.NOTHING;
+        }
+        if (!bad().isEmpty()) {
+            return Seen.ALL;
+        }
+        transactions.vertices().addOrder(graph, Order.REALTIME);
+        return new VersionOrderSearch(known, graph.build(), dependencies.unordered(), dependencies::explain)
+                .decide(settings.models(), findings);
     }
 
-    private void warn(Set<AnomalyType> allowed) {
+    /** The types found that a model forbids. */
+    private Set<AnomalyType> bad() {
+        var bad = findings.types();
+        bad.removeAll(tolerated);
+        bad.removeIf(type ->
+                settings.models().stream().noneMatch(model -> model.forbidden().contains(type)));
+        return bad;
+    }
+
+    private SequencedMap<String, Object> details(Set<AnomalyType> bad, Set<AnomalyType> also) {
+        var details = new LinkedHashMap<String, Object>();
         for (var type : tolerated) {
-            if (allowed.contains(type)) {
+            if (also.contains(type)) {
                 details.put(
                         "warning",
                         "There is " + type.meaning() + " (" + type.label() + "): "
@@ -136,15 +131,10 @@ final class VerdictBuilder<M> {
                                 + ". Maelstrom's checker does not look for that, so it is allowed here too.");
             }
         }
-    }
-
-    private void fillDetails(Set<AnomalyType> bad, Set<AnomalyType> also) {
-        details.put("consistency-models", labelsOf(models));
+        details.put("consistency-models", labelsOf(settings.models()));
         details.put("anomaly-types", list(bad));
         details.put("also-anomalies", list(also));
-        var all = EnumSet.noneOf(AnomalyType.class);
-        all.addAll(bad);
-        all.addAll(also);
+        var all = findings.types();
         Map<String, Object> anomalies = new LinkedHashMap<>();
         for (var type : all) {
             anomalies.put(type.label(), describe(type));
@@ -156,11 +146,11 @@ final class VerdictBuilder<M> {
         details.put("not", labelsOf(weakest));
         impossible.removeAll(weakest);
         details.put("also-not", labelsOf(impossible));
-        details.put(
-                "transaction-count", transactions.size() + transactions.failed().size());
+        details.put("transaction-count", transactions.size() + transactions.failed());
         details.put("ok-count", transactions.served());
         details.put("unknown-count", transactions.size() - transactions.served());
-        details.put("failed-count", transactions.failed().size());
+        details.put("failed-count", transactions.failed());
+        return details;
     }
 
     private Map<String, Object> describe(AnomalyType type) {
@@ -184,23 +174,24 @@ final class VerdictBuilder<M> {
     }
 
     private String transaction(int t) {
-        boolean answered = !transactions.answer(t).isEmpty();
-        var parts = answered ? transactions.answer(t) : transactions.request(t);
+        boolean answered = transactions.isAnswered(t);
         String outcome = transactions.happened(t) ? "" : " (outcome unknown)";
         return transactions.name(t) + outcome + ": "
-                + parts.stream().map(part -> describe.apply(part, answered)).collect(Collectors.joining(", "));
+                + transactions.parts(t).stream()
+                        .map(part -> describe.apply(part, answered))
+                        .collect(Collectors.joining(", "));
     }
 
     private String invalidSentence(Set<AnomalyType> bad) {
         var worst = bad.iterator().next();
-        var violated = EnumSet.copyOf(models);
+        var violated = EnumSet.copyOf(settings.models());
         violated.removeIf(model -> Collections.disjoint(model.forbidden(), bad));
         return "Not " + String.join(" nor ", labelsOf(violated)) + ": " + worst.meaning() + " (" + worst.label() + "): "
                 + findings.of(worst).getFirst().text() + ".";
     }
 
     private String asked() {
-        return String.join(" or ", labelsOf(models));
+        return String.join(" or ", labelsOf(settings.models()));
     }
 
     private static List<String> labelsOf(Set<ConsistencyModel> models) {
@@ -209,9 +200,5 @@ final class VerdictBuilder<M> {
 
     private static List<String> list(Set<AnomalyType> types) {
         return types.stream().sorted().map(AnomalyType::label).toList();
-    }
-
-    private static String labels(Set<AnomalyType> types) {
-        return String.join(", ", list(types));
     }
 }

@@ -20,8 +20,16 @@ import java.util.function.Function;
 /**
  * Decides what the known dependencies leave open: whether the versions of all keys can have been written in some order that the
  * models allow.
+ *
+ * @param known the known dependencies, which show nothing that the models forbid
+ * @param inTime the same with the order of real time
+ * @param explain says why a step holds, or that it is assumed
  */
-final class VersionOrderSearch {
+record VersionOrderSearch(
+        DependencyGraph known,
+        DependencyGraph inTime,
+        List<RegisterAccesses> registers,
+        Function<Step, String> explain) {
     private static final long STEPS_MAX = SearchBudget.DEFAULT.steps();
 
     /** A history that real time explains too is soon done with; one that it does not must not wait for that. */
@@ -29,29 +37,6 @@ final class VersionOrderSearch {
 
     /** That a weaker model is ruled out too is worth less than a second. */
     private static final long STEPS_WEAKER_MAX = STEPS_MAX / 20;
-
-    private final DependencyGraph known;
-    private final DependencyGraph inTime;
-    private final List<RegisterAccesses> registers;
-    private final Function<Step, String> explain;
-
-    /**
-     * Prepares the search.
-     *
-     * @param known the known dependencies, which show nothing that the models forbid
-     * @param inTime the same with the order of real time
-     * @param explain says why a step holds, or that it is assumed
-     */
-    VersionOrderSearch(
-            DependencyGraph known,
-            DependencyGraph inTime,
-            List<RegisterAccesses> registers,
-            Function<Step, String> explain) {
-        this.known = known;
-        this.inTime = inTime;
-        this.registers = registers;
-        this.explain = explain;
-    }
 
     /** Adds an anomaly if there is no such order. */
     Seen decide(Set<ConsistencyModel> models, AnomalyCollector findings) {

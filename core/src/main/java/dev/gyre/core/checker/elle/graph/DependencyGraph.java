@@ -111,7 +111,7 @@ public final class DependencyGraph {
             }
             from[size] = source;
             to[size] = destination;
-            relation[size] = (byte) why.bit();
+            relation[size] = (byte) why.index();
             before[size] = versionBefore;
             after[size] = versionAfter;
             counts[why.index()]++;

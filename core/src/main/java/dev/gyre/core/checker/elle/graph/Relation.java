@@ -3,30 +3,27 @@ package dev.gyre.core.checker.elle.graph;
 /** Why one transaction comes before another (Adya, "Weak Consistency", §3; the last two are Elle's). */
 public enum Relation {
     /** The later one overwrote what the earlier one wrote. */
-    WW(1),
+    WW,
     /** The later one read what the earlier one wrote. */
-    WR(2),
+    WR,
     /** The earlier one read what the later one overwrote. */
-    RW(4),
+    RW,
     /** The same process finished the earlier one, then invoked the later one. */
-    PROCESS(8),
+    PROCESS,
     /** The earlier one had finished before the later one was invoked. */
-    REALTIME(16);
+    REALTIME;
 
-    private final int bit;
-
-    Relation(int bit) {
-        this.bit = bit;
-    }
+    private static final Relation[] ALL = values();
 
     /** This relation as a set of one: a power of two. */
     int bit() {
-        return bit;
+        return 1 << index();
     }
 
     /** A number for this relation, from 0 without gaps. */
+    @SuppressWarnings("EnumOrdinal") // never stored beyond one check
     int index() {
-        return Integer.numberOfTrailingZeros(bit);
+        return ordinal();
     }
 
     /** Whether it says when transactions were, not what they did. */
@@ -34,15 +31,8 @@ public enum Relation {
         return this == PROCESS || this == REALTIME;
     }
 
-    /** The relation of a bit. */
-    static Relation of(int bit) {
-        return switch (bit) {
-            case 1 -> WW;
-            case 2 -> WR;
-            case 4 -> RW;
-            case 8 -> PROCESS;
-            case 16 -> REALTIME;
-            default -> throw new IllegalArgumentException("no relation has the bit " + bit);
-        };
+    /** The relation of an {@link #index}. */
+    static Relation of(int index) {
+        return ALL[index];
     }
 }

@@ -1,4 +1,4 @@
-package dev.gyre.core.checker;
+package dev.gyre.core.checker.internal;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Map;
 
 /** Numbers values from 0, equal values alike, so that a search compares and keeps numbers. */
-final class Interner<T> {
+public final class Interner<T> {
     /** Only looked up; its order is never seen. */
     private final Map<T, Integer> numbers = new HashMap<>();
 
     private final List<T> values = new ArrayList<>();
 
-    int number(T value) {
+    /** The number of a value, met now or before. */
+    public int number(T value) {
         Integer known = numbers.putIfAbsent(value, values.size());
         if (known != null) {
             return known;
@@ -21,11 +22,18 @@ final class Interner<T> {
         return values.size() - 1;
     }
 
-    T value(int number) {
+    /** The number of a value that was met before; -1 for any other. */
+    public int find(T value) {
+        return numbers.getOrDefault(value, -1);
+    }
+
+    /** The value of a number. */
+    public T value(int number) {
         return values.get(number);
     }
 
-    int size() {
+    /** How many values there are. */
+    public int size() {
         return values.size();
     }
 }
