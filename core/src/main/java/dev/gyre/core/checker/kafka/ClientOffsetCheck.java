@@ -53,8 +53,7 @@ final class ClientOffsetCheck {
         SortedMap<String, List<LogEntry>> polled = new TreeMap<>();
         for (var part : history.parts(v)) {
             if (part.request() instanceof KafkaRequest.Poll(var offsets)
-                    && part.reply().isPresent()
-                    && part.reply().get() instanceof KafkaReply.Polled(var entries)) {
+                    && part.reply() instanceof KafkaReply.Polled(var entries)) {
                 entries.forEach((key, list) -> {
                     if (!list.isEmpty() && !polled.containsKey(key)) {
                         checkBegin(v, key, list.getFirst(), offsets, session);
@@ -105,7 +104,7 @@ final class ClientOffsetCheck {
     }
 
     private void reportSkipped(KafkaAnomaly type, String name, String key, long from, long to) {
-        var log = history.logs().getOrDefault(key, new ObservedKafkaLog());
+        var log = history.log(key);
         int skipped = log.countBetween(from, to);
         if (skipped > 0) {
             var first = log.firstFrom(from);
@@ -117,24 +116,19 @@ final class ClientOffsetCheck {
     }
 
     private void checkSends(int v, Session session) {
-        Map<String, Position> before = new TreeMap<>(session.sent);
-        Map<String, Long> here = new LinkedHashMap<>();
         for (var part : history.parts(v)) {
             if (part.request() instanceof KafkaRequest.Send(var key, var message)
-                    && part.reply().isPresent()
-                    && part.reply().get() instanceof KafkaReply.Sent(var offset)) {
-                Long within = here.put(key, offset);
-                var position = before.get(key);
+                    && part.reply() instanceof KafkaReply.Sent(var offset)) {
+                var position = session.sent.put(key, new Position(v, offset));
                 String name = history.name(v) + " sent message " + message + " to offset " + offset + " of key " + key;
-                if (within != null) {
-                    checkSendsWithin(name, key, within, offset);
+                if (position != null && position.vertex() == v) {
+                    checkSendsWithin(name, key, position.offset(), offset);
                 } else if (position != null && offset <= position.offset()) {
                     findings.add(
                             KafkaAnomaly.NONMONOTONIC_SEND,
                             name + ", after " + history.nameWithin(position.vertex())
                                     + " of the same process had sent to offset " + position.offset());
                 }
-                session.sent.put(key, new Position(v, offset));
             }
         }
     }

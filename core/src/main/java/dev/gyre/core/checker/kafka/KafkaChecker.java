@@ -67,21 +67,16 @@ public final class KafkaChecker {
                     "Cannot judge: " + taken.repeated().get() + ", so nobody can tell which send a poll shows.";
             return new CheckResult(Validity.UNKNOWN, sentence, seen);
         }
-        taken.logs().forEach((key, log) -> new LogAnomalyScan(key, log, findings).run());
+        var logs = taken.logs().values();
+        logs.forEach(log -> log.findAnomalies(findings));
         new ClientOffsetCheck(taken, findings).run();
         var cycles = new KafkaCycles(taken, findings, dependenciesMax);
         cycles.run();
-        int acknowledged = 0;
-        int known = 0;
-        for (var log : taken.logs().values()) {
-            known += log.size();
-            for (var send : log.sends()) {
-                acknowledged += send.acknowledged() ? 1 : 0;
-            }
-        }
-        seen.put("key-count", taken.logs().size());
+        int acknowledged =
+                logs.stream().mapToInt(ObservedKafkaLog::acknowledged).sum();
+        seen.put("key-count", logs.size());
         seen.put("acknowledged-count", acknowledged);
-        seen.put("known-count", known);
+        seen.put("known-count", logs.stream().mapToInt(ObservedKafkaLog::size).sum());
         seen.put("poll-count", taken.polls());
         Optional<String> open = Optional.empty();
         if (cycles.full()) {

@@ -57,16 +57,15 @@ final class KafkaCycles {
             int previous = Step.NO_VERSION;
             int previousWriter = -1;
             for (var entry : log.entries()) {
-                for (var send : log.sendOf(entry.message())) {
-                    if (!send.failed()) {
-                        versions.add(new Entry(key, entry));
-                        int version = versions.size() - 1;
-                        if (previousWriter >= 0) {
-                            graph.add(previousWriter, send.vertex(), Relation.WW, previous, version);
-                        }
-                        previous = version;
-                        previousWriter = send.vertex();
+                var send = log.sendOf(entry.message());
+                if (send.isPresent()) {
+                    versions.add(new Entry(key, entry));
+                    int version = versions.size() - 1;
+                    if (previousWriter >= 0) {
+                        graph.add(previousWriter, send.get().vertex(), Relation.WW, previous, version);
                     }
+                    previous = version;
+                    previousWriter = send.get().vertex();
                 }
             }
         });
@@ -76,7 +75,7 @@ final class KafkaCycles {
         for (int v = 0; v < history.vertices().size(); v++) {
             int poller = v;
             for (var part : history.parts(v)) {
-                if (part.reply().isPresent() && part.reply().get() instanceof KafkaReply.Polled(var polled)) {
+                if (part.reply() instanceof KafkaReply.Polled(var polled)) {
                     polled.forEach((key, entries) -> entries.forEach(entry -> addPoll(graph, poller, key, entry)));
                 }
             }
@@ -84,17 +83,17 @@ final class KafkaCycles {
     }
 
     private void addPoll(DependencyGraph.Builder graph, int poller, String key, LogEntry entry) {
-        for (var send : history.logs().getOrDefault(key, new ObservedKafkaLog()).sendOf(entry.message())) {
+        history.log(key).sendOf(entry.message()).ifPresent(send -> {
             if (send.vertex() == poller) {
                 findings.add(
                         KafkaAnomaly.PRECOMMITTED_READ,
                         history.name(poller) + " polled message " + entry.message() + " of key " + key
                                 + ", which it sends itself");
-            } else if (!send.failed()) {
+            } else {
                 versions.add(new Entry(key, entry));
                 graph.add(send.vertex(), poller, Relation.WR, versions.size() - 1, Step.NO_VERSION);
             }
-        }
+        });
     }
 
     private static KafkaAnomaly typeOf(Cycle cycle) {

@@ -9,21 +9,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** A history of logs, taken apart: its operations that happened or may have, in order, and what they show of each log. */
 final class KafkaHistory {
     /** A part of an operation with its answer; none if the outcome is unknown. */
-    record Part(KafkaRequest request, Optional<KafkaReply> reply) {
+    record Part(KafkaRequest request, @Nullable KafkaReply reply) {
         /** Whether the answer, if there is one, is of the right kind. */
         boolean fits() {
-            return reply.isEmpty()
+            return reply == null
                     || switch (request) {
-                        case KafkaRequest.Send send -> reply.get() instanceof KafkaReply.Sent;
-                        case KafkaRequest.Poll poll -> reply.get() instanceof KafkaReply.Polled;
-                        case KafkaRequest.ListCommitted list -> reply.get() instanceof KafkaReply.Committed;
-                        case KafkaRequest.Assign assign -> reply.get() instanceof KafkaReply.Done;
-                        case KafkaRequest.Subscribe subscribe -> reply.get() instanceof KafkaReply.Done;
-                        case KafkaRequest.Commit commit -> reply.get() instanceof KafkaReply.Done;
+                        case KafkaRequest.Send send -> reply instanceof KafkaReply.Sent;
+                        case KafkaRequest.Poll poll -> reply instanceof KafkaReply.Polled;
+                        case KafkaRequest.ListCommitted list -> reply instanceof KafkaReply.Committed;
+                        case KafkaRequest.Assign assign -> reply instanceof KafkaReply.Done;
+                        case KafkaRequest.Subscribe subscribe -> reply instanceof KafkaReply.Done;
+                        case KafkaRequest.Commit commit -> reply instanceof KafkaReply.Done;
                         case KafkaRequest.Transaction transaction -> false;
                     };
         }
@@ -63,26 +64,21 @@ final class KafkaHistory {
                 KafkaAnomaly.UNEXPECTED_REPLY,
                 "Operation " + operation.index() + " asked for " + operation.input()
                         + " and was answered by something else");
-        return found.stream()
-                .map(part -> new Part(part.request(), Optional.empty()))
-                .toList();
+        return found.stream().map(part -> new Part(part.request(), null)).toList();
     }
 
     private static List<Part> pair(Operation<KafkaRequest, KafkaReply> operation) {
-        Optional<KafkaReply> reply = operation.outcome() instanceof Outcome.Ok<KafkaReply>(var value)
-                ? Optional.of(value)
-                : Optional.empty();
+        KafkaReply reply = operation.outcome() instanceof Outcome.Ok<KafkaReply>(var value) ? value : null;
         if (!(operation.input() instanceof KafkaRequest.Transaction(var requests))) {
             return List.of(new Part(operation.input(), reply));
         }
-        List<KafkaReply> replies =
-                reply.isPresent() && reply.get() instanceof KafkaReply.TransactionDone(var all) ? all : List.of();
-        boolean matches = reply.isPresent() && replies.size() == requests.size();
+        List<KafkaReply> replies = reply instanceof KafkaReply.TransactionDone(var all) ? all : List.of();
+        boolean matches = reply != null && replies.size() == requests.size();
         var parts = new ArrayList<Part>();
         for (int i = 0; i < requests.size(); i++) {
-            parts.add(new Part(requests.get(i), matches ? Optional.of(replies.get(i)) : Optional.empty()));
+            parts.add(new Part(requests.get(i), matches ? replies.get(i) : null));
         }
-        if (reply.isPresent() && !matches) {
+        if (reply != null && !matches) {
             parts.add(new Part(operation.input(), reply));
         }
         return parts;
@@ -91,12 +87,10 @@ final class KafkaHistory {
     private void note(int vertex, Part part) {
         int operation = vertices.operation(vertex).index();
         if (part.request() instanceof KafkaRequest.Send(var key, var message)) {
-            long offset = part.reply().isPresent() && part.reply().get() instanceof KafkaReply.Sent(var at)
-                    ? at
-                    : ObservedKafkaLog.NOWHERE;
+            long offset = part.reply() instanceof KafkaReply.Sent(var at) ? at : ObservedKafkaLog.NOWHERE;
             add(key, new SentMessage(operation, vertex, message, offset));
         }
-        if (part.reply().isPresent() && part.reply().get() instanceof KafkaReply.Polled(var entries)) {
+        if (part.reply() instanceof KafkaReply.Polled(var entries)) {
             polls++;
             entries.forEach((key, list) -> list.forEach(entry -> log(key).addPolled(entry, operation)));
         }
@@ -117,8 +111,9 @@ final class KafkaHistory {
         }
     }
 
-    private ObservedKafkaLog log(String key) {
-        return logs.computeIfAbsent(key, k -> new ObservedKafkaLog());
+    /** What is known of the log of a key that was sent to or polled. */
+    ObservedKafkaLog log(String key) {
+        return logs.computeIfAbsent(key, ObservedKafkaLog::new);
     }
 
     /** The operations that happened or may have. */

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -36,15 +37,28 @@ final class ObservedKafkaLog {
     /** Stands for no offset. */
     static final long NOWHERE = Long.MIN_VALUE;
 
+    /** How many unseen messages of a key are named. */
+    private static final int NAMED_MAX = 8;
+
+    private final String key;
     private final Map<Long, Long> messageAt = new LinkedHashMap<>();
     private final Map<Long, Long> offsetOf = new LinkedHashMap<>();
+    /** Offsets with several messages. */
     private final SortedMap<Long, SortedSet<Long>> conflicts = new TreeMap<>();
+    /** Messages at several offsets. */
     private final SortedMap<Long, SortedSet<Long>> duplicates = new TreeMap<>();
+
     private final Map<Long, SentMessage> sends = new LinkedHashMap<>();
+    /** The messages that were polled, each with the first operation that did. */
     private final Map<Long, Integer> firstPoller = new LinkedHashMap<>();
+
     private long[] offsets = new long[0];
     private long highestPolled = NOWHERE;
     private int highestPoller = -1;
+
+    ObservedKafkaLog(String key) {
+        this.key = key;
+    }
 
     /** Notes a send; false if the message was sent to this key before. */
     boolean addSend(SentMessage send) {
@@ -70,62 +84,76 @@ final class ObservedKafkaLog {
     private void addEntry(long offset, long message) {
         Long other = messageAt.putIfAbsent(offset, message);
         if (other != null && other != message) {
-            var messages = conflicts.computeIfAbsent(offset, o -> new TreeSet<>());
-            messages.add(other);
-            messages.add(message);
+            conflicts.computeIfAbsent(offset, o -> new TreeSet<>()).addAll(List.of(other, message));
         }
         Long elsewhere = offsetOf.putIfAbsent(message, offset);
         if (elsewhere != null && elsewhere != offset) {
-            var places = duplicates.computeIfAbsent(message, m -> new TreeSet<>());
-            places.add(elsewhere);
-            places.add(offset);
+            duplicates.computeIfAbsent(message, m -> new TreeSet<>()).addAll(List.of(elsewhere, offset));
         }
     }
 
     /** Must be called when all is noted, and before anything is asked. */
     void seal() {
-        offsets = new long[messageAt.size()];
-        int i = 0;
-        for (long offset : messageAt.keySet()) {
-            offsets[i++] = offset;
-        }
-        Arrays.sort(offsets);
+        offsets =
+                messageAt.keySet().stream().mapToLong(offset -> offset).sorted().toArray();
     }
 
-    /** Offsets with several messages. */
-    SortedMap<Long, SortedSet<Long>> conflicts() {
-        return conflicts;
+    /** Looks at this log by itself: for messages that were lost, or are there twice, or should not be there. */
+    void findAnomalies(KafkaAnomalyCollector findings) {
+        conflicts.forEach((offset, messages) -> findings.add(
+                KafkaAnomaly.INCONSISTENT_OFFSETS,
+                "Offset " + offset + " of key " + key + " has several messages: " + messages));
+        duplicates.forEach((message, places) -> findings.add(
+                KafkaAnomaly.DUPLICATE, "Message " + message + " of key " + key + " is at several offsets: " + places));
+        firstPoller.forEach((message, poller) -> checkPolled(message, poller, findings));
+        findLost(findings);
     }
 
-    /** Messages at several offsets. */
-    SortedMap<Long, SortedSet<Long>> duplicates() {
-        return duplicates;
-    }
-
-    /** The sends, in the order in which they were noted. */
-    Iterable<SentMessage> sends() {
-        return sends.values();
-    }
-
-    /** The send of a message, of which there is at most one. */
-    List<SentMessage> sendOf(long message) {
+    private void checkPolled(long message, int poller, KafkaAnomalyCollector findings) {
         var send = sends.get(message);
-        return send == null ? List.of() : List.of(send);
+        String polled = "Operation " + poller + " polled message " + message + " of key " + key + ", which ";
+        if (send == null) {
+            findings.add(KafkaAnomaly.UNSENT_MESSAGE, polled + "nobody sent");
+        } else if (send.failed()) {
+            findings.add(KafkaAnomaly.G1A, polled + "operation " + send.operation() + " sent, but that failed");
+        }
     }
 
-    /** The messages that were polled, each with the first operation that did. */
-    Map<Long, Integer> firstPoller() {
-        return firstPoller;
+    private void findLost(KafkaAnomalyCollector findings) {
+        var unseen = new ArrayList<Long>();
+        for (var send : sends.values()) {
+            if (!send.acknowledged() || firstPoller.containsKey(send.message())) {
+                continue;
+            }
+            unseen.add(send.message());
+            if (send.offset() < highestPolled) {
+                findings.add(
+                        KafkaAnomaly.LOST_WRITE,
+                        "Message " + send.message() + " of key " + key + ", acknowledged to operation "
+                                + send.operation() + " at offset " + send.offset()
+                                + ", was never polled, though operation " + highestPoller
+                                + " polled up to offset "
+                                + highestPolled);
+            }
+        }
+        if (!unseen.isEmpty()) {
+            int more = unseen.size() - NAMED_MAX;
+            findings.add(
+                    KafkaAnomaly.UNSEEN,
+                    "Key " + key + " has acknowledged messages that no poll ever showed: "
+                            + unseen.subList(0, Math.min(NAMED_MAX, unseen.size()))
+                            + (more > 0 ? " and " + more + " more" : ""));
+        }
     }
 
-    /** The highest offset that was polled, or {@link #NOWHERE}. */
-    long highestPolled() {
-        return highestPolled;
+    /** The send of a message, unless there is none or it failed. */
+    Optional<SentMessage> sendOf(long message) {
+        return Optional.ofNullable(sends.get(message)).filter(send -> !send.failed());
     }
 
-    /** The operation that polled it. */
-    int highestPoller() {
-        return highestPoller;
+    /** How many sends were acknowledged. */
+    int acknowledged() {
+        return (int) sends.values().stream().filter(SentMessage::acknowledged).count();
     }
 
     /** How many messages are known. */
@@ -135,11 +163,7 @@ final class ObservedKafkaLog {
 
     /** The known messages in the order of their offsets; of several at one offset, the one met first. */
     List<LogEntry> entries() {
-        var entries = new ArrayList<LogEntry>(offsets.length);
-        for (long offset : offsets) {
-            entries.add(new LogEntry(offset, messageAt.getOrDefault(offset, NOWHERE)));
-        }
-        return entries;
+        return Arrays.stream(offsets).mapToObj(this::entryAt).toList();
     }
 
     /** How many known messages lie from one offset on and before another. */
@@ -149,7 +173,10 @@ final class ObservedKafkaLog {
 
     /** The first known message from an offset on; there must be one. */
     LogEntry firstFrom(long from) {
-        long offset = offsets[countBefore(from)];
+        return entryAt(offsets[countBefore(from)]);
+    }
+
+    private LogEntry entryAt(long offset) {
         return new LogEntry(offset, messageAt.getOrDefault(offset, NOWHERE));
     }
 
