@@ -42,9 +42,14 @@ public final class CounterChecker {
             checker.unknownDeltas.forEach(acceptable::maybe);
             return checker.judge(acceptable);
         } catch (ArithmeticException overflow) {
-            String sentence = "The sums of the adds do not fit in 64 bits, so nothing can be judged.";
-            return new CheckResult(Validity.UNKNOWN, sentence, new LinkedHashMap<>());
+            return overflowed();
         }
+    }
+
+    /** The verdict when a sum leaves the range of a long. */
+    static CheckResult overflowed() {
+        String sentence = "The sums of the adds do not fit in 64 bits, so nothing can be judged.";
+        return new CheckResult(Validity.UNKNOWN, sentence, new LinkedHashMap<>());
     }
 
     private void take(Operation<CounterInput, CounterOutput> operation) {
@@ -108,7 +113,8 @@ public final class CounterChecker {
         };
     }
 
-    private static SequencedMap<String, Object> describe(Operation<CounterInput, CounterOutput> read) {
+    /** A wrong read as the details list it. */
+    static SequencedMap<String, Object> describe(Operation<CounterInput, CounterOutput> read) {
         var description = new LinkedHashMap<String, Object>();
         description.put("process", read.process());
         description.put("operation", read.index());
@@ -116,7 +122,8 @@ public final class CounterChecker {
         return description;
     }
 
-    private static long value(Operation<CounterInput, CounterOutput> read) {
+    /** What a read shows. */
+    static long value(Operation<CounterInput, CounterOutput> read) {
         if (read.outcome() instanceof Outcome.Ok<CounterOutput>(CounterOutput.Value(long value))) {
             return value;
         }

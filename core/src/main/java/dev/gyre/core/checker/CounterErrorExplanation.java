@@ -2,9 +2,10 @@ package dev.gyre.core.checker;
 
 import dev.gyre.core.history.Operation;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * What explains a wrong total best: the fewest adds that are left out, counted twice, or counted though they failed.
@@ -43,21 +44,17 @@ record CounterErrorExplanation(String anomaly, List<Operation<CounterInput, Coun
         var missing = fewest(required, sum -> fits.test(value + sum));
         var twice = fewest(counted, sum -> fits.test(value - sum));
         var undone = fewest(failed, sum -> fits.test(value - sum));
-        int least = Math.min(size(missing), Math.min(size(twice), size(undone)));
-        if (least == Integer.MAX_VALUE) {
-            return new CounterErrorExplanation(
-                    "invented-value",
-                    List.of(),
-                    "no adds sum up to that: the acceptable value nearest to it is " + acceptable.nearest(value)
-                            + " (invented-value).");
-        }
-        if (size(missing) == least) {
-            var anomaly = isFinal ? "lost-add" : "stale-total";
-            return named(anomaly, missing, "leaves out ", ", acknowledged before it began");
-        }
-        return size(twice) == least
-                ? named("doubled-add", twice, "counts twice ", "")
-                : named("failed-add", undone, "counts ", ", which failed");
+        String leftOut = isFinal ? "lost-add" : "stale-total";
+        var candidates = Stream.of(
+                named(leftOut, missing, "leaves out ", ", acknowledged before it began"),
+                named("doubled-add", twice, "counts twice ", ""),
+                named("failed-add", undone, "counts ", ", which failed"));
+        String invented = "no adds sum up to that: the acceptable value nearest to it is " + acceptable.nearest(value)
+                + " (invented-value).";
+        return candidates
+                .filter(candidate -> !candidate.adds.isEmpty())
+                .min(Comparator.comparingInt(candidate -> candidate.adds.size()))
+                .orElse(new CounterErrorExplanation("invented-value", List.of(), invented));
     }
 
     static long delta(Operation<CounterInput, CounterOutput> add) {
@@ -67,13 +64,8 @@ record CounterErrorExplanation(String anomaly, List<Operation<CounterInput, Coun
         throw new IllegalArgumentException("operation " + add.index() + " of process " + add.process() + " is no add");
     }
 
-    private static int size(Optional<List<Operation<CounterInput, CounterOutput>>> adds) {
-        return adds.map(List::size).orElse(Integer.MAX_VALUE);
-    }
-
     private static CounterErrorExplanation named(
-            String anomaly, Optional<List<Operation<CounterInput, CounterOutput>>> found, String does, String how) {
-        var adds = found.orElseThrow();
+            String anomaly, List<Operation<CounterInput, CounterOutput>> adds, String does, String how) {
         var names = new ArrayList<String>();
         adds.stream()
                 .limit(NAMED_MAX)
@@ -85,14 +77,14 @@ record CounterErrorExplanation(String anomaly, List<Operation<CounterInput, Coun
                 anomaly, adds, does + String.join(" and ", names) + how + " (" + anomaly + ").");
     }
 
-    /** The smallest set of adds, but the empty one, whose sum explains the value; of equals, the one with earlier adds. */
-    private static Optional<List<Operation<CounterInput, CounterOutput>>> fewest(
+    /** The smallest set of adds, but the empty one, whose sum explains the value; of equals, the one with earlier adds. Empty if there is none. */
+    private static List<Operation<CounterInput, CounterOutput>> fewest(
             List<Operation<CounterInput, CounterOutput>> adds, LongPredicate explains) {
         if (adds.size() > SETS_MAX) {
             return adds.stream()
                     .filter(add -> explains.test(delta(add)))
-                    .findFirst()
-                    .map(List::of);
+                    .limit(1)
+                    .toList();
         }
         int best = 0;
         for (int set = 1; set < 1 << adds.size(); set++) {
@@ -101,7 +93,7 @@ record CounterErrorExplanation(String anomaly, List<Operation<CounterInput, Coun
                 best = set;
             }
         }
-        return best == 0 ? Optional.empty() : Optional.of(members(adds, best));
+        return members(adds, best);
     }
 
     private static long sum(List<Operation<CounterInput, CounterOutput>> adds, int set) {

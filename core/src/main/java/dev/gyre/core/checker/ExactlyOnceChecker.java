@@ -1,11 +1,11 @@
 package dev.gyre.core.checker;
 
-import dev.gyre.core.Outcome;
+import static dev.gyre.core.checker.CounterChecker.value;
+
 import dev.gyre.core.history.Operation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
@@ -24,14 +24,14 @@ public final class ExactlyOnceChecker {
 
     private final List<Operation<CounterInput, CounterOutput>> adds = new ArrayList<>();
     private final List<Operation<CounterInput, CounterOutput>> reads = new ArrayList<>();
+    private final List<WrongRead> wrong = new ArrayList<>();
+    private boolean isBlurred;
 
     private ExactlyOnceChecker() {}
 
-    /** What one read may show. */
-    private record Judged(
-            Operation<CounterInput, CounterOutput> read,
-            PossibleSums acceptable,
-            Optional<CounterErrorExplanation> wrong) {}
+    /** A read that no sum explains, and the acceptable value nearest to it. */
+    private record WrongRead(
+            Operation<CounterInput, CounterOutput> read, long nearest, CounterErrorExplanation explanation) {}
 
     /**
      * Judges the history of one total. Without a final read that was answered, when there are adds, or when the sums do not fit in 64 bits, the verdict
@@ -52,14 +52,14 @@ public final class ExactlyOnceChecker {
             }
         }
         try {
-            return checker.judge(checker.reads.stream().map(checker::judge).toList());
+            checker.reads.forEach(checker::judge);
+            return checker.verdict();
         } catch (ArithmeticException overflow) {
-            String sentence = "The sums of the adds do not fit in 64 bits, so nothing can be judged.";
-            return new CheckResult(Validity.UNKNOWN, sentence, new LinkedHashMap<>());
+            return CounterChecker.overflowed();
         }
     }
 
-    private Judged judge(Operation<CounterInput, CounterOutput> read) {
+    private void judge(Operation<CounterInput, CounterOutput> read) {
         var required = new ArrayList<Operation<CounterInput, CounterOutput>>();
         var optional = new ArrayList<Operation<CounterInput, CounterOutput>>();
         var failed = new ArrayList<Operation<CounterInput, CounterOutput>>();
@@ -79,41 +79,32 @@ public final class ExactlyOnceChecker {
         }
         var acceptable = new PossibleSums(sum);
         optional.forEach(add -> acceptable.maybe(CounterErrorExplanation.delta(add)));
-        return new Judged(
-                read,
-                acceptable,
-                acceptable.contains(value(read))
-                        ? Optional.empty()
-                        : Optional.of(CounterErrorExplanation.of(
-                                value(read), isFinal(read), acceptable, required, optional, failed)));
+        isBlurred |= acceptable.isBlurred();
+        long value = value(read);
+        if (!acceptable.contains(value)) {
+            var explanation = CounterErrorExplanation.of(value, isFinal(read), acceptable, required, optional, failed);
+            wrong.add(new WrongRead(read, acceptable.nearest(value), explanation));
+        }
     }
 
-    private CheckResult judge(List<Judged> judged) {
-        var wrong = judged.stream().filter(one -> one.wrong.isPresent()).toList();
+    private CheckResult verdict() {
         var details = new LinkedHashMap<String, Object>();
-        details.put(
-                "errors",
-                wrong.stream()
-                        .limit(ERRORS_MAX)
-                        .map(ExactlyOnceChecker::describe)
-                        .toList());
+        var errors = wrong.stream().limit(ERRORS_MAX).map(ExactlyOnceChecker::describe);
+        details.put("errors", errors.toList());
         details.put("error-count", wrong.size());
         details.put("read-count", reads.size());
         long finals = reads.stream().filter(ExactlyOnceChecker::isFinal).count();
         details.put("final-read-count", finals);
-        // What a final read leaves out is lost, an earlier one may have been too early: the worse is told.
-        var worst = wrong.stream()
-                .filter(one -> isFinal(one.read))
-                .findFirst()
-                .or(() -> wrong.stream().findFirst());
-        if (worst.isPresent()) {
-            return new CheckResult(Validity.INVALID, sentence(worst.get()), details);
+        if (!wrong.isEmpty()) {
+            // What a final read leaves out is lost, an earlier one may have been too early: the worse is told.
+            var worst = wrong.stream().filter(one -> isFinal(one.read)).findFirst();
+            return new CheckResult(Validity.INVALID, sentence(worst.orElse(wrong.getFirst())), details);
         }
         if (finals == 0 && !adds.isEmpty()) {
             return new CheckResult(
                     Validity.UNKNOWN, "No final read was answered, so nobody knows what was lost.", details);
         }
-        if (judged.stream().anyMatch(one -> one.acceptable.isBlurred())) {
+        if (isBlurred) {
             String sentence =
                     "So many adds have an unknown outcome that it cannot be told whether the sums of some of them"
                             + " are what reads show; no read lies beyond them all.";
@@ -124,33 +115,21 @@ public final class ExactlyOnceChecker {
         return new CheckResult(Validity.VALID, sentence, details);
     }
 
-    private static String sentence(Judged judged) {
-        return (isFinal(judged.read) ? "A final read shows " : "A read shows ") + value(judged.read) + " "
-                + ReportPhrases.where(judged.read) + ", and "
-                + judged.wrong.orElseThrow().sentence();
+    private static String sentence(WrongRead one) {
+        return (isFinal(one.read) ? "A final read shows " : "A read shows ") + value(one.read) + " "
+                + ReportPhrases.where(one.read) + ", and " + one.explanation.sentence();
     }
 
-    private static SequencedMap<String, Object> describe(Judged judged) {
-        var wrong = judged.wrong.orElseThrow();
-        var description = new LinkedHashMap<String, Object>();
-        description.put("process", judged.read.process());
-        description.put("operation", judged.read.index());
-        description.put("value", value(judged.read));
-        description.put("nearest", judged.acceptable.nearest(value(judged.read)));
-        description.put("anomaly", wrong.anomaly());
-        description.put("adds", wrong.adds().stream().map(Operation::index).toList());
+    private static SequencedMap<String, Object> describe(WrongRead one) {
+        var description = CounterChecker.describe(one.read);
+        description.put("nearest", one.nearest);
+        description.put("anomaly", one.explanation.anomaly());
+        description.put(
+                "adds", one.explanation.adds().stream().map(Operation::index).toList());
         return description;
     }
 
     private static boolean isFinal(Operation<CounterInput, CounterOutput> read) {
         return read.input() instanceof CounterInput.Read(boolean isFinal) && isFinal;
-    }
-
-    private static long value(Operation<CounterInput, CounterOutput> read) {
-        if (read.outcome() instanceof Outcome.Ok<CounterOutput>(CounterOutput.Value(long value))) {
-            return value;
-        }
-        throw new IllegalArgumentException("the answer of a read is its value, not " + read.outcome()
-                + ": see operation " + read.index() + " of process " + read.process());
     }
 }

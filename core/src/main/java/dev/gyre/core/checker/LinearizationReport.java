@@ -9,7 +9,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Puts the end of a {@link LinearizationSearch} into a verdict, figures and a sentence. */
-final class LinearizationReport<S, I, O> {
+record LinearizationReport<S, I, O>(
+        Model<S, I, O> model,
+        List<Operation<I, O>> certain,
+        List<Operation<I, O>> unknown,
+        LinearizationSearch<S, I, O> search) {
     /** A sentence names this many states and operations, and counts the others. */
     private static final int NAMED_MAX = 4;
 
@@ -19,42 +23,21 @@ final class LinearizationReport<S, I, O> {
     /** States can be as long as the history. */
     private static final int STATE_CHARS_MAX = 100;
 
-    private final Model<S, I, O> model;
-    private final List<Operation<I, O>> certain;
-    private final List<Operation<I, O>> unknown;
-    private final LinearizationSearch<S, I, O> search;
-
-    LinearizationReport(
-            Model<S, I, O> model,
-            List<Operation<I, O>> certain,
-            List<Operation<I, O>> unknown,
-            LinearizationSearch<S, I, O> search) {
-        this.model = model;
-        this.certain = certain;
-        this.unknown = unknown;
-        this.search = search;
-    }
-
     CheckResult result(LinearizationSearch.Ending ending, int operations, SearchBudget budget) {
         var details = counts(operations);
+        if (ending != LinearizationSearch.Ending.LINEARIZABLE) {
+            addCounterexample(details);
+        }
         return switch (ending) {
             case LINEARIZABLE ->
                 new CheckResult(
                         Validity.VALID,
                         ReportPhrases.count(certain.size(), "operation is", "operations are") + " linearizable.",
                         details);
-            case IMPOSSIBLE -> {
-                addCounterexample(details);
-                yield new CheckResult(Validity.INVALID, impossible(), details);
-            }
-            case STEPS_SPENT -> {
-                addCounterexample(details);
-                yield new CheckResult(Validity.UNKNOWN, spent(budget.steps() + " steps"), details);
-            }
-            case MEMORY_SPENT -> {
-                addCounterexample(details);
-                yield new CheckResult(Validity.UNKNOWN, spent(budget.memoryBytes() + " bytes of memory"), details);
-            }
+            case IMPOSSIBLE -> new CheckResult(Validity.INVALID, impossible(), details);
+            case STEPS_SPENT -> new CheckResult(Validity.UNKNOWN, spent(budget.steps() + " steps"), details);
+            case MEMORY_SPENT ->
+                new CheckResult(Validity.UNKNOWN, spent(budget.memoryBytes() + " bytes of memory"), details);
         };
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.core.checker;
 
+import dev.gyre.core.Outcome;
 import dev.gyre.core.history.Operation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,7 +32,7 @@ public final class PerKey {
         for (var operation : history) {
             histories
                     .computeIfAbsent(operation.input().key(), first -> new ArrayList<>())
-                    .add(withoutKey(operation));
+                    .add(restated(operation, operation.input().input(), operation.outcome()));
         }
         var worst = Validity.VALID;
         String sentence = ReportPhrases.count(histories.size(), "key", "keys") + " checked with "
@@ -62,13 +63,14 @@ public final class PerKey {
         return new CheckResult(worst, sentence, details);
     }
 
-    private static <K, I, O> Operation<I, O> withoutKey(Operation<Keyed<K, I>, O> operation) {
+    /** An operation of the same index, process and times, with another input and outcome. */
+    static <I, O> Operation<I, O> restated(Operation<?, ?> operation, I input, Outcome<O> outcome) {
         return new Operation<>(
                 operation.index(),
                 operation.process(),
-                operation.input().input(),
+                input,
                 operation.invokedNanos(),
-                operation.outcome(),
+                outcome,
                 operation.completedNanos());
     }
 }

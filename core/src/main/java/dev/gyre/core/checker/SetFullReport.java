@@ -1,7 +1,6 @@
 package dev.gyre.core.checker;
 
 import dev.gyre.core.history.Operation;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** Puts what is known of all elements into a verdict, figures and a sentence. */
 final class SetFullReport {
@@ -65,16 +65,8 @@ final class SetFullReport {
         details.put("duplicated", copies);
         details.put("duplicated-count", duplicated.size());
         putElements(details, "unexpected", unexpected);
-        details.put(
-                "stable-latencies",
-                quantiles(stable.stream()
-                        .mapToLong(SetElementHistory::stableLatencyMillis)
-                        .toArray()));
-        details.put(
-                "lost-latencies",
-                quantiles(lost.stream()
-                        .mapToLong(SetElementHistory::lostLatencyMillis)
-                        .toArray()));
+        details.put("stable-latencies", quantiles(stable, SetElementHistory::stableLatencyMillis));
+        details.put("lost-latencies", quantiles(lost, SetElementHistory::lostLatencyMillis));
         details.put(
                 "worst-stale",
                 stale.stream()
@@ -98,10 +90,11 @@ final class SetFullReport {
     }
 
     /** The values at Jepsen's quantiles: {@code sorted[min(n-1, floor(n*p))]}; nothing when there are no values. */
-    private static SequencedMap<String, Object> quantiles(long[] millis) {
+    private static SequencedMap<String, Object> quantiles(
+            List<SetElementHistory> elements, ToLongFunction<SetElementHistory> latencyMillis) {
+        long[] millis = elements.stream().mapToLong(latencyMillis).sorted().toArray();
         var result = new LinkedHashMap<String, Object>();
         if (millis.length > 0) {
-            Arrays.sort(millis);
             for (String quantile : QUANTILES) {
                 int place = (int) Math.floor(millis.length * Double.parseDouble(quantile));
                 result.put(quantile, millis[Math.min(millis.length - 1, place)]);

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -50,25 +51,19 @@ public final class WindowedTotals {
         var shown = new HashMap<Window, Long>();
         var changed = new ArrayList<String>();
         for (var operation : history) {
-            windows(operation)
-                    .ifPresent(windows -> windows.totals().forEach((start, total) -> {
-                        var before =
-                                shown.putIfAbsent(new Window(operation.input().key(), start), total);
-                        if (before != null && !before.equals(total)) {
-                            changed.add("Key " + operation.input().key() + ": the window from " + start
-                                    + " is shown with " + before + " and with " + total + ", which a read "
-                                    + ReportPhrases.where(operation) + " shows");
-                        }
-                    }));
+            if (operation.outcome() instanceof Outcome.Ok<WindowOutput>(WindowOutput.Windows(var totals))) {
+                var key = operation.input().key();
+                totals.forEach((start, total) -> {
+                    var before = shown.putIfAbsent(new Window(key, start), total);
+                    if (before != null && !before.equals(total)) {
+                        changed.add("Key " + key + ": the window from " + start
+                                + " is shown with " + before + " and with " + total + ", which a read "
+                                + ReportPhrases.where(operation) + " shows");
+                    }
+                });
+            }
         }
         return changed;
-    }
-
-    private static Optional<WindowOutput.Windows> windows(
-            Operation<Keyed<String, WindowInput>, WindowOutput> operation) {
-        return operation.outcome() instanceof Outcome.Ok<WindowOutput>(WindowOutput.Windows windows)
-                ? Optional.of(windows)
-                : Optional.empty();
     }
 
     private static List<Operation<Keyed<String, CounterInput>, CounterOutput>> byWindow(
@@ -78,47 +73,45 @@ public final class WindowedTotals {
         for (var operation : history) {
             var key = operation.input().key();
             for (long start : starts.getOrDefault(key, new TreeSet<>())) {
-                inWindow(operation, start).ifPresent(it -> result.add(it.of(key + " from " + start, operation)));
+                inWindow(operation, start).ifPresent(result::add);
             }
         }
         return result;
     }
 
-    /** An operation as one of a single window. */
-    private record InWindow(CounterInput input, Outcome<CounterOutput> outcome) {
-        Operation<Keyed<String, CounterInput>, CounterOutput> of(
-                String window, Operation<Keyed<String, WindowInput>, WindowOutput> operation) {
-            return new Operation<>(
-                    operation.index(),
-                    operation.process(),
-                    new Keyed<>(window, input),
-                    operation.invokedNanos(),
-                    outcome,
-                    operation.completedNanos());
-        }
+    /** An operation as one of a single window, unless it says nothing of that window. */
+    private static Optional<Operation<Keyed<String, CounterInput>, CounterOutput>> inWindow(
+            Operation<Keyed<String, WindowInput>, WindowOutput> operation, long start) {
+        var outcome = operation.outcome();
+        return switch (operation.input().input()) {
+            case WindowInput.Add add
+            when outcome instanceof Outcome.Ok<WindowOutput>(WindowOutput.Added(long window)) && window != start ->
+                Optional.empty();
+            case WindowInput.Add(long value) ->
+                Optional.of(ofWindow(operation, start, new CounterInput.Add(value), new CounterOutput.Added()));
+            case WindowInput.Read(boolean isFinal)
+            when outcome instanceof Outcome.Ok<WindowOutput>(WindowOutput.Windows(var totals))
+                    && covers(totals, start, isFinal) -> {
+                var total = new CounterOutput.Value(totals.getOrDefault(start, 0L));
+                yield Optional.of(ofWindow(operation, start, new CounterInput.Read(isFinal), total));
+            }
+            case WindowInput.Read read -> Optional.empty();
+        };
     }
 
-    private static Optional<InWindow> inWindow(
-            Operation<Keyed<String, WindowInput>, WindowOutput> operation, long start) {
-        return switch (operation.input().input()) {
-            case WindowInput.Add(long value) -> {
-                boolean isElsewhere =
-                        operation.outcome() instanceof Outcome.Ok<WindowOutput>(WindowOutput.Added(long window))
-                                && window != start;
-                yield isElsewhere
-                        ? Optional.empty()
-                        : Optional.of(new InWindow(
-                                new CounterInput.Add(value), operation.outcome().map(ok -> new CounterOutput.Added())));
-            }
-            case WindowInput.Read(boolean isFinal) ->
-                windows(operation)
-                        .map(WindowOutput.Windows::totals)
-                        .filter(totals -> isFinal || (!totals.isEmpty() && totals.lastKey() >= start))
-                        .filter(totals -> totals.size() < REMEMBERED || totals.firstKey() <= start)
-                        .map(totals -> new InWindow(
-                                new CounterInput.Read(isFinal),
-                                new Outcome.Ok<>(new CounterOutput.Value(totals.getOrDefault(start, 0L)))));
-        };
+    /** Whether a read tells the total of a window: the window is over, and not forgotten. */
+    private static boolean covers(SortedMap<Long, Long> totals, long start, boolean isFinal) {
+        boolean isOver = isFinal || (!totals.isEmpty() && totals.lastKey() >= start);
+        return isOver && (totals.size() < REMEMBERED || totals.firstKey() <= start);
+    }
+
+    private static Operation<Keyed<String, CounterInput>, CounterOutput> ofWindow(
+            Operation<Keyed<String, WindowInput>, WindowOutput> operation,
+            long start,
+            CounterInput input,
+            CounterOutput answer) {
+        var keyed = new Keyed<>(operation.input().key() + " from " + start, input);
+        return PerKey.restated(operation, keyed, operation.outcome().map(ok -> answer));
     }
 
     /** All windows that were told, by key. */
