@@ -3,9 +3,12 @@ package dev.gyre.examples.kv;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.host.Node;
+import dev.gyre.core.json.JsonRecords;
 import dev.gyre.net.NetClient;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,7 +16,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -43,26 +45,23 @@ public final class Kv {
     private final String nodes;
     private final Optional<Path> authorities;
 
-    private Kv(List<String> words, String nodes, Optional<Path> authorities) {
-        this.words = words;
-        this.nodes = nodes;
-        this.authorities = authorities;
+    private Kv(List<String> arguments) {
+        words = new ArrayList<>(arguments);
+        nodes = take("--at").orElse(LAPTOP.replaceAll("n\\d=", ""));
+        authorities = take("--tls-ca").map(Path::of);
     }
 
     /** Runs a command. */
     public static void main(String[] args) {
-        var words = new ArrayList<>(Arrays.asList(args));
-        if (!words.isEmpty() && words.getFirst().equals("start")) {
-            Node.run(KvMsg.class, KvNode::new, withPlaces(words.subList(1, words.size())));
-            return;
+        if (args.length > 0 && args[0].equals("start")) {
+            Node.run(KvMsg.class, KvNode::new, withPlaces(List.of(args).subList(1, args.length)));
+        } else {
+            System.exit(new Kv(List.of(args)).run());
         }
-        var nodes = take(words, "--at").orElse(LAPTOP.replaceAll("n\\d=", ""));
-        var authorities = take(words, "--tls-ca").map(Path::of);
-        System.exit(new Kv(words, nodes, authorities).run());
     }
 
     /** Takes a flag out of the words; returns its value, if it is there. */
-    private static Optional<String> take(List<String> words, String flag) {
+    private Optional<String> take(String flag) {
         int at = words.indexOf(flag);
         if (at < 0 || at + 1 == words.size()) {
             return Optional.empty();
@@ -108,8 +107,8 @@ public final class Kv {
             case "add-node/1" -> call(new Operation.AddNode(words.get(1)), Operation.class);
             case "remove-node/1" -> call(new Operation.RemoveNode(words.get(1)), Operation.class);
             case "transfer/1" -> call(new Operation.Transfer(words.get(1)), Operation.class);
-            case "backup/1" -> backUp(new BackupFile(Path.of(words.get(1))));
-            case "recover/1" -> recover(new BackupFile(Path.of(words.get(1))));
+            case "backup/1" -> backUp(Path.of(words.get(1)));
+            case "recover/1" -> recover(Path.of(words.get(1)));
             default -> {
                 System.err.println(HELP);
                 yield EXIT_MISUSE;
@@ -150,10 +149,10 @@ public final class Kv {
     }
 
     /** From the first node that can: the parts of a copy are all at one node. */
-    private int backUp(BackupFile backup) {
+    private int backUp(Path file) {
         for (var node : nodes.split(",", -1)) {
             try (var client = client(node, Copying.class)) {
-                backup.write(part -> copy(client, part));
+                download(client, file);
                 return 0;
             } catch (IOException e) {
                 return failed(e.toString());
@@ -164,25 +163,44 @@ public final class Kv {
         return failed("no node has given a copy");
     }
 
-    static Copying.CopyOk copy(NetClient<Copying> node, Copying.Copy part) {
-        return (Copying.CopyOk) node.call(part, PATIENCE).join().orThrow();
+    /** Writes all that the store has at one moment to a file, as JSON, whole or not at all. */
+    static void download(NetClient<Copying> node, Path file) throws IOException {
+        var folder = file.toAbsolutePath().getParent();
+        var unfinished = Files.createTempFile(folder, file.getFileName() + ".", ".part"); // for its owner alone
+        try (var to = Files.newOutputStream(unfinished)) {
+            var next = new Copying.Copy(0, 0);
+            Copying.CopyOk part;
+            do {
+                part = (Copying.CopyOk) node.call(next, PATIENCE).join().orThrow();
+                to.write(part.bytes());
+                next = new Copying.Copy(part.copy(), next.from() + part.bytes().length);
+            } while (next.from() < part.size());
+        } catch (IOException | RuntimeException e) {
+            Files.delete(unfinished);
+            throw e;
+        }
+        Files.move(unfinished, file, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    private int recover(BackupFile backup) {
+    private int recover(Path file) {
         try (var client = client(nodes, KvMsg.class)) {
-            var values = backup.read();
-            putAll(values, client);
-            System.out.println(values.size() + " keys");
+            System.out.println(upload(file, client) + " keys");
             return 0;
         } catch (IOException | IllegalArgumentException e) {
-            return failed(backup.file() + " cannot be read: " + e);
+            return failed(file + " cannot be read: " + e);
         } catch (CompletionException e) {
             return failed("not all keys are back, and it may be tried again: " + e.getCause());
         }
     }
 
-    /** Sets these keys, and leaves others as they are. */
-    static void putAll(SortedMap<String, String> values, NetClient<KvMsg> client) {
+    /**
+     * Sets the keys of a backup, and leaves others as they are. Returns how many they are.
+     *
+     * @throws IllegalArgumentException when the file is no backup
+     */
+    static int upload(Path file, NetClient<KvMsg> client) throws IOException {
+        var values =
+                JsonRecords.of(KvStore.class).decode(Files.readAllBytes(file)).values();
         var open = new ArrayDeque<CompletableFuture<KvMsg>>();
         values.forEach((key, value) -> {
             if (open.size() == PUTS_AT_ONCE) {
@@ -191,6 +209,7 @@ public final class Kv {
             open.add(client.ask(new KvMsg.Put(key, value), PATIENCE).thenApply(Outcome::orThrow));
         });
         open.forEach(CompletableFuture::join);
+        return values.size();
     }
 
     private static int failed(String reason) {
@@ -202,23 +221,27 @@ public final class Kv {
         var patience = Duration.ofSeconds(3); // for each: one that is down must not hide the others
         for (var node : nodes.split(",", -1)) {
             try (var client = client(node, Operation.class)) {
-                System.out.println(node + "  "
-                        + switch (client.ask(new Operation.Status(), patience).join()) {
-                            case Outcome.Ok<Operation>(Operation.StatusOk one) ->
-                                "%s %s in term %d, leader %s, members %s, %d entries behind"
-                                        .formatted(
-                                                one.node(),
-                                                one.role(),
-                                                one.term(),
-                                                one.leader().isEmpty() ? "unknown" : one.leader(),
-                                                String.join(" ", one.voters()),
-                                                one.behind());
-                            case Outcome.Ok<Operation> other -> "gives an answer to something else";
-                            case Outcome.Failed<Operation>(var error) -> error.text();
-                            case Outcome.Unknown<Operation>(var error) -> error.text();
-                        });
+                var answer = client.ask(new Operation.Status(), patience).join();
+                System.out.println(node + "  " + describe(answer));
             }
         }
         return 0;
+    }
+
+    private static String describe(Outcome<Operation> status) {
+        return switch (status) {
+            case Outcome.Ok(Operation.StatusOk(var node, var role, long term, var leader, var voters, long behind)) ->
+                "%s %s in term %d, leader %s, members %s, %d entries behind"
+                        .formatted(
+                                node,
+                                role,
+                                term,
+                                leader.isEmpty() ? "unknown" : leader,
+                                String.join(" ", voters),
+                                behind);
+            case Outcome.Ok<Operation> other -> "gives an answer to something else";
+            case Outcome.Failed(var error) -> error.text();
+            case Outcome.Unknown(var error) -> error.text();
+        };
     }
 }

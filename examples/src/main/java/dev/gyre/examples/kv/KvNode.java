@@ -18,6 +18,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** A replica of the store, and beside it parts that serve operators. */
 public final class KvNode extends ReplicatedNode<KvMsg, KvStore> {
@@ -27,7 +28,7 @@ public final class KvNode extends ReplicatedNode<KvMsg, KvStore> {
     /** A replica of a store that is empty at first. */
     public KvNode(NodeContext<KvMsg, RaftEvent<Command<KvMsg>>> node) {
         super(node, KvMsg.class, KvStore.class, new KvStore(new TreeMap<>()), options -> members(node, options));
-        node.<Operation, Void, Operating>embed(Operation.class, part -> new Operating());
+        node.<Operation, Void, Service<Operation, Void>>embed(Operation.class, part -> this::operate);
         node.<Copying, Long, BackupDownloadService>embed(
                 Copying.class, part -> new BackupDownloadService(part, this::copyOfState));
     }
@@ -36,63 +37,46 @@ public final class KvNode extends ReplicatedNode<KvMsg, KvStore> {
         return node.arguments().contains(JOIN) ? options.members(Membership.NONE) : options;
     }
 
-    private final class Operating implements Service<Operation, Void> {
-        @Override
-        public void step(Event<Operation, Void> event, Network<Operation> network) {
-            if (event instanceof Event.Received<Operation, Void>(var message)) {
-                serve(message, network);
-            }
+    private void operate(Event<Operation, Void> event, Network<Operation> network) {
+        if (!(event instanceof Event.Received(var message))) {
+            return;
         }
+        switch (message.payload()) {
+            case Operation.Status() -> network.reply(message, status());
+            case Operation.AddNode(var node) -> changeVoters(voters -> voters.add(node), message, network);
+            case Operation.RemoveNode(var node) -> changeVoters(voters -> voters.remove(node), message, network);
+            case Operation.Transfer(var node) ->
+                raft().transferLeadership(node)
+                        .whenDone(leader -> network.reply(message, new Operation.Changed(List.of(leader.orThrow()))));
+            case Operation.StatusOk answer -> {}
+            case Operation.Changed answer -> {}
+        }
+    }
 
-        private void serve(Message<Operation> message, Network<Operation> network) {
-            switch (message.payload()) {
-                case Operation.Status() -> network.reply(message, status());
-                case Operation.AddNode(var node) -> {
-                    var voters = new TreeSet<>(voters());
-                    voters.add(node);
-                    change(message, voters, network);
-                }
-                case Operation.RemoveNode(var node) -> {
-                    var voters = new TreeSet<>(voters());
-                    voters.remove(node);
-                    change(message, voters, network);
-                }
-                case Operation.Transfer(var node) ->
-                    raft().transferLeadership(node)
-                            .whenDone(
-                                    leader -> network.reply(message, new Operation.Changed(List.of(leader.orThrow()))));
-                case Operation.StatusOk answer -> {}
-                case Operation.Changed answer -> {}
-            }
+    private RaftStatus now() {
+        if (!raft().isRunning()) {
+            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "this node is still reading its log");
         }
+        return raft().status();
+    }
 
-        private RaftStatus now() {
-            if (!raft().isRunning()) {
-                throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "this node is still reading its log");
-            }
-            return raft().status();
-        }
+    private void changeVoters(Consumer<Set<String>> change, Message<Operation> message, Network<Operation> network) {
+        var voters = new TreeSet<>(now().core().membership().voters());
+        change.accept(voters);
+        raft().changeMembership(Membership.of(voters))
+                .whenDone(members -> network.reply(
+                        message, new Operation.Changed(members.orThrow().voters())));
+    }
 
-        private List<String> voters() {
-            return now().core().membership().voters();
-        }
-
-        private void change(Message<Operation> message, Set<String> voters, Network<Operation> network) {
-            raft().changeMembership(Membership.of(voters))
-                    .whenDone(members -> network.reply(
-                            message, new Operation.Changed(members.orThrow().voters())));
-        }
-
-        private Operation status() {
-            var status = now();
-            var core = status.core();
-            return new Operation.StatusOk(
-                    core.id(),
-                    core.leadership().role().toString().toLowerCase(Locale.ROOT),
-                    core.leadership().term(),
-                    core.leadership().leader().orElse(""),
-                    core.membership().voters(),
-                    core.commitIndex() - status.appliedIndex());
-        }
+    private Operation status() {
+        var status = now();
+        var core = status.core();
+        return new Operation.StatusOk(
+                core.id(),
+                core.leadership().role().toString().toLowerCase(Locale.ROOT),
+                core.leadership().term(),
+                core.leadership().leader().orElse(""),
+                core.membership().voters(),
+                core.commitIndex() - status.appliedIndex());
     }
 }

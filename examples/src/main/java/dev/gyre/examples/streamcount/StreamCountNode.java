@@ -24,9 +24,11 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
 import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.io.LogSource;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedSet;
 
 /**
  * Counts values by key with a dataflow. An add is acknowledged when it is committed to a log, so it cannot be lost. A question is an entry
@@ -36,11 +38,14 @@ import java.util.OptionalLong;
 public final class StreamCountNode implements Service<StreamCountNode.Msg, RaftEvent<Entry>> {
     private static final JsonRecords<Image> IMAGES = JsonRecords.of(Image.class);
 
+    /** Bounds the questions that wait for an answer: the oldest is dropped first. */
+    private static final int OPEN_MAX = 10_000;
+
     private final NodeContext<Msg, RaftEvent<Entry>> node;
     private final RaftService<Entry> log;
     private final LogSource<Change> source;
     private final ClusterJob job;
-    private final OpenCalls open = new OpenCalls();
+    private final SequencedSet<Request> open = new LinkedHashSet<>();
     private long clock;
 
     /** The messages of this node, in addition to {@code rescale} and {@code job_status}. */
@@ -133,8 +138,9 @@ public final class StreamCountNode implements Service<StreamCountNode.Msg, RaftE
 
     /** Sends an answer to its client. Ignored if the question is not open here: the job may answer again after a recovery, or the question may be from an earlier incarnation. */
     private void reply(String client, long msgId, Msg answer) {
-        if (open.remove(client, msgId)) {
-            node.network().reply(new Request(client, OptionalLong.of(msgId)), answer);
+        var request = new Request(client, OptionalLong.of(msgId));
+        if (open.remove(request)) {
+            node.network().reply(request, answer);
         }
     }
 
@@ -177,7 +183,10 @@ public final class StreamCountNode implements Service<StreamCountNode.Msg, RaftE
 
     private void ask(Message<Msg> message, String key, boolean isForWindows) {
         message.request().msgId().ifPresent(id -> {
-            open.add(message.src(), id);
+            open.add(message.request());
+            if (open.size() > OPEN_MAX) {
+                open.removeFirst();
+            }
             log.propose(new Asked(key, new Question(isForWindows, node.nodeId(), message.src(), id), node.nowNanos()));
         });
     }

@@ -122,19 +122,19 @@ class KvNodeTest {
 
     @Test
     void backupHasAllOfOneMomentAndIsPutBack(@TempDir Path folder) throws Exception {
-        var backup = new BackupFile(folder.resolve("all.json"));
+        var backup = folder.resolve("all.json");
         var large = "x".repeat(900_000); // so the copy has several parts
         try (var client = NetClient.to(addresses(), KvMsg.class);
                 var node = NetClient.to(nodes.getLast().address().toString(), Copying.class)) {
             for (var key : List.of("a", "b", "c")) {
                 client.ask(new KvMsg.Put(key, large + key), PATIENCE).join().orThrow();
             }
-            backup.write(part -> Kv.copy(node, part));
+            Kv.download(node, backup);
             client.ask(new KvMsg.Delete("a"), PATIENCE).join().orThrow();
             client.ask(new KvMsg.Put("b", "changed"), PATIENCE).join().orThrow();
             client.ask(new KvMsg.Put("d", "later"), PATIENCE).join().orThrow();
 
-            Kv.putAll(backup.read(), client);
+            Kv.upload(backup, client);
             for (var key : List.of("a", "b", "c")) {
                 assertThat(client.ask(new KvMsg.Get(key), PATIENCE).join())
                         .isEqualTo(new Outcome.Ok<>(new KvMsg.Value(large + key)));
