@@ -69,9 +69,8 @@ public final class NetClient<M> implements AutoCloseable {
 
     private NetClient(List<Address> nodes, PayloadTypes<M> types, Optional<SslContext> tls) {
         this.types = types;
-        var dispatcher = new Dispatching();
         this.routes = nodes.stream()
-                .map(node -> new NetClientConnection<>(node, names, loop, dispatcher, tls))
+                .map(node -> new NetClientConnection<>(node, names, loop, this, tls))
                 .toList();
     }
 
@@ -196,68 +195,61 @@ public final class NetClient<M> implements AutoCloseable {
         names.close();
     }
 
-    /** What becomes of calls at the nodes that they were sent to. */
-    private final class Dispatching implements NetClientConnection.Dispatcher<M> {
-        @Override
-        public void unsent(NetClientConnection<M> route, ClientCall<M> call, String reason) {
-            call.notDone(reason);
+    /** A call was never sent to a node, for this reason. */
+    void unsent(NetClientConnection<M> route, ClientCall<M> call, String reason) {
+        call.notDone(reason);
+        avoid(route);
+        if (preferred == 0) {
+            sendLater(call); // a round is over, and nobody was there
+        } else {
+            send(call);
+        }
+    }
+
+    /** A call was sent to a node, and the connection is no more. */
+    void lost(NetClientConnection<M> route, ClientCall<M> call, String reason) {
+        avoid(route);
+        if (call.lost(reason)) {
+            send(call);
+        }
+    }
+
+    void answered(NetClientConnection<M> route, ClientCall<M> call, JsonNode body) {
+        var outcome = outcome(body);
+        if (outcome instanceof Outcome.Failed<M>(var error) && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
+            refused(route, call, error.text());
+        } else if (outcome instanceof Outcome.Unknown<M>(var error) && call.isRepeatable()) {
+            call.lost(error.text());
+            sendLater(call);
+        } else {
+            call.answer.complete(outcome);
+        }
+    }
+
+    private void refused(NetClientConnection<M> route, ClientCall<M> call, String text) {
+        call.notDone(text);
+        var leader = LEADER.matcher(text);
+        if (!leader.matches()) {
             avoid(route);
-            if (preferred == 0) {
-                sendLater(call); // a round is over, and nobody was there
-            } else {
-                send(call);
-            }
+            sendLater(call);
+            return;
         }
-
-        @Override
-        public void lost(NetClientConnection<M> route, ClientCall<M> call, String reason) {
-            avoid(route);
-            if (call.lost(reason)) {
-                send(call);
-            }
+        prefer(leader.group(1), route);
+        if (call.mayGoOnAtOnce()) {
+            send(call);
+        } else {
+            sendLater(call); // they may name each other while the lead changes
         }
+    }
 
-        @Override
-        public void answered(NetClientConnection<M> route, ClientCall<M> call, JsonNode body) {
-            var outcome = outcome(body);
-            if (outcome instanceof Outcome.Failed<M>(var error)
-                    && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
-                refused(route, call, error.text());
-            } else if (outcome instanceof Outcome.Unknown<M>(var error) && call.isRepeatable()) {
-                call.lost(error.text());
-                sendLater(call);
-            } else {
-                call.answer.complete(outcome);
-            }
-        }
-
-        private void refused(NetClientConnection<M> route, ClientCall<M> call, String text) {
-            call.notDone(text);
-            var leader = LEADER.matcher(text);
-            if (!leader.matches()) {
-                avoid(route);
-                sendLater(call);
-                return;
-            }
-            prefer(leader.group(1), route);
-            if (call.mayGoOnAtOnce()) {
-                send(call);
-            } else {
-                sendLater(call); // they may name each other while the lead changes
-            }
-        }
-
-        private Outcome<M> outcome(JsonNode body) {
-            try {
-                var type = body.path("type").asText();
-                return type.equals(ErrorBody.TYPE)
-                        ? Outcome.of(
-                                Json.MAPPER.treeToValue(body, ErrorBody.class).toError())
-                        : new Outcome.Ok<>(types.convert(type, body));
-            } catch (MalformedPayload | JsonProcessingException e) {
-                return new Outcome.Unknown<>(
-                        new RpcError(ErrorCode.CRASH, "the reply is unreadable: " + e.getMessage()));
-            }
+    private Outcome<M> outcome(JsonNode body) {
+        try {
+            var type = body.path("type").asText();
+            return type.equals(ErrorBody.TYPE)
+                    ? Outcome.of(Json.MAPPER.treeToValue(body, ErrorBody.class).toError())
+                    : new Outcome.Ok<>(types.convert(type, body));
+        } catch (MalformedPayload | JsonProcessingException e) {
+            return new Outcome.Unknown<>(new RpcError(ErrorCode.CRASH, "the reply is unreadable: " + e.getMessage()));
         }
     }
 }

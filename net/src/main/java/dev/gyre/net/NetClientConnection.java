@@ -1,6 +1,5 @@
 package dev.gyre.net;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.codec.Json;
 import io.netty.bootstrap.Bootstrap;
@@ -33,21 +32,10 @@ final class NetClientConnection<M> {
     /** A node that does not even take a connection within this time is skipped. */
     private static final int CONNECT_MILLIS = 500;
 
-    /** Is told what becomes of calls. */
-    interface Dispatcher<M> {
-        /** It was never sent here, for this reason. */
-        void unsent(NetClientConnection<M> route, ClientCall<M> call, String reason);
-
-        /** It was sent, and the connection is no more. */
-        void lost(NetClientConnection<M> route, ClientCall<M> call, String reason);
-
-        void answered(NetClientConnection<M> route, ClientCall<M> call, JsonNode body);
-    }
-
     private final Address node;
     private final HostResolver names;
     private final EventLoop loop;
-    private final Dispatcher<M> dispatcher;
+    private final NetClient<M> client;
     private final Optional<SslContext> tls;
     private final ArrayDeque<ClientCall<M>> unsent = new ArrayDeque<>();
     private final Map<Long, ClientCall<M>> sent = new LinkedHashMap<>();
@@ -58,12 +46,12 @@ final class NetClientConnection<M> {
     private String nodeId = "";
 
     NetClientConnection(
-            Address node, HostResolver names, EventLoop loop, Dispatcher<M> dispatcher, Optional<SslContext> tls) {
+            Address node, HostResolver names, EventLoop loop, NetClient<M> client, Optional<SslContext> tls) {
         this.tls = tls;
         this.node = node;
         this.names = names;
         this.loop = loop;
-        this.dispatcher = dispatcher;
+        this.client = client;
     }
 
     /** The id of the node there, once it has said something. */
@@ -159,7 +147,7 @@ final class NetClientConnection<M> {
 
     private void unreachable(String reason) {
         isConnecting = false;
-        takeUnsent().forEach(call -> dispatcher.unsent(this, call, node + " cannot be reached: " + reason));
+        takeUnsent().forEach(call -> client.unsent(this, call, node + " cannot be reached: " + reason));
     }
 
     private void lost(Channel gone, String reason) {
@@ -167,7 +155,7 @@ final class NetClientConnection<M> {
             channel = null;
             var open = List.copyOf(sent.values());
             sent.clear();
-            open.forEach(call -> dispatcher.lost(this, call, node + " has not replied: " + reason));
+            open.forEach(call -> client.lost(this, call, node + " has not replied: " + reason));
         }
     }
 
@@ -188,7 +176,7 @@ final class NetClientConnection<M> {
             var body = message.path("body");
             var call = sent.remove(body.path("in_reply_to").asLong());
             if (call != null) {
-                dispatcher.answered(NetClientConnection.this, call, body);
+                client.answered(NetClientConnection.this, call, body);
             }
         }
 
