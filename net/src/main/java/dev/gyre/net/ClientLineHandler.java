@@ -35,16 +35,11 @@ final class ClientLineHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private long lines;
 
     /** Begins to speak with a client. */
-    static ClientLineHandler of(ConnectionManager wire, Channel channel) {
-        var link = new ClientReplyQueue(wire.own().node(), channel);
-        return new ClientLineHandler(wire, wire.admit(link), link, new ReadThrottle(channel));
-    }
-
-    private ClientLineHandler(ConnectionManager wire, long number, ClientReplyQueue link, ReadThrottle reading) {
+    ClientLineHandler(ConnectionManager wire, Channel channel) {
         this.wire = wire;
-        this.number = number;
-        this.link = link;
-        this.reading = reading;
+        this.link = new ClientReplyQueue(wire.own().node(), channel);
+        this.number = wire.admit(link);
+        this.reading = new ReadThrottle(channel);
     }
 
     @Override
@@ -59,18 +54,13 @@ final class ClientLineHandler extends SimpleChannelInboundHandler<ByteBuf> {
                 throw new MalformedLine("\"src\" begins with c, is short, and has neither # nor @");
             }
             var own = wire.own().node();
+            var request = new ClientMessage(new ClientName(message.src(), number, own).id(), message);
             if (!message.dest().equals(own)) {
                 var text = "this is " + own + ", not " + message.dest();
                 link.refuse(message.src(), message.msgId(), ErrorCode.NODE_NOT_FOUND, text);
-            } else if (!wire.receive(
-                    new ClientMessage(new ClientName(message.src(), number, own).id(), message),
-                    line.readableBytes(),
-                    reading)) {
+            } else if (!wire.receive(request, line.readableBytes(), reading)) {
                 link.refuse(
-                        message.src(),
-                        message.msgId(),
-                        ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        own + " has more to do than it can take, or ends");
+                        message.src(), message.msgId(), ErrorCode.TEMPORARILY_UNAVAILABLE, InboundSink.refusal(own));
             }
         } catch (MalformedLine e) {
             refuse(context, "line " + lines + " is no message: " + e.getMessage());

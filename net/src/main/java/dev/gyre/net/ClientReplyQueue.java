@@ -28,13 +28,7 @@ final class ClientReplyQueue extends SendQueue {
 
     @Override
     void send(ByteBuf full, int count) {
-        int size = full.readableBytes();
-        channel.writeAndFlush(full).addListener(written -> {
-            gone(size);
-            if (!written.isSuccess()) {
-                dropped(count);
-            }
-        });
+        write(channel, full, count);
     }
 
     @Override

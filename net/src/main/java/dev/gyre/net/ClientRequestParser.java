@@ -4,6 +4,7 @@ import dev.gyre.core.codec.LineDecoder;
 import dev.gyre.core.codec.LineMessage;
 import dev.gyre.core.codec.MalformedLine;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.ByteProcessor;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
@@ -12,7 +13,7 @@ import java.util.regex.Pattern;
  * around the body. For one thread.
  */
 final class ClientRequestParser {
-    private static final byte[] BLANKS = " \t\r".getBytes(StandardCharsets.US_ASCII);
+    private static final ByteProcessor BLANK = b -> b == ' ' || b == '\t' || b == '\r';
 
     /** Where an error is in the line as it was filled in, which is not what the client has written. */
     private static final Pattern COLUMN = Pattern.compile(" \\(at column \\d+\\)$");
@@ -32,7 +33,7 @@ final class ClientRequestParser {
 
     /** Whether there is anything in a line. */
     static boolean isBlank(ByteBuf line) {
-        return line.forEachByte(b -> b == BLANKS[0] || b == BLANKS[1] || b == BLANKS[2]) < 0;
+        return line.forEachByte(BLANK) < 0;
     }
 
     /**
@@ -41,7 +42,7 @@ final class ClientRequestParser {
      * @throws MalformedLine when it is neither a message nor the body of one
      */
     LineMessage read(ByteBuf line, long number) throws MalformedLine {
-        int first = line.forEachByte(b -> b == BLANKS[0] || b == BLANKS[1] || b == BLANKS[2]);
+        int first = line.forEachByte(BLANK);
         if (line.getByte(first) != '{') {
             throw new MalformedLine("a message is a JSON object");
         }
@@ -52,8 +53,7 @@ final class ClientRequestParser {
             try {
                 return decode(startOfBody, line, first, "}", number);
             } catch (MalformedLine noBody) {
-                throw new MalformedLine(
-                        COLUMN.matcher(String.valueOf(noMessage.getMessage())).replaceFirst(""));
+                throw withoutColumn(noMessage);
             }
         }
     }
@@ -64,16 +64,19 @@ final class ClientRequestParser {
      * @throws MalformedLine when it is none
      */
     LineMessage readBody(ByteBuf body, long number) throws MalformedLine {
-        int first = body.forEachByte(b -> b == BLANKS[0] || b == BLANKS[1] || b == BLANKS[2] || b == '\n');
+        int first = body.forEachByte(b -> BLANK.process(b) || b == '\n');
         if (first < 0 || body.getByte(first) != '{') {
             throw new MalformedLine("the body of a message is a JSON object, such as {\"type\":\"read\",\"key\":1}");
         }
         try {
             return decode(startOfRequest, body, first + 1, "}", number);
         } catch (MalformedLine e) {
-            throw new MalformedLine(
-                    COLUMN.matcher(String.valueOf(e.getMessage())).replaceFirst(""));
+            throw withoutColumn(e);
         }
+    }
+
+    private static MalformedLine withoutColumn(MalformedLine e) {
+        return new MalformedLine(COLUMN.matcher(String.valueOf(e.getMessage())).replaceFirst(""));
     }
 
     private LineMessage decode(byte[] before, ByteBuf line, int from, String after, long number) throws MalformedLine {

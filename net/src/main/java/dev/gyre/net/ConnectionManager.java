@@ -15,7 +15,6 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -92,10 +91,9 @@ final class ConnectionManager implements AutoCloseable {
      * Takes the port; {@link #begin} opens it, and connects to the peers.
      *
      * @param node the thread that will serve the connections of peers, and call {@link #begin} and {@link #close}
-     * @throws IOException when the port cannot be had
+     * @throws IllegalStateException when the port cannot be had
      */
-    ConnectionManager(NetSettings settings, InboundSink intake, HttpRequestHandler.Operations operations, Thread node)
-            throws IOException {
+    ConnectionManager(NetSettings settings, InboundSink intake, HttpRequestHandler.Operations operations, Thread node) {
         this.settings = settings;
         this.intake = intake;
         this.guard =
@@ -109,9 +107,7 @@ final class ConnectionManager implements AutoCloseable {
                 random.nextLong(),
                 address().port());
         this.calls = new OutboundPeerHandler.Setting(own, new HostResolver(), certificates);
-        this.httpDoor = settings.http().isPresent()
-                ? Optional.of(open(settings.http().get(), channel -> openHttp(channel, operations)))
-                : Optional.empty();
+        this.httpDoor = settings.http().map(at -> open(at, channel -> openHttp(channel, operations)));
         this.peerLoop = new PeerEventLoop(node);
     }
 
@@ -128,7 +124,7 @@ final class ConnectionManager implements AutoCloseable {
                 .addLast(new HttpRequestHandler(this, operations, guard));
     }
 
-    private Channel open(Address at, Consumer<Channel> handlers) throws IOException {
+    private Channel open(Address at, Consumer<Channel> handlers) {
         var opening = new ServerBootstrap()
                 .group(threads)
                 .channel(NioServerSocketChannel.class)
@@ -148,7 +144,7 @@ final class ConnectionManager implements AutoCloseable {
                 .awaitUninterruptibly();
         if (!opening.isSuccess()) {
             var unused = threads.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS);
-            throw new IOException(
+            throw new IllegalStateException(
                     at + " cannot be listened at: " + opening.cause().getMessage(), opening.cause());
         }
         return opening.channel();
@@ -160,7 +156,7 @@ final class ConnectionManager implements AutoCloseable {
         httpDoor.ifPresent(channel -> channel.config().setAutoRead(true));
         settings.peers().forEach((peer, address) -> {
             if (!peer.equals(settings.nodeId())) {
-                link(peer, Optional.of(address)).start();
+                link(peer, Optional.of(address)).connect();
             }
         });
     }
@@ -261,10 +257,7 @@ final class ConnectionManager implements AutoCloseable {
     }
 
     NetStatus status() {
-        var links = new TreeMap<>(peers)
-                .entrySet().stream()
-                        .map(peer -> peer.getValue().status(peer.getKey()))
-                        .toList();
+        var links = new TreeMap<>(peers).values().stream().map(PeerLink::status).toList();
         return new NetStatus(settings.nodeId(), address(), links, clients.size(), refused.get());
     }
 

@@ -12,11 +12,8 @@ import java.util.concurrent.Executors;
  * {@code networkaddress.cache.ttl} has another value. For any thread.
  */
 final class HostResolver implements AutoCloseable {
-    private final ExecutorService threads = Executors.newCachedThreadPool(body -> {
-        var thread = new Thread(body, "gyre-names");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ExecutorService threads = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("gyre-names").daemon().factory());
 
     /**
      * Looks a name up.

@@ -4,18 +4,18 @@ import dev.gyre.core.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** The way back to whoever has made one request over HTTP. The first answer is the answer; it comes as a line, as to other clients. */
 final class HttpReplyAdapter extends SendQueue {
     private static final String BODY = "\"body\":";
-    private static final String ERROR = "{\"type\":\"error\",";
-    private static final String CODE = "\"code\":";
+    private static final Pattern ERROR = Pattern.compile("\\{\"type\":\"error\",.*?\"code\":(\\d+)", Pattern.DOTALL);
 
-    private final BiConsumer<Integer, String> reply;
+    private final Consumer<HttpReply> reply;
 
-    /** @param reply is told the status and the body, maybe more than once; on the node's thread */
-    HttpReplyAdapter(BiConsumer<Integer, String> reply) {
+    /** @param reply is told the answer, maybe more than once; on the node's thread */
+    HttpReplyAdapter(Consumer<HttpReply> reply) {
         super(ClientReplyQueue.MAX_WAITING_BYTES);
         this.reply = reply;
     }
@@ -29,19 +29,9 @@ final class HttpReplyAdapter extends SendQueue {
         // {"src":"n0","dest":"c","body":{…}} and the end of the line: names of nodes and clients need no escapes.
         var line = lines.substring(0, lines.indexOf('\n'));
         var body = line.substring(line.indexOf(BODY) + BODY.length(), line.length() - 1);
-        reply.accept(status(body), body);
-    }
-
-    private static int status(String body) {
-        if (!body.startsWith(ERROR)) {
-            return 200;
-        }
-        int from = body.indexOf(CODE) + CODE.length();
-        int to = from;
-        while (to < body.length() && Character.isDigit(body.charAt(to))) {
-            to++;
-        }
-        return status(new ErrorCode(Integer.parseInt(body, from, to, 10)));
+        var error = ERROR.matcher(body);
+        int status = error.lookingAt() ? status(new ErrorCode(Integer.parseInt(error.group(1)))) : 200;
+        reply.accept(HttpReply.json(status, body));
     }
 
     /** What an error is in HTTP. */

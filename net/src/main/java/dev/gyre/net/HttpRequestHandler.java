@@ -1,8 +1,6 @@
 package dev.gyre.net;
 
 import dev.gyre.core.ErrorCode;
-import dev.gyre.core.codec.ErrorBody;
-import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.MalformedLine;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,8 +16,9 @@ import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.Objects;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +35,11 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     /** The page of a node may use what comes from the node, and be shown in no other page. */
     private static final String POLICY = "default-src 'self'; img-src data:; frame-ancestors 'none'";
 
-    private static final String JSON = "application/json";
+    /** The files of the page that shows operators how the nodes stand, by path. The page asks its node each second: {@code /status}, and the service for its replicas if it has any. */
+    private static final Map<String, HttpReply> PAGE = Map.of(
+            "/", HttpReply.file("page.html", "text/html"),
+            "/page.css", HttpReply.file("page.css", "text/css"),
+            "/page.js", HttpReply.file("page.js", "text/javascript"));
 
     /** What a node tells operators. */
     interface Operations {
@@ -84,58 +87,50 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         turn++;
         context.channel().config().setAutoRead(false);
         if (request.decoderResult().isFailure()) {
-            reply(context, turn, 400, JSON, error(ErrorCode.MALFORMED_REQUEST, "that is no request of HTTP"));
+            reply(context, turn, HttpReply.error(400, ErrorCode.MALFORMED_REQUEST, "that is no request of HTTP"));
             return;
         }
         var refusal = guard.refusal(request.headers());
         var path = request.uri().split("\\?", 2)[0];
         if (refusal.isPresent()) {
-            reply(context, turn, 403, JSON, error(ErrorCode.MALFORMED_REQUEST, refusal.get()));
+            reply(context, turn, HttpReply.error(403, ErrorCode.MALFORMED_REQUEST, refusal.get()));
         } else if (request.method().equals(HttpMethod.POST) && path.equals("/")) {
             ask(context, request);
         } else if (request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD)) {
-            switch (path) {
-                case "/", "/page.css", "/page.js" -> {
-                    var file = Objects.requireNonNull(StatusPageFile.ALL.get(path));
-                    reply(context, turn, 200, file.type(), file.text());
-                }
-                case "/health/live" -> reply(context, turn, 200, JSON, "{\"status\":\"up\"}");
-                case "/health/ready" -> {
-                    boolean isReady = operations.isReady();
-                    reply(
-                            context,
-                            turn,
-                            isReady ? 200 : 503,
-                            JSON,
-                            "{\"status\":\"" + (isReady ? "up" : "down") + "\"}");
-                }
-                case "/status" -> reply(context, turn, 200, JSON, operations.status());
-                case "/metrics" ->
-                    reply(context, turn, 200, "text/plain; version=0.0.4; charset=utf-8", operations.metrics());
-                default -> reply(context, turn, 404, JSON, error(ErrorCode.NOT_SUPPORTED, notHere(path)));
-            }
+            reply(context, turn, get(path));
         } else {
-            reply(context, turn, 405, JSON, error(ErrorCode.NOT_SUPPORTED, notHere(path)));
+            reply(context, turn, notHere(405, path));
         }
     }
 
-    private static String notHere(String path) {
-        return "there is nothing at " + path + ": POST the body of a message to /, or GET /, /health/live,"
+    private HttpReply get(String path) {
+        return switch (path) {
+            case "/health/live" -> health(true);
+            case "/health/ready" -> health(operations.isReady());
+            case "/status" -> HttpReply.json(200, operations.status());
+            case "/metrics" -> new HttpReply(200, "text/plain; version=0.0.4; charset=utf-8", operations.metrics());
+            default -> PAGE.getOrDefault(path, notHere(404, path));
+        };
+    }
+
+    private static HttpReply health(boolean isUp) {
+        return isUp ? HttpReply.json(200, "{\"status\":\"up\"}") : HttpReply.json(503, "{\"status\":\"down\"}");
+    }
+
+    private static HttpReply notHere(int status, String path) {
+        var text = "there is nothing at " + path + ": POST the body of a message to /, or GET /, /health/live,"
                 + " /health/ready, /status or /metrics";
+        return HttpReply.error(status, ErrorCode.NOT_SUPPORTED, text);
     }
 
     private void ask(ChannelHandlerContext context, FullHttpRequest request) {
         long number = turn;
         var own = wire.own().node();
-        var link = new HttpReplyAdapter(
-                (status, body) -> context.executor().execute(() -> reply(context, number, status, JSON, body)));
-        long client = wire.admit(link);
-        var late = context.executor()
-                .schedule(
-                        () -> reply(
-                                context, number, 504, JSON, error(ErrorCode.TIMEOUT, own + " did not reply in time")),
-                        PATIENCE_SECONDS,
-                        TimeUnit.SECONDS);
+        Consumer<HttpReply> answer = reply -> reply(context, number, reply);
+        long client =
+                wire.admit(new HttpReplyAdapter(reply -> context.executor().execute(() -> answer.accept(reply))));
+        Runnable giveUp = () -> answer.accept(HttpReply.error(504, ErrorCode.TIMEOUT, own + " did not reply in time"));
+        var late = context.executor().schedule(giveUp, PATIENCE_SECONDS, TimeUnit.SECONDS);
         afterAnswer = () -> {
             late.cancel(false);
             wire.clientLeft(client);
@@ -145,29 +140,15 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             var id = new ClientName(ClientName.DEFAULT, client, own).id();
             int size = request.content().readableBytes();
             if (!wire.receive(new ClientMessage(id, message), size, new ReadThrottle(null))) {
-                reply(
-                        context,
-                        number,
-                        503,
-                        JSON,
-                        error(ErrorCode.TEMPORARILY_UNAVAILABLE, own + " has more to do than it can take, or ends"));
+                answer.accept(HttpReply.error(503, ErrorCode.TEMPORARILY_UNAVAILABLE, InboundSink.refusal(own)));
             }
         } catch (MalformedLine e) {
-            reply(context, number, 400, JSON, error(ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage())));
+            answer.accept(HttpReply.error(400, ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage())));
         }
     }
 
-    private static String error(ErrorCode code, String text) {
-        return Json.MAPPER
-                .createObjectNode()
-                .put("type", ErrorBody.TYPE)
-                .put("code", code.value())
-                .put("text", text)
-                .toString();
-    }
-
     /** Answers a request, if nothing has yet, and goes on to the next. */
-    private void reply(ChannelHandlerContext context, long number, int status, String type, String body) {
+    private void reply(ChannelHandlerContext context, long number, HttpReply reply) {
         var request = served;
         if (request == null || number != turn) {
             return;
@@ -175,10 +156,12 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
         served = null;
         afterAnswer.run();
         afterAnswer = () -> {};
+        var body = reply.body();
         var bytes = Unpooled.copiedBuffer(body.endsWith("\n") ? body : body + "\n", StandardCharsets.UTF_8);
-        var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), bytes);
+        var response =
+                new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(reply.status()), bytes);
         response.headers()
-                .set(HttpHeaderNames.CONTENT_TYPE, type)
+                .set(HttpHeaderNames.CONTENT_TYPE, reply.type())
                 .set(HttpHeaderNames.CONTENT_LENGTH, bytes.readableBytes())
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
                 .set("X-Content-Type-Options", "nosniff")

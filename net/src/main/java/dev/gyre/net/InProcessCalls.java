@@ -46,8 +46,7 @@ final class InProcessCalls<M> {
         waiting.put(number, answer);
         var message = new OwnMessage(nodeId, type, OptionalLong.of(number), payload);
         if (waiting.size() > MAX_CALLS || !intake.offer(new InboundMessage(message, 0, unbounded))) {
-            answer.complete(Outcome.of(new RpcError(
-                    ErrorCode.TEMPORARILY_UNAVAILABLE, nodeId + " has more to do than it can take, or ends")));
+            answer.complete(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, InboundSink.refusal(nodeId))));
         }
         var late = new RpcError(ErrorCode.TIMEOUT, nodeId + " did not reply within " + timeout.toMillis() + " ms");
         return answer.completeOnTimeout(new Outcome.Unknown<>(late), timeout.toNanos(), TimeUnit.NANOSECONDS)

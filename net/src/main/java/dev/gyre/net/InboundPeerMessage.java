@@ -9,15 +9,19 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A message that came in a frame. Made by the thread that reads, which also parses its payload if it can; changed by nobody after. */
-final class InboundPeerMessage implements IncomingMessage {
+/**
+ * A message that came in a frame. Made by the thread that reads, which also parses its payload if it can.
+ *
+ * @param parsed the payload, if it was parsed and fits
+ * @param misfit why it does not, if it was parsed
+ */
+record InboundPeerMessage(
+        String src,
+        String dest,
+        Frame frame,
+        @Nullable Object parsed,
+        @Nullable MalformedPayload misfit) implements IncomingMessage {
     private static final ByteBuffer PARSED = ByteBuffer.allocate(0);
-
-    private final String src;
-    private final String dest;
-    private Frame frame;
-    private @Nullable Object parsed;
-    private @Nullable MalformedPayload misfit;
 
     /**
      * Parses the payload, or copies its bytes if it is a reply or of no known protocol. The frame's memory may be used again afterwards.
@@ -25,25 +29,22 @@ final class InboundPeerMessage implements IncomingMessage {
      * @param src the node whose connection it came on: whatever a frame says, it speaks for no other
      * @param routes tells the protocol of a type, which is the one that the node will ask for
      */
-    InboundPeerMessage(String src, String dest, Frame frame, Function<String, @Nullable PayloadTypes<?>> routes) {
-        this.src = src;
-        this.dest = dest;
-        this.frame = frame;
+    static InboundPeerMessage of(
+            String src, String dest, Frame frame, Function<String, @Nullable PayloadTypes<?>> routes) {
         var types = frame.inReplyTo().isPresent() ? null : routes.apply(frame.type());
         if (types == null) {
-            var copy = ByteBuffer.allocate(frame.payload().remaining());
-            this.frame = frame.with(copy.put(frame.payload().duplicate()).flip());
-            return;
+            var copy = ByteBuffer.allocate(frame.payload().remaining())
+                    .put(frame.payload().duplicate());
+            return new InboundPeerMessage(src, dest, frame.with(copy.flip()), null, null);
         }
         try {
-            parsed = read(types);
+            return new InboundPeerMessage(src, dest, frame.with(PARSED), read(frame, types), null);
         } catch (MalformedPayload e) {
-            misfit = e;
+            return new InboundPeerMessage(src, dest, frame.with(PARSED), null, e);
         }
-        this.frame = frame.with(PARSED);
     }
 
-    private <M> M read(PayloadTypes<M> types) throws MalformedPayload {
+    private static <M> M read(Frame frame, PayloadTypes<M> types) throws MalformedPayload {
         var type = types.named(frame.type());
         if (type == null) {
             throw new MalformedPayload(
@@ -57,22 +58,12 @@ final class InboundPeerMessage implements IncomingMessage {
         if (misfit != null) {
             throw misfit;
         }
-        return parsed != null ? types.protocol().cast(parsed) : read(types);
+        return parsed != null ? types.protocol().cast(parsed) : read(frame, types);
     }
 
     @Override
     public ErrorBody error() throws MalformedPayload {
-        return read(ErrorBody.TYPES);
-    }
-
-    @Override
-    public String src() {
-        return src;
-    }
-
-    @Override
-    public String dest() {
-        return dest;
+        return read(frame, ErrorBody.TYPES);
     }
 
     @Override

@@ -8,6 +8,11 @@ interface InboundSink {
     /** Adds a message; says whether there was room for it, and the node takes any more. */
     boolean offer(InboundMessage arrival);
 
+    /** What a client is told whose request {@link #offer} has not taken. */
+    static String refusal(String node) {
+        return node + " has more to do than it can take, or ends";
+    }
+
     /** Takes nothing more from now on. */
     void close();
 

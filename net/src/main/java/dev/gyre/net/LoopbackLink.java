@@ -19,7 +19,7 @@ final class LoopbackLink extends SendQueue {
         int size = full.readableBytes();
         try {
             new FrameDecoder().read(full, (frame, length) -> {
-                var message = new InboundPeerMessage(nodeId, nodeId, frame, intake::protocolOf);
+                var message = InboundPeerMessage.of(nodeId, nodeId, frame, intake::protocolOf);
                 if (!intake.offer(new InboundMessage(message, 0, unbounded))) {
                     dropped(1);
                 }

@@ -16,7 +16,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.util.concurrent.FastThreadLocalThread;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +67,7 @@ public final class NetNode<M, S> implements AutoCloseable {
     private final CompletableFuture<EventSender<S>> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    private NetNode(NetSettings settings, PayloadTypes<M> types, ServiceFactory<M, S> factory) throws IOException {
+    private NetNode(NetSettings settings, PayloadTypes<M> types, ServiceFactory<M, S> factory) {
         this.settings = settings;
         this.types = types;
         this.factory = factory;
@@ -91,13 +90,7 @@ public final class NetNode<M, S> implements AutoCloseable {
      */
     public static <M, S> NetNode<M, S> start(NetSettings settings, Class<M> payloads, ServiceFactory<M, S> factory) {
         settings.requireSafe();
-        var types = PayloadTypes.of(payloads).requireWire();
-        NetNode<M, S> node;
-        try {
-            node = new NetNode<>(settings, types, factory);
-        } catch (IOException e) {
-            throw new IllegalStateException(e.getMessage(), e);
-        }
+        var node = new NetNode<>(settings, PayloadTypes.of(payloads).requireWire(), factory);
         node.thread.start();
         try {
             node.ready.join();

@@ -118,17 +118,8 @@ public record NetSettings(
 
     /** With requests over HTTP at this address, as {@code host:port}. */
     public NetSettings httpAt(String address) {
-        return new NetSettings(
-                nodeId,
-                cluster,
-                listen,
-                peers,
-                folder,
-                arguments,
-                Optional.of(Address.parse(address)),
-                tls,
-                isInsecure,
-                stopTimeout);
+        var at = Optional.of(Address.parse(address));
+        return new NetSettings(nodeId, cluster, listen, peers, folder, arguments, at, tls, isInsecure, stopTimeout);
     }
 
     /** With connections that are encrypted, between nodes that prove who they are. */

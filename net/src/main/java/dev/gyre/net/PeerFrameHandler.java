@@ -31,7 +31,7 @@ final class PeerFrameHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private void take(Frame frame, int size) {
         // One that does not fit is counted, and lost: who waits for an answer asks again.
         var unused = wire.receive(
-                new InboundPeerMessage(peer, wire.own().node(), frame, wire.intake()::protocolOf), size, reading);
+                InboundPeerMessage.of(peer, wire.own().node(), frame, wire.intake()::protocolOf), size, reading);
     }
 
     @Override

@@ -84,11 +84,6 @@ final class PeerLink extends SendQueue {
         this.backoff = backoff;
     }
 
-    /** Begins to connect, and goes on until {@link #end}. */
-    void start() {
-        connect();
-    }
-
     /** Keeps what is sent to a peer without an address until it calls, for a few seconds. To be called before any other method. */
     void awaitCall() {
         state = State.AWAITED;
@@ -115,8 +110,8 @@ final class PeerLink extends SendQueue {
         return state == State.UP;
     }
 
-    NetStatus.Peer status(String id) {
-        return new NetStatus.Peer(id, place, state == State.UP, waitingBytes(), droppedMessages());
+    NetStatus.Peer status() {
+        return new NetStatus.Peer(peer, place, isUp(), waitingBytes(), droppedMessages());
     }
 
     /** The peer has called from there: now it can be reached, maybe at another place than before. */
@@ -146,16 +141,6 @@ final class PeerLink extends SendQueue {
         }
     }
 
-    private void write(Channel open, ByteBuf full, int count) {
-        int size = full.readableBytes();
-        open.writeAndFlush(full).addListener(written -> {
-            gone(size);
-            if (!written.isSuccess()) {
-                dropped(count);
-            }
-        });
-    }
-
     private void lose(ByteBuf full, int count) {
         gone(full.readableBytes());
         dropped(count);
@@ -167,7 +152,8 @@ final class PeerLink extends SendQueue {
         held.clear();
     }
 
-    private void connect() {
+    /** Begins to connect, and goes on until {@link #end}. */
+    void connect() {
         var address = addresses.next();
         if (state != State.DOWN || address.isEmpty()) {
             return;

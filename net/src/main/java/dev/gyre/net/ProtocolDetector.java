@@ -71,7 +71,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         context.pipeline()
                 .addLast(new LineBasedFrameDecoder(ClientLineHandler.MAX_BYTES, true, true))
                 .addLast(ClientLineHandler.idleness())
-                .addLast(ClientLineHandler.of(wire, context.channel()));
+                .addLast(new ClientLineHandler(wire, context.channel()));
         context.pipeline().remove(this); // hands on what it has read
     }
 

@@ -80,6 +80,17 @@ abstract class SendQueue {
     /** Takes a batch over; {@link #gone} is to be called when it needs no memory any more. */
     abstract void send(ByteBuf full, int count);
 
+    /** Gives a batch to a socket; its messages count as dropped if they do not leave. */
+    final void write(Channel channel, ByteBuf full, int count) {
+        int size = full.readableBytes();
+        channel.writeAndFlush(full).addListener(written -> {
+            gone(size);
+            if (!written.isSuccess()) {
+                dropped(count);
+            }
+        });
+    }
+
     /** Returns a protocol version that the receiver is known to read. */
     int protocol() {
         return Hello.OLDEST;

@@ -5,47 +5,38 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The numbers that a node's service tells operators, as meters in any registry: each appears there when it is told for the first time. For any thread. */
 final class ServiceGauges implements MeterBinder {
     private final String node;
     private final List<MeterRegistry> registries = new ArrayList<>();
-    private final TreeMap<String, TreeMap<String, Told>> byName = new TreeMap<>();
+    /** Registries read it without the lock. */
+    private final Map<Id, Double> values = new ConcurrentHashMap<>();
 
-    private static final class Told {
-        private final String name;
-        private final String which;
-        private volatile double value;
-
-        Told(String name, String which) {
-            this.name = name;
-            this.which = which;
-        }
-    }
+    private record Id(String name, String which) {}
 
     ServiceGauges(String node) {
         this.node = node;
     }
 
     synchronized void set(String name, String which, double value) {
-        var told = byName.computeIfAbsent(name, absent -> new TreeMap<>()).computeIfAbsent(which, absent -> {
-            var first = new Told(name, which);
-            registries.forEach(registry -> register(first, registry));
-            return first;
-        });
-        told.value = value;
+        var id = new Id(name, which);
+        if (values.put(id, value) == null) {
+            registries.forEach(registry -> register(id, registry));
+        }
     }
 
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
         registries.add(registry);
-        byName.values().forEach(all -> all.values().forEach(told -> register(told, registry)));
+        values.keySet().forEach(id -> register(id, registry));
     }
 
-    private void register(Told told, MeterRegistry registry) {
-        Gauge.builder("gyre." + told.name.replace('_', '.'), told, one -> one.value)
-                .tags("node", node, "of", told.which)
+    private void register(Id id, MeterRegistry registry) {
+        Gauge.builder("gyre." + id.name.replace('_', '.'), values, all -> all.getOrDefault(id, 0.0))
+                .tags("node", node, "of", id.which)
                 .register(registry);
     }
 }

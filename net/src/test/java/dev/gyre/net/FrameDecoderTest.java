@@ -29,7 +29,7 @@ class FrameDecoderTest {
     private void read(int bytes) throws Frame.Malformed {
         decoder.read(
                 wire.readSlice(Math.min(bytes, wire.readableBytes())),
-                (frame, length) -> messages.add(new InboundPeerMessage("n0", "n1", frame, type -> TYPES)));
+                (frame, length) -> messages.add(InboundPeerMessage.of("n0", "n1", frame, type -> TYPES)));
     }
 
     @Test

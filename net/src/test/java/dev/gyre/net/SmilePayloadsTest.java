@@ -108,7 +108,7 @@ class SmilePayloadsTest {
         assertThat(wire.isReadable()).isFalse();
         assertThat(frame).isNotNull();
         assertThat(frame.msgId()).hasValue(7);
-        return new InboundPeerMessage("n0", "n1", frame, type -> TYPES).payload(TYPES);
+        return InboundPeerMessage.of("n0", "n1", frame, type -> TYPES).payload(TYPES);
     }
 
     @Test
@@ -186,7 +186,8 @@ class SmilePayloadsTest {
         var frame =
                 new Frame(OptionalLong.empty(), OptionalLong.empty(), "many", ByteBuffer.wrap(new byte[] {1, 2, 3}));
 
-        assertThatThrownBy(() -> new InboundPeerMessage("n0", "n1", frame, type -> TYPES).payload(TYPES))
+        assertThatThrownBy(() ->
+                        InboundPeerMessage.of("n0", "n1", frame, type -> TYPES).payload(TYPES))
                 .isInstanceOf(MalformedPayload.class);
     }
 
@@ -207,7 +208,8 @@ class SmilePayloadsTest {
             try {
                 var frame = Frame.read(ByteBuffer.wrap(damaged));
                 if (frame != null) {
-                    var unused = new InboundPeerMessage("n0", "n1", frame, type -> TYPES).payload(TYPES);
+                    var unused = InboundPeerMessage.of("n0", "n1", frame, type -> TYPES)
+                            .payload(TYPES);
                     read++;
                 }
             } catch (Frame.Malformed | MalformedPayload e) {
