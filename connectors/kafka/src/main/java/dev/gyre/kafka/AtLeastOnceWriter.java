@@ -3,7 +3,6 @@ package dev.gyre.kafka;
 import dev.gyre.stream.api.Sink;
 import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -48,8 +47,7 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
     @Override
     public void flush() {
         if (packed.count() > 0) {
-            long records = packed.count();
-            send(new SnapshotRecordBatch("", 1, topic, records, packed.take()));
+            send(packed.take("", 1, topic));
         }
     }
 
@@ -98,7 +96,7 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
 
     @Override
     public void commit(Object preparedElsewhere) {
-        List.copyOf(SnapshotRecordBatch.ofState(preparedElsewhere)).forEach(this::send);
+        SnapshotRecordBatch.ofState(preparedElsewhere).forEach(this::send);
         committed = number;
     }
 

@@ -41,6 +41,10 @@ record ClientProperties(TreeMap<String, Object> properties) {
         return String.valueOf(properties.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
     }
 
+    boolean hasGroup() {
+        return properties.containsKey(ConsumerConfig.GROUP_ID_CONFIG);
+    }
+
     /** For a consumer of partitions that it is told: where it goes on is never up to the brokers. */
     Map<String, Object> consumer() {
         var all = new LinkedHashMap<String, Object>();
@@ -73,11 +77,8 @@ record ClientProperties(TreeMap<String, Object> properties) {
         var all = new LinkedHashMap<String, Object>();
         all.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, ANSWER_MILLIS);
         all.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, ANSWER_MILLIS);
-        properties.forEach((name, value) -> {
-            if (AdminClientConfig.configNames().contains(name)) {
-                all.put(name, value);
-            }
-        });
+        all.putAll(properties);
+        all.keySet().retainAll(AdminClientConfig.configNames());
         return all;
     }
 }

@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -65,30 +66,25 @@ final class CommittedBatchLedger implements AutoCloseable {
 
     /** A new one. Its mark is there before the first batch, so that one which is missing later has been deleted. */
     static CommittedBatchLedger begin(String name, ClientProperties brokers, String topic) {
-        return open(new CommittedBatchLedger(name, brokers, topic), true);
+        return new CommittedBatchLedger(name, brokers, topic).open(ledger -> ledger.remark(0));
     }
 
     /** One that another writer has begun. */
     static CommittedBatchLedger resume(String name, ClientProperties brokers, String topic) {
-        return open(new CommittedBatchLedger(name, brokers, topic), false);
+        return new CommittedBatchLedger(name, brokers, topic).open(CommittedBatchLedger::findMark);
     }
 
-    private static CommittedBatchLedger open(CommittedBatchLedger ledger, boolean isNew) {
+    private CommittedBatchLedger open(Consumer<CommittedBatchLedger> setMark) {
         try {
-            ledger.checkTopic();
-            ledger.producer.initTransactions();
-            if (isNew) {
-                ledger.remark(0);
-            } else {
-                ledger.findMark();
-            }
-            return ledger;
+            checkTopic();
+            producer.initTransactions();
+            setMark.accept(this);
+            return this;
         } catch (RuntimeException e) {
-            ledger.close();
+            close();
             throw e instanceof InterruptException
                     ? e
-                    : FailureClassifier.of(
-                            "topic \"" + ledger.place.topic() + "\" cannot be written", ledger.brokers, e);
+                    : FailureClassifier.of("topic \"" + place.topic() + "\" cannot be written", brokers, e);
         }
     }
 
@@ -134,9 +130,7 @@ final class CommittedBatchLedger implements AutoCloseable {
         var refused = new ArrayBlockingQueue<Refused>(1); // the first: others follow from it
         try {
             producer.beginTransaction();
-            for (var piece : batch.pieces()) {
-                PackedRecords.read(piece, record -> send(record, refused));
-            }
+            batch.forEachRecord(record -> send(record, refused));
             sendMark(batch.number());
             producer.commitTransaction();
             mark = OptionalLong.of(batch.number());

@@ -54,9 +54,7 @@ final class ConsumerThread {
     }
 
     void start() {
-        var thread = new Thread(this::run, "gyre-kafka-consumer");
-        thread.setDaemon(true);
-        thread.start();
+        Thread.ofPlatform().name("gyre-kafka-consumer").daemon().start(this::run);
     }
 
     /** Reads another partition. Whether it does: not when it has ended. */
@@ -146,7 +144,7 @@ final class ConsumerThread {
         return true;
     }
 
-    private Map<TopicPartition, OffsetAndMetadata> takeOffsets() {
+    private synchronized Map<TopicPartition, OffsetAndMetadata> takeOffsets() {
         var offsets = Map.copyOf(toCommit);
         toCommit.clear();
         return offsets;
@@ -156,7 +154,7 @@ final class ConsumerThread {
         to.assign(now.stream().map(FetchQueue::partition).toList());
         for (var feed : now) {
             if (!assigned.contains(feed)) {
-                long offset = feed.from() >= 0 ? feed.from() : starts.find(to, feed.partition(), feed.from());
+                long offset = feed.begin() >= 0 ? feed.begin() : starts.find(to, feed.partition(), feed.begin());
                 to.seek(feed.partition(), offset);
                 feed.begins(offset);
             }
@@ -202,10 +200,7 @@ final class ConsumerThread {
     }
 
     private void end(Consumer<byte[], byte[]> from) {
-        Map<TopicPartition, OffsetAndMetadata> last;
-        synchronized (this) {
-            last = takeOffsets();
-        }
+        var last = takeOffsets();
         try {
             if (!last.isEmpty()) {
                 StartOffsetFinder.undisturbed(() -> {

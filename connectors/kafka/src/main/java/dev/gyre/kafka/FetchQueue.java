@@ -14,7 +14,6 @@ final class FetchQueue {
     private static final long FEW_BYTES = MAX_BYTES / 2;
 
     private final TopicPartition partition;
-    private final long from;
     private final ConcurrentLinkedQueue<FetchedBatch> waiting = new ConcurrentLinkedQueue<>();
     private final AtomicLong bytes = new AtomicLong();
     private volatile long begin;
@@ -24,16 +23,11 @@ final class FetchQueue {
     /** @param from the offset at which to begin; below zero: where the source's {@link Start} is */
     FetchQueue(TopicPartition partition, long from) {
         this.partition = partition;
-        this.from = from;
         this.begin = from;
     }
 
     TopicPartition partition() {
         return partition;
-    }
-
-    long from() {
-        return from;
     }
 
     /** The offset of the first record, as far as it is known; else below zero. */

@@ -3,7 +3,6 @@ package dev.gyre.kafka;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.Sink;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -150,16 +149,11 @@ public final class KafkaSink<T> implements Sink<T> {
         var left = new ArrayList<SnapshotRecordBatch>();
         context.prepared().forEach(one -> left.addAll(SnapshotRecordBatch.ofState(one)));
         var maker = new RecordEncoder<T>(makers.get(), settings.maxBytes());
-        return settings.isExact ? transactional(maker, left) : direct(maker, left);
-    }
-
-    private Writer<T> transactional(RecordEncoder<T> maker, List<SnapshotRecordBatch> left) {
+        if (!settings.isExact) {
+            return new AtLeastOnceWriter<>(maker, settings.topic, new ProducerThread(settings.brokers), left);
+        }
         var name = settings.prefix + "-" + Uuid.randomUuid();
         var committer = new TransactionCommitter(settings.brokers, settings.topic, name, settings.unknown, left);
         return new TransactionalWriter<>(maker, settings.topic, name, committer);
-    }
-
-    private Writer<T> direct(RecordEncoder<T> maker, List<SnapshotRecordBatch> left) {
-        return new AtLeastOnceWriter<>(maker, settings.topic, new ProducerThread(settings.brokers), left);
     }
 }

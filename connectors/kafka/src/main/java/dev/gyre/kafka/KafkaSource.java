@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.kafka.PartitionLister.Topics;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.List;
@@ -46,38 +47,33 @@ public final class KafkaSource<T> implements Source<T> {
             ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, "call values(…) or records(…)",
             ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, "call values(…) or records(…)");
 
-    private final Settings settings;
+    private final ClientProperties brokers;
+    private final Topics topics;
+    private final StartOffsetFinder starts;
+    private final Duration listedEvery;
     private final Supplier<RecordDecoder<T>> decoders;
-    private final PartitionLister topics;
+    private final PartitionLister lister;
     /** Of each worker's thread. */
     private final ConcurrentHashMap<Thread, ConsumerThread> fetchers = new ConcurrentHashMap<>();
 
-    /** What does not depend on the type of records. */
-    private record Settings(
+    private KafkaSource(
             ClientProperties brokers,
-            PartitionLister.Topics topics,
+            Topics topics,
             StartOffsetFinder starts,
             Duration listedEvery,
-            boolean hasGroup) {
-        Settings with(ClientProperties other) {
-            return new Settings(other, topics, starts, listedEvery, hasGroup);
-        }
-
-        Settings with(StartOffsetFinder other) {
-            return new Settings(brokers, topics, other, listedEvery, hasGroup);
-        }
-    }
-
-    private KafkaSource(Settings settings, Supplier<RecordDecoder<T>> decoders) {
-        this.settings = settings;
+            Supplier<RecordDecoder<T>> decoders) {
+        this.brokers = brokers;
+        this.topics = topics;
+        this.starts = starts;
+        this.listedEvery = listedEvery;
         this.decoders = decoders;
-        this.topics = new PartitionLister(settings.brokers, settings.topics);
+        this.lister = new PartitionLister(brokers, topics);
     }
 
-    private static KafkaSource<byte[]> of(String servers, PartitionLister.Topics topics) {
+    private static KafkaSource<byte[]> of(String servers, Topics topics) {
         var starts = new StartOffsetFinder(Start.earliest(), Optional.empty());
-        var settings = new Settings(ClientProperties.at(servers), topics, starts, Duration.ofSeconds(30), false);
-        return new KafkaSource<>(settings, () -> ConsumerRecord::value);
+        return new KafkaSource<>(
+                ClientProperties.at(servers), topics, starts, Duration.ofSeconds(30), () -> ConsumerRecord::value);
     }
 
     /**
@@ -90,12 +86,12 @@ public final class KafkaSource<T> implements Source<T> {
         if (names.length == 0) {
             throw new IllegalArgumentException("a source reads one topic or more: name them");
         }
-        return of(servers, new PartitionLister.Topics.Named(List.of(names)));
+        return of(servers, new Topics.Named(List.of(names)));
     }
 
     /** As {@link #topics}, of all topics whose whole names match a pattern, now or later. */
     public static KafkaSource<byte[]> topicsLike(String servers, Pattern names) {
-        return of(servers, new PartitionLister.Topics.Matching(names));
+        return of(servers, new Topics.Matching(names));
     }
 
     /**
@@ -104,7 +100,7 @@ public final class KafkaSource<T> implements Source<T> {
      * @param deserializers makes one for each partition, such as {@code StringDeserializer::new}
      */
     public <V> KafkaSource<V> values(Supplier<? extends Deserializer<V>> deserializers) {
-        return new KafkaSource<>(settings, () -> {
+        return new KafkaSource<>(brokers, topics, starts, listedEvery, () -> {
             var deserializer = deserializers.get();
             return record -> record.value() == null
                     ? null
@@ -119,7 +115,7 @@ public final class KafkaSource<T> implements Source<T> {
      */
     public <U> KafkaSource<U> records(
             Function<? super ConsumerRecord<byte[], byte[]>, ? extends @Nullable U> function) {
-        return new KafkaSource<>(settings, () -> function::apply);
+        return new KafkaSource<>(brokers, topics, starts, listedEvery, () -> function::apply);
     }
 
     /**
@@ -133,7 +129,7 @@ public final class KafkaSource<T> implements Source<T> {
             Supplier<? extends Deserializer<K>> keys,
             Supplier<? extends Deserializer<V>> values,
             Function<? super ConsumerRecord<K, V>, ? extends @Nullable U> function) {
-        return new KafkaSource<>(settings, () -> {
+        return new KafkaSource<>(brokers, topics, starts, listedEvery, () -> {
             var key = keys.get();
             var value = values.get();
             return record -> function.apply(decoded(
@@ -167,22 +163,21 @@ public final class KafkaSource<T> implements Source<T> {
 
     /** Where partitions are read from of which the job has no position; {@link Start#earliest} without this. */
     public KafkaSource<T> from(Start start) {
-        return new KafkaSource<>(settings.with(new StartOffsetFinder(start, settings.starts.ifGone())), decoders);
+        return new KafkaSource<>(brokers, topics, new StartOffsetFinder(start, starts.ifGone()), listedEvery, decoders);
     }
 
     /**
      * Where to go on when a position is not there any more, since the brokers have deleted what was there or the topic was made anew. Records may be left out then, or read twice, which the log tells. Without this, the job ends.
      */
     public KafkaSource<T> ifGone(Start start) {
-        return new KafkaSource<>(
-                settings.with(new StartOffsetFinder(settings.starts.start(), Optional.of(start))), decoders);
+        var finder = new StartOffsetFinder(starts.start(), Optional.of(start));
+        return new KafkaSource<>(brokers, topics, finder, listedEvery, decoders);
     }
 
     /** Tells a consumer group how far the job has read, whenever a snapshot is committed: for tools that show lag. No other consumer may be in that group. */
     public KafkaSource<T> group(String id) {
-        var brokers = settings.brokers.with(ConsumerConfig.GROUP_ID_CONFIG, id, Map.of());
-        return new KafkaSource<>(
-                new Settings(brokers, settings.topics, settings.starts, settings.listedEvery, true), decoders);
+        var inGroup = brokers.with(ConsumerConfig.GROUP_ID_CONFIG, id, Map.of());
+        return new KafkaSource<>(inGroup, topics, starts, listedEvery, decoders);
     }
 
     /** How often to look for new partitions; 30 seconds without this. */
@@ -190,27 +185,26 @@ public final class KafkaSource<T> implements Source<T> {
         if (!time.isPositive()) {
             throw new IllegalArgumentException("new partitions are looked for after a time above zero, not " + time);
         }
-        return new KafkaSource<>(
-                new Settings(settings.brokers, settings.topics, settings.starts, time, settings.hasGroup), decoders);
+        return new KafkaSource<>(brokers, topics, starts, time, decoders);
     }
 
     /** A property of Kafka's consumer, as {@code security.protocol}. */
     public KafkaSource<T> property(String name, Object value) {
-        return new KafkaSource<>(settings.with(settings.brokers.with(name, value, OWNED)), decoders);
+        return new KafkaSource<>(brokers.with(name, value, OWNED), topics, starts, listedEvery, decoders);
     }
 
     /** {@inheritDoc} @throws IllegalStateException when no broker answers, or a topic is not there */
     @Override
     public List<String> partitions() {
-        if (settings.starts.start().place() instanceof Start.Place.Committed && !settings.hasGroup) {
+        if (starts.start().place() instanceof Start.Place.Committed && !brokers.hasGroup()) {
             throw new IllegalStateException("it begins where a group has committed: name that with group(…)");
         }
-        return topics.partitions();
+        return lister.partitions();
     }
 
     @Override
     public Optional<Duration> listedEvery() {
-        return Optional.of(settings.listedEvery);
+        return Optional.of(listedEvery);
     }
 
     /** {@inheritDoc} A broker that has just started may not know of all topics. */
@@ -224,11 +218,11 @@ public final class KafkaSource<T> implements Source<T> {
         var partition = PartitionLister.partition(name);
         var feed = new FetchQueue(partition, offset(partition, position));
         var decoder = decoders.get();
-        return new TopicPartitionReader<T>(feed, read(feed), decoder, settings.hasGroup);
+        return new TopicPartitionReader<T>(feed, read(feed), decoder, brokers.hasGroup());
     }
 
     private long offset(TopicPartition partition, Optional<Object> position) {
-        return switch (position.orElseGet(() -> StartOffsetFinder.unknown(settings.starts.start()))) {
+        return switch (position.orElseGet(() -> StartOffsetFinder.unknown(starts.start()))) {
             case Long offset -> offset;
             case Object other ->
                 throw new IllegalArgumentException(other + " is no offset in " + partition
@@ -243,7 +237,7 @@ public final class KafkaSource<T> implements Source<T> {
             if (there != null && there.open(feed)) {
                 return there;
             }
-            var made = new ConsumerThread(settings.brokers, settings.starts);
+            var made = new ConsumerThread(brokers, starts);
             made.open(feed);
             made.start();
             return made;

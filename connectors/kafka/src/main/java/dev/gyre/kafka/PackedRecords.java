@@ -80,16 +80,16 @@ final class PackedRecords {
         topic = "";
     }
 
-    /** Takes what there is; then there is nothing. */
-    List<byte[]> take() {
+    /** Takes what there is, as a batch; then there is nothing. */
+    SnapshotRecordBatch take(String ledger, long number, String markTopic) {
         if (bytes.position() > 0) {
             cut();
         }
-        var all = List.copyOf(pieces);
+        var batch = new SnapshotRecordBatch(ledger, number, markTopic, count, List.copyOf(pieces));
         pieces.clear();
         full = 0;
         count = 0;
-        return all;
+        return batch;
     }
 
     /** Gives the records of a piece to a consumer, in order. */

@@ -22,7 +22,7 @@ final class ProducerThread {
 
     private final ClientProperties brokers;
     private final LinkedBlockingQueue<Sent> due = new LinkedBlockingQueue<>();
-    private final Thread thread = new Thread(this::run, "gyre-kafka-sender");
+    private final Thread thread;
     private volatile @Nullable RuntimeException failure;
 
     /**
@@ -39,8 +39,7 @@ final class ProducerThread {
 
     ProducerThread(ClientProperties brokers) {
         this.brokers = brokers;
-        thread.setDaemon(true);
-        thread.start();
+        this.thread = Thread.ofPlatform().name("gyre-kafka-sender").daemon().start(this::run);
     }
 
     Sent send(SnapshotRecordBatch batch, long number) {
@@ -62,7 +61,8 @@ final class ProducerThread {
                 new KafkaProducer<>(brokers.producer(), new ByteArraySerializer(), new ByteArraySerializer())) {
             try {
                 while (failure == null) {
-                    send(producer, due.take());
+                    var sent = due.take();
+                    sent.batch().forEachRecord(record -> send(producer, sent, record));
                 }
             } catch (InterruptedException | InterruptException e) {
                 log.trace("the writer has ended", e);
@@ -71,12 +71,6 @@ final class ProducerThread {
             producer.close(GOODBYE);
         } catch (RuntimeException e) {
             failed(FailureClassifier.of("records cannot be written", brokers, e));
-        }
-    }
-
-    private void send(KafkaProducer<byte[], byte[]> producer, Sent sent) {
-        for (var piece : sent.batch().pieces()) {
-            PackedRecords.read(piece, record -> send(producer, sent, record));
         }
     }
 

@@ -1,8 +1,9 @@
 package dev.gyre.kafka;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
  * Records that belong to one snapshot, or to none, of one writer.
@@ -16,11 +17,12 @@ record SnapshotRecordBatch(String ledger, long number, String topic, long record
     private static final long FORMAT = 1;
 
     long bytes() {
-        long sum = 0;
-        for (var piece : pieces) {
-            sum += piece.length;
-        }
-        return sum;
+        return pieces.stream().mapToLong(piece -> piece.length).sum();
+    }
+
+    /** Gives its records to a consumer, in order. */
+    void forEachRecord(Consumer<ProducerRecord<byte[], byte[]>> to) {
+        pieces.forEach(piece -> PackedRecords.read(piece, to));
     }
 
     /** As a snapshot keeps them. */
@@ -32,11 +34,8 @@ record SnapshotRecordBatch(String ledger, long number, String topic, long record
 
     /** What a snapshot has kept. */
     static List<SnapshotRecordBatch> ofState(Object state) {
-        var all = new ArrayList<SnapshotRecordBatch>();
-        for (var one : state instanceof List<?> some ? some : List.of(state)) {
-            all.add(one(one));
-        }
-        return all;
+        List<?> all = state instanceof List<?> some ? some : List.of(state);
+        return all.stream().map(SnapshotRecordBatch::one).toList();
     }
 
     private static SnapshotRecordBatch one(Object state) {

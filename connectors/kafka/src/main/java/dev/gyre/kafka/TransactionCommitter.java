@@ -40,7 +40,7 @@ final class TransactionCommitter {
     private final LinkedBlockingQueue<SnapshotRecordBatch> due = new LinkedBlockingQueue<>();
 
     private final AtomicInteger unwritten = new AtomicInteger();
-    private final Thread thread = new Thread(this::run, "gyre-kafka-committer");
+    private final Thread thread;
     private volatile boolean isOpen;
     private volatile @Nullable RuntimeException failure;
     private long dueNanos;
@@ -67,8 +67,7 @@ final class TransactionCommitter {
         this.name = name;
         this.unknown = unknown;
         write(left);
-        thread.setDaemon(true);
-        thread.start();
+        this.thread = Thread.ofPlatform().name("gyre-kafka-committer").daemon().start(this::run);
     }
 
     /** Has batches written that belong to a committed snapshot. */
@@ -178,9 +177,7 @@ final class TransactionCommitter {
         due.add(END);
         long waitNanos = unwritten.get() == 0 ? GOODBYE_NANOS : dueNanos + PATIENCE_NANOS - System.nanoTime();
         try {
-            if (waitNanos > 0) {
-                TimeUnit.NANOSECONDS.timedJoin(thread, waitNanos);
-            }
+            TimeUnit.NANOSECONDS.timedJoin(thread, waitNanos); // not at all if the time is over
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,8 +1,6 @@
 package dev.gyre.kafka;
 
 import dev.gyre.stream.api.Sink;
-import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -74,8 +72,7 @@ final class TransactionalWriter<T> implements Sink.Writer<T> {
     @Override
     public Optional<Object> prepare(long snapshot) {
         if (packed.count() > 0) {
-            long records = packed.count();
-            var batch = new SnapshotRecordBatch(ledger, ++number, topic, records, packed.take());
+            var batch = packed.take(ledger, ++number, topic);
             prepared.put(snapshot, batch);
             preparedBytes += batch.bytes();
         }
@@ -84,15 +81,11 @@ final class TransactionalWriter<T> implements Sink.Writer<T> {
 
     @Override
     public void committed(long snapshot) {
-        var done = prepared.headMap(snapshot, true);
-        write(List.copyOf(done.values()));
-        done.clear();
-    }
-
-    private void write(Collection<SnapshotRecordBatch> batches) {
-        if (!batches.isEmpty()) {
-            batches.forEach(batch -> preparedBytes -= batch.bytes());
-            committer.write(batches);
+        var done = prepared.headMap(snapshot, true).values();
+        if (!done.isEmpty()) {
+            done.forEach(batch -> preparedBytes -= batch.bytes());
+            committer.write(done);
+            done.clear();
         }
     }
 
