@@ -49,8 +49,9 @@ public final class JdbcSink<T> implements Sink<T> {
         this.table = table;
     }
 
-    private static TableName named(String table) {
-        return new TableName(Optional.empty(), table);
+    private static <T> JdbcSink<T> of(DataSource database, String table, List<Column<T>> keys, List<Column<T>> others) {
+        var name = new TableName(Optional.empty(), table);
+        return new JdbcSink<>(database, new RowWriter<>(name, keys, others, Optional.empty()));
     }
 
     /**
@@ -60,9 +61,7 @@ public final class JdbcSink<T> implements Sink<T> {
      */
     public static <T> JdbcSink<T> upserts(
             DataSource database, String table, String key, Function<? super T, ? extends @Nullable Object> value) {
-        return new JdbcSink<>(
-                database,
-                new RowWriter<>(named(table), List.of(new Column<T>(key, value)), List.of(), Optional.empty()));
+        return of(database, table, List.of(new Column<T>(key, value)), List.of());
     }
 
     /**
@@ -72,9 +71,7 @@ public final class JdbcSink<T> implements Sink<T> {
      */
     public static <T> JdbcSink<T> appends(
             DataSource database, String table, String column, Function<? super T, ? extends @Nullable Object> value) {
-        return new JdbcSink<>(
-                database,
-                new RowWriter<>(named(table), List.of(), List.of(new Column<T>(column, value)), Optional.empty()));
+        return of(database, table, List.of(), List.of(new Column<T>(column, value)));
     }
 
     /**
@@ -103,11 +100,8 @@ public final class JdbcSink<T> implements Sink<T> {
 
     /** The same table in a schema. */
     public JdbcSink<T> schema(String name) {
-        return with(new RowWriter<>(
-                new TableName(Optional.of(name), table.table().name()),
-                table.keys(),
-                table.others(),
-                table.statement()));
+        var inSchema = new TableName(Optional.of(name), table.table().name());
+        return with(new RowWriter<>(inSchema, table.keys(), table.others(), table.statement()));
     }
 
     /**

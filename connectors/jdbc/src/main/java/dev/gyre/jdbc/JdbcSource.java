@@ -1,6 +1,5 @@
 package dev.gyre.jdbc;
 
-import dev.gyre.jdbc.PartitionRowReader.How;
 import dev.gyre.stream.api.Source;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -33,7 +32,7 @@ public final class JdbcSource<T> implements Source<T> {
     private static final Duration LAG = Duration.ofSeconds(1);
 
     private final DataSource database;
-    private final How<T> how;
+    private final TableScan<T> scan;
 
     /**
      * Makes a record of a row.
@@ -50,9 +49,9 @@ public final class JdbcSource<T> implements Source<T> {
         T read(ResultSet row) throws SQLException;
     }
 
-    private JdbcSource(DataSource database, How<T> how) {
+    private JdbcSource(DataSource database, TableScan<T> scan) {
         this.database = database;
-        this.how = how;
+        this.scan = scan;
     }
 
     /**
@@ -62,13 +61,14 @@ public final class JdbcSource<T> implements Source<T> {
      */
     public static <T> JdbcSource<T> of(DataSource database, String table, String column, RowReader<T> reader) {
         var name = new TableName(Optional.empty(), table);
-        return new JdbcSource<>(database, new How<>(name, column, 1, LAG, Optional.empty(), reader));
+        return new JdbcSource<>(database, new TableScan<>(name, column, 1, LAG, Optional.empty(), reader));
     }
 
     /** The same table in a schema. */
     public JdbcSource<T> schema(String name) {
-        var table = new TableName(Optional.of(name), how.table().name());
-        return with(new How<>(table, how.column(), how.partitions(), how.lag(), how.following(), how.reader()));
+        var table = new TableName(Optional.of(name), scan.table().name());
+        return with(
+                new TableScan<>(table, scan.column(), scan.partitions(), scan.lag(), scan.following(), scan.reader()));
     }
 
     /**
@@ -80,7 +80,7 @@ public final class JdbcSource<T> implements Source<T> {
         if (count < 1) {
             throw new IllegalArgumentException("a table is read in at least 1 partition, not in " + count);
         }
-        return with(new How<>(how.table(), how.column(), count, how.lag(), how.following(), how.reader()));
+        return with(new TableScan<>(scan.table(), scan.column(), count, scan.lag(), scan.following(), scan.reader()));
     }
 
     /**
@@ -92,7 +92,8 @@ public final class JdbcSource<T> implements Source<T> {
         if (longest.isNegative()) {
             throw new IllegalArgumentException("rows are there some time after they got their value, not " + longest);
         }
-        return with(new How<>(how.table(), how.column(), how.partitions(), longest, how.following(), how.reader()));
+        return with(new TableScan<>(
+                scan.table(), scan.column(), scan.partitions(), longest, scan.following(), scan.reader()));
     }
 
     /**
@@ -104,26 +105,24 @@ public final class JdbcSource<T> implements Source<T> {
         if (every.isNegative() || every.isZero()) {
             throw new IllegalArgumentException("a table is looked at again after a time above zero, not " + every);
         }
-        return with(
-                new How<>(how.table(), how.column(), how.partitions(), how.lag(), Optional.of(every), how.reader()));
+        return with(new TableScan<>(
+                scan.table(), scan.column(), scan.partitions(), scan.lag(), Optional.of(every), scan.reader()));
     }
 
-    private JdbcSource<T> with(How<T> other) {
+    private JdbcSource<T> with(TableScan<T> other) {
         return new JdbcSource<>(database, other);
     }
 
     /** {@code 0}, {@code 1} and so on: where each begins follows from its number, and nobody has to ask the database. */
     @Override
     public List<String> partitions() {
-        return IntStream.range(0, how.partitions()).mapToObj(Integer::toString).toList();
+        return IntStream.range(0, scan.partitions()).mapToObj(Integer::toString).toList();
     }
 
     /** {@inheritDoc} @throws dev.gyre.stream.api.PermanentFailure when the position is that of another table, column or number of partitions */
     @Override
     public Partition<T> open(String name, Optional<Object> position) {
-        var begin = new TablePosition(how.column(), how.partitions(), PartitionRowReader.NOTHING);
-        var place = position.map(kept -> begin.from(kept, how.table())).orElse(begin);
-        var reader = new PartitionRowReader<>(how, Integer.parseInt(name), System::nanoTime);
-        return new TablePartition<>(new ConnectionThread(database, how.table(), false), reader, place);
+        long read = position.map(scan::valueAt).orElse(PartitionRowReader.NOTHING);
+        return new TablePartition<>(database, scan, Integer.parseInt(name), read);
     }
 }

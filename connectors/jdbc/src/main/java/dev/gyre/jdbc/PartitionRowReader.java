@@ -1,6 +1,5 @@
 package dev.gyre.jdbc;
 
-import dev.gyre.jdbc.JdbcSource.RowReader;
 import dev.gyre.stream.api.PermanentFailure;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -9,9 +8,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,31 +28,12 @@ final class PartitionRowReader<T> {
     /** Values that are known of the lag's time. More would let rows come sooner by less than a tenth of it. */
     private static final int SAMPLES = 16;
 
-    private final How<T> how;
+    private final TableScan<T> scan;
     private final int partition;
-    private final LongSupplier clock;
     private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private @Nullable IncrementingColumn column;
     private long limit = NOTHING;
     private boolean hasLimit;
-
-    /**
-     * What is read.
-     *
-     * @param table a table or a view
-     * @param column the name of the one that rises
-     * @param partitions how many
-     * @param lag how late rows are committed
-     * @param following how often to look for more; absent: there is an end
-     * @param reader makes records of rows
-     */
-    record How<T>(
-            TableName table,
-            String column,
-            int partitions,
-            Duration lag,
-            Optional<Duration> following,
-            RowReader<T> reader) {}
 
     /** The greatest value that there was at a time. */
     private record Sample(long nanos, long greatest) {}
@@ -72,22 +50,21 @@ final class PartitionRowReader<T> {
      */
     record Piece<T>(List<Placed<T>> rows, long upTo, long waitNanos, boolean isEnd) {}
 
-    PartitionRowReader(How<T> how, int partition, LongSupplier clock) {
-        this.how = how;
+    PartitionRowReader(TableScan<T> scan, int partition) {
+        this.scan = scan;
         this.partition = partition;
-        this.clock = clock;
     }
 
     /** Reads on behind a value. */
     Piece<T> next(Connection connection, long from) throws SQLException {
         if (!hasLimit || from >= limit) {
-            if (hasLimit && how.following().isEmpty()) {
+            if (hasLimit && scan.following().isEmpty()) {
                 return new Piece<>(List.of(), from, 0, true);
             }
             long wait = look(connection);
             if (!hasLimit || from >= limit) {
                 return new Piece<>(
-                        List.of(), from, wait, hasLimit && how.following().isEmpty());
+                        List.of(), from, wait, hasLimit && scan.following().isEmpty());
             }
         }
         long begin = ownFrom(from == NOTHING ? ask(connection, "MIN", NOTHING).orElse(limit) : from + 1);
@@ -108,9 +85,9 @@ final class PartitionRowReader<T> {
 
     /** Looks how far rows may be read by now. How long to wait before that is further. */
     private long look(Connection connection) throws SQLException {
-        long now = clock.getAsLong();
-        long lag = how.lag().toNanos();
-        long every = Math.max(how.following().map(Duration::toNanos).orElse(lag), lag / SAMPLES);
+        long now = System.nanoTime();
+        long lag = scan.lag().toNanos();
+        long every = Math.max(scan.following().map(Duration::toNanos).orElse(lag), lag / SAMPLES);
         if (samples.isEmpty() || now - samples.getLast().nanos() >= every) {
             samples.add(new Sample(now, ask(connection, "MAX", NOTHING).orElse(NOTHING)));
         }
@@ -125,14 +102,14 @@ final class PartitionRowReader<T> {
     /** The first value of this partition from one on. */
     private long ownFrom(long value) {
         long stride = known().stride;
-        long ahead = Math.floorMod(partition - Math.floorDiv(value, stride), (long) how.partitions());
+        long ahead = Math.floorMod(partition - Math.floorDiv(value, stride), (long) scan.partitions());
         return ahead == 0 ? value : (Math.floorDiv(value, stride) + ahead) * stride;
     }
 
     /** The last value that goes to the same partition as one and all between them. */
     private long ownUntil(long value) {
         long stride = known().stride;
-        return how.partitions() == 1 ? Long.MAX_VALUE : (Math.floorDiv(value, stride) + 1) * stride - 1;
+        return scan.partitions() == 1 ? Long.MAX_VALUE : (Math.floorDiv(value, stride) + 1) * stride - 1;
     }
 
     private IncrementingColumn known() {
@@ -144,8 +121,8 @@ final class PartitionRowReader<T> {
 
     /** The least or greatest value from one on, if there is any. */
     private OptionalLong ask(Connection connection, String which, long from) throws SQLException {
-        var name = TableName.quoted(connection, how.column());
-        var sql = "SELECT " + which + "(" + name + ") FROM " + how.table().quoted(connection)
+        var name = TableName.quoted(connection, scan.column());
+        var sql = "SELECT " + which + "(" + name + ") FROM " + scan.table().quoted(connection)
                 + (from == NOTHING ? "" : " WHERE " + name + " >= ?");
         try (var statement = connection.prepareStatement(sql)) {
             if (from != NOTHING) {
@@ -153,15 +130,15 @@ final class PartitionRowReader<T> {
             }
             try (var row = statement.executeQuery()) {
                 row.next();
-                column = IncrementingColumn.of(row.getMetaData(), 1, how.table(), how.column());
+                column = IncrementingColumn.of(row.getMetaData(), 1, scan.table(), scan.column());
                 return row.getObject(1) == null ? OptionalLong.empty() : OptionalLong.of(column.read(row, 1));
             }
         }
     }
 
     private List<Placed<T>> rows(Connection connection, long begin, long end) throws SQLException {
-        var name = TableName.quoted(connection, how.column());
-        var sql = "SELECT t.*, t." + name + " FROM " + how.table().quoted(connection) + " t WHERE t." + name
+        var name = TableName.quoted(connection, scan.column());
+        var sql = "SELECT t.*, t." + name + " FROM " + scan.table().quoted(connection) + " t WHERE t." + name
                 + " >= ? AND t." + name + " < ? ORDER BY t." + name;
         var rows = new ArrayList<Placed<T>>();
         try (var statement = connection.prepareStatement(sql)) {
@@ -184,10 +161,10 @@ final class PartitionRowReader<T> {
 
     private T read(ResultSet row, int last) throws SQLException {
         try {
-            return how.reader().read(row);
+            return scan.reader().read(row);
         } catch (RuntimeException e) {
             throw new DatabaseException(
-                    how.table() + ": the row with " + how.column() + " = " + row.getString(last) + " cannot be read: "
+                    scan.table() + ": the row with " + scan.column() + " = " + row.getString(last) + " cannot be read: "
                             + e,
                     e);
         } catch (SQLException e) {
@@ -195,8 +172,8 @@ final class PartitionRowReader<T> {
                 throw e;
             }
             throw new PermanentFailure(
-                    how.table().toString(),
-                    "has a row that cannot be read, with " + how.column() + " = " + row.getString(last) + ": "
+                    scan.table().toString(),
+                    "has a row that cannot be read, with " + scan.column() + " = " + row.getString(last) + ": "
                             + e.getMessage(),
                     e);
         }

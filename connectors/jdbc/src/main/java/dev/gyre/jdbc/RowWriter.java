@@ -76,15 +76,12 @@ record RowWriter<T>(TableName table, List<Column<T>> keys, List<Column<T>> other
             return statement.get();
         }
         var name = table.quoted(connection);
-        var keyNames = new ArrayList<String>();
-        for (var column : keys) {
-            keyNames.add(TableName.quoted(connection, column.name()));
+        var all = new ArrayList<String>();
+        for (var column : columns()) {
+            all.add(TableName.quoted(connection, column.name()));
         }
-        var otherNames = new ArrayList<String>();
-        for (var column : others) {
-            otherNames.add(TableName.quoted(connection, column.name()));
-        }
-        var all = Stream.concat(keyNames.stream(), otherNames.stream()).toList();
+        var keyNames = all.subList(0, keys.size());
+        var otherNames = all.subList(keys.size(), all.size());
         var insert = "INSERT INTO " + name + " (" + String.join(", ", all) + ") VALUES ("
                 + String.join(", ", Collections.nCopies(all.size(), "?")) + ")";
         return keys.isEmpty() ? insert : UpsertDialect.of(connection).upsert(name, keyNames, otherNames, insert);

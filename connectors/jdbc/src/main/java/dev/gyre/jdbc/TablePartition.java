@@ -7,6 +7,7 @@ import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Hands out what a {@link PartitionRowReader} has read, while that reads the next piece. */
@@ -16,7 +17,7 @@ final class TablePartition<T> implements Source.Partition<T> {
 
     private final ConnectionThread session;
     private final PartitionRowReader<T> reader;
-    private final TablePosition place;
+    private final TableScan<T> scan;
     /** All rows up to here have been emitted. */
     private long read;
 
@@ -24,11 +25,11 @@ final class TablePartition<T> implements Source.Partition<T> {
     private int next;
     private @Nullable Future<Piece<T>> reading;
 
-    TablePartition(ConnectionThread session, PartitionRowReader<T> reader, TablePosition place) {
-        this.session = session;
-        this.reader = reader;
-        this.place = place;
-        this.read = place.read();
+    TablePartition(DataSource database, TableScan<T> scan, int partition, long read) {
+        this.session = new ConnectionThread(database, scan.table(), false);
+        this.reader = new PartitionRowReader<>(scan, partition);
+        this.scan = scan;
+        this.read = read;
         this.piece = new Piece<>(List.of(), read, 0, false);
     }
 
@@ -85,7 +86,7 @@ final class TablePartition<T> implements Source.Partition<T> {
 
     @Override
     public Object position() {
-        return place.at(read).toObject();
+        return scan.position(read);
     }
 
     @Override

@@ -11,41 +11,13 @@ import java.util.stream.Collectors;
 /** How a database is told to write a row in the place of the one with its key: the one thing that each says in its own way. */
 enum UpsertDialect {
     /** PostgreSQL, and others that speak as it does; SQLite. */
-    ON_CONFLICT {
-        @Override
-        String upsert(String table, List<String> keys, List<String> others, String insert) {
-            return insert + " ON CONFLICT (" + String.join(", ", keys) + ") DO "
-                    + (others.isEmpty()
-                            ? "NOTHING"
-                            : "UPDATE SET " + list(others, name -> name + " = EXCLUDED." + name));
-        }
-    },
+    ON_CONFLICT,
 
     /** MySQL and MariaDB, which take the key from the table. */
-    ON_DUPLICATE_KEY {
-        @Override
-        String upsert(String table, List<String> keys, List<String> others, String insert) {
-            var set = others.isEmpty() ? keys : others;
-            return insert + " ON DUPLICATE KEY UPDATE " + list(set, name -> name + " = VALUES(" + name + ")");
-        }
-    },
+    ON_DUPLICATE_KEY,
 
     /** All others: as the standard has it. */
-    MERGE {
-        @Override
-        String upsert(String table, List<String> keys, List<String> others, String insert) {
-            var all = new ArrayList<>(keys);
-            all.addAll(others);
-            return "MERGE INTO " + table + " AS t USING (VALUES (" + list(all, name -> "?") + ")) AS s ("
-                    + String.join(", ", all) + ") ON "
-                    + keys.stream().map(name -> "t." + name + " = s." + name).collect(Collectors.joining(" AND "))
-                    + (others.isEmpty()
-                            ? ""
-                            : " WHEN MATCHED THEN UPDATE SET " + list(others, name -> name + " = s." + name))
-                    + " WHEN NOT MATCHED THEN INSERT (" + String.join(", ", all) + ") VALUES ("
-                    + list(all, name -> "s." + name) + ")";
-        }
-    };
+    MERGE;
 
     /**
      * The statement.
@@ -53,7 +25,34 @@ enum UpsertDialect {
      * @param keys the names of columns, quoted, as all others
      * @param insert the statement that writes a new row, with the keys first
      */
-    abstract String upsert(String table, List<String> keys, List<String> others, String insert);
+    String upsert(String table, List<String> keys, List<String> others, String insert) {
+        return switch (this) {
+            case ON_CONFLICT -> {
+                var action = others.isEmpty()
+                        ? "NOTHING"
+                        : "UPDATE SET " + list(others, name -> name + " = EXCLUDED." + name);
+                yield insert + " ON CONFLICT (" + String.join(", ", keys) + ") DO " + action;
+            }
+            case ON_DUPLICATE_KEY -> {
+                var set = others.isEmpty() ? keys : others;
+                yield insert + " ON DUPLICATE KEY UPDATE " + list(set, name -> name + " = VALUES(" + name + ")");
+            }
+            case MERGE -> merge(table, keys, others);
+        };
+    }
+
+    private static String merge(String table, List<String> keys, List<String> others) {
+        var all = new ArrayList<>(keys);
+        all.addAll(others);
+        return "MERGE INTO " + table + " AS t USING (VALUES (" + list(all, name -> "?") + ")) AS s ("
+                + String.join(", ", all) + ") ON "
+                + keys.stream().map(name -> "t." + name + " = s." + name).collect(Collectors.joining(" AND "))
+                + (others.isEmpty()
+                        ? ""
+                        : " WHEN MATCHED THEN UPDATE SET " + list(others, name -> name + " = s." + name))
+                + " WHEN NOT MATCHED THEN INSERT (" + String.join(", ", all) + ") VALUES ("
+                + list(all, name -> "s." + name) + ")";
+    }
 
     static UpsertDialect of(Connection connection) throws SQLException {
         return switch (product(connection)) {
