@@ -1,5 +1,6 @@
 package dev.gyre.flink;
 
+import dev.gyre.stream.Job;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.worker.ForeignEngineExchangeStage;
 import dev.gyre.stream.worker.ForeignEngineStage;
@@ -8,14 +9,12 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
+import org.apache.flink.streaming.api.operators.AbstractInput;
 import org.apache.flink.streaming.api.operators.BoundedMultiInput;
 import org.apache.flink.streaming.api.operators.Input;
 import org.apache.flink.streaming.api.operators.MultipleInputStreamOperator;
 import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
-import org.apache.flink.streaming.api.watermark.Watermark;
-import org.apache.flink.streaming.runtime.streamrecord.LatencyMarker;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
-import org.apache.flink.streaming.runtime.watermarkstatus.WatermarkStatus;
 import org.jspecify.annotations.Nullable;
 
 /** The operators behind an exchange or a union, with their state by key group. It has an input of Flink's for each edge, so that the end of one is told from that of another. */
@@ -27,20 +26,16 @@ final class ExchangeStageOperator extends StageOperator<ForeignEngineExchangeSta
 
     private @Nullable KeyGroupState groups;
 
-    ExchangeStageOperator(StreamOperatorParameters<StageMessage> parameters, PerProcessJob shared, int index) {
-        super(
-                parameters,
-                shared,
-                index,
-                shared.job().plan().stages().get(index).root().inputs().size());
-        for (int i = 0; i < plan().root().inputs().size(); i++) {
+    ExchangeStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage) {
+        super(parameters, stage, stage.root().inputs().size());
+        for (int i = 0; i < stage.root().inputs().size(); i++) {
             inputs.add(new Port(i));
         }
     }
 
     @Override
-    ForeignEngineExchangeStage make(Plan whole, Plan.StagePlan own, ForeignEngineStage.Site site) {
-        return new ForeignEngineExchangeStage(whole, own, job().types(), site, this::send);
+    ForeignEngineExchangeStage make(Job job, Plan.StagePlan own, ForeignEngineStage.Site site) {
+        return new ForeignEngineExchangeStage(job.plan(), own, job.types(), site, this::send);
     }
 
     @Override
@@ -92,35 +87,19 @@ final class ExchangeStageOperator extends StageOperator<ForeignEngineExchangeSta
     }
 
     /** One input. Time comes among the records; Flink's watermarks are passed on for people who look at its pages. */
-    private final class Port implements Input<StageMessage> {
-        private final int index;
-
+    @SuppressWarnings({"rawtypes", "unchecked"}) // as Flink has it
+    private final class Port extends AbstractInput<StageMessage, StageMessage> {
         Port(int index) {
-            this.index = index;
+            super(ExchangeStageOperator.this, index + 1); // Flink counts from 1
         }
 
         @Override
         public void processElement(StreamRecord<StageMessage> element) throws Exception {
-            take(index, (StageMessage.Sent) element.getValue());
-        }
-
-        @Override
-        public void processWatermark(Watermark mark) throws Exception {
-            reportWatermark(mark, index + 1);
-        }
-
-        @Override
-        public void processWatermarkStatus(WatermarkStatus status) throws Exception {
-            ExchangeStageOperator.this.processWatermarkStatus(status, index + 1);
-        }
-
-        @Override
-        public void processLatencyMarker(LatencyMarker marker) {
-            reportOrForwardLatencyMarker(marker);
+            take(inputId - 1, (StageMessage.Sent) element.getValue());
         }
 
         /** The state at hand is chosen when it is written. */
         @Override
-        public void setKeyContextElement(StreamRecord<StageMessage> element) {}
+        public void setKeyContextElement(StreamRecord element) {}
     }
 }

@@ -1,8 +1,6 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
-import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.worker.ForeignEngineSourceStage;
 import java.time.Duration;
 import java.util.TreeMap;
@@ -38,7 +36,6 @@ public final class FlinkJobs {
      */
     private static final Duration ALIGNMENT_INTERVAL = Duration.ofMillis(200);
 
-    private final PerProcessJob shared;
     private final Job job;
     private final StreamExecutionEnvironment environment;
     private final StageMessageTypeInfo type;
@@ -46,7 +43,6 @@ public final class FlinkJobs {
     private final TreeMap<Integer, Transformation<StageMessage>> senders = new TreeMap<>();
 
     private FlinkJobs(PerProcessJob shared, StreamExecutionEnvironment environment) {
-        this.shared = shared;
         this.job = shared.job();
         this.environment = environment;
         this.type = new StageMessageTypeInfo(shared);
@@ -59,9 +55,10 @@ public final class FlinkJobs {
      * @throws IllegalArgumentException when the definition cannot travel, or Flink cannot run the job as the environment is: says why, and what to do
      */
     public static void add(JobDefinition definition, StreamExecutionEnvironment environment) {
-        var jobs = new FlinkJobs(PerProcessJob.of(definition), environment);
+        var shared = PerProcessJob.of(definition);
+        var jobs = new FlinkJobs(shared, environment);
         jobs.check();
-        jobs.job.plan().stages().forEach(jobs::add);
+        jobs.job.plan().stages().forEach(stage -> jobs.add(new JobStage(shared, stage.index())));
     }
 
     private IllegalArgumentException refused(String reason) {
@@ -85,20 +82,20 @@ public final class FlinkJobs {
         }
     }
 
-    private void add(Plan.StagePlan stage) {
-        var operator = stage.root().part() instanceof Vertex.Part.Reads ? source(stage) : exchange(stage);
-        operator.setUid(OperatorUids.of(job, stage));
+    private void add(JobStage stage) {
+        var operator = stage.isSource() ? source(stage) : exchange(stage);
+        operator.setUid(stage.uid());
         operator.setMaxParallelism(job.plan().groups());
         boolean hasExchange = false;
-        for (var edge : StageSideOutputs.from(job.plan(), stage)) {
-            var sent = new SideOutputTransformation<>(operator, StageSideOutputs.tag(edge.number(), shared));
+        for (var edge : stage.edges()) {
+            var sent = new SideOutputTransformation<>(operator, stage.sideOutput(edge.number()));
             senders.put(
                     edge.number(),
                     new PartitionTransformation<>(sent, edge.isLocal() ? toSame() : new ReceiverPartitioner()));
             hasExchange |= !edge.isLocal();
         }
-        if (stage.root().part() instanceof Vertex.Part.Reads && !hasExchange) {
-            restartTogether(operator);
+        if (stage.isSource() && !hasExchange) {
+            restartTogether(stage, operator);
         }
     }
 
@@ -109,30 +106,27 @@ public final class FlinkJobs {
         return partitioner;
     }
 
-    private Transformation<StageMessage> source(Plan.StagePlan stage) {
+    private Transformation<StageMessage> source(JobStage stage) {
         var name = stage.root().name();
-        long drift = ForeignEngineSourceStage.maxDrift(job.plan(), stage);
+        long drift = ForeignEngineSourceStage.maxDrift(job.plan(), stage.plan());
         var times = WatermarkStrategy.<StageMessage>noWatermarks();
         if (drift < Long.MAX_VALUE) {
 
             times = times.withWatermarkAlignment(job.name(), Duration.ofNanos(drift), ALIGNMENT_INTERVAL);
         }
-        var read = environment.fromSource(new PartitionSource(shared, stage.index()), times, name, type);
-        read.uid(OperatorUids.ofSource(job, stage));
+        var read = environment.fromSource(new PartitionSource(stage), times, name, type);
+        read.uid(stage.sourceUid());
         read.getTransformation().setMaxParallelism(job.plan().groups());
-        return read.transform("behind " + name, type, new StageOperatorFactory(shared, stage.index()))
+        return read.transform("behind " + name, type, new StageOperatorFactory(stage))
                 .getTransformation();
     }
 
-    private Transformation<StageMessage> exchange(Plan.StagePlan stage) {
+    private Transformation<StageMessage> exchange(JobStage stage) {
         var operator = new KeyedMultipleInputTransformation<>(
-                stage.root().name(),
-                new StageOperatorFactory(shared, stage.index()),
-                type,
-                environment.getParallelism(),
-                Types.INT);
+                stage.root().name(), new StageOperatorFactory(stage), type, environment.getParallelism(), Types.INT);
         for (int i = 0; i < stage.root().inputs().size(); i++) {
-            operator.addInput(senders.get(stage.firstEdge() + i), cargo -> 0); // the operator chooses the key itself
+            operator.addInput(
+                    senders.get(stage.plan().firstEdge() + i), cargo -> 0); // the operator chooses the key itself
         }
         environment.addOperator(operator);
         return operator;
@@ -141,9 +135,9 @@ public final class FlinkJobs {
     /**
      * Subtasks that exchange nothing would be restarted by Flink one by one. The writers of a sink begin each generation of a job together, as one cleans up what earlier generations have left: so there is an exchange by which nothing ever goes.
      */
-    private void restartTogether(Transformation<StageMessage> operator) {
+    private void restartTogether(JobStage stage, Transformation<StageMessage> operator) {
         var nothing = new SideOutputTransformation<>(
-                operator, StageSideOutputs.tag(job.plan().edges(), shared));
+                operator, stage.sideOutput(job.plan().edges()));
         new DataStream<>(environment, new PartitionTransformation<>(nothing, new ReceiverPartitioner()))
                 .sinkTo(new DiscardingSink<>())
                 .name("together")

@@ -1,13 +1,12 @@
 package dev.gyre.flink;
 
-import dev.gyre.stream.Job;
-import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.graph.Vertex;
+import dev.gyre.flink.OperatorStateBootstrap.Kind;
 import java.nio.file.Path;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.state.api.OperatorIdentifier;
 import org.apache.flink.state.api.OperatorTransformation;
 import org.apache.flink.state.api.SavepointWriter;
+import org.apache.flink.state.api.StateBootstrapTransformation;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /**
@@ -38,51 +37,41 @@ public final class FlinkSavepoints {
 
         var shared = PerProcessJob.of(definition);
         var job = shared.job();
-        var stored = new JobWithSavepoint(shared, folder.toAbsolutePath().toString());
         var snapshot = job.startingFrom(folder).savepoint().orElseThrow().snapshot();
         // With its number, so that the numbers of later checkpoints, and of files that sinks name by them, go on.
         var writer = SavepointWriter.newSavepoint(
                 environment, snapshot.snapshot(), job.plan().groups());
-        for (var stage : job.plan().stages()) {
-            if (stage.root().part() instanceof Vertex.Part.Reads) {
-                addSource(writer, stored, stage, environment);
+        for (var plan : job.plan().stages()) {
+            var stage = new JobStage(shared, plan.index());
+            var stored = new StageWithSavepoint(stage, folder.toAbsolutePath().toString());
+            if (stage.isSource()) {
+                writer.withOperator(
+                        OperatorIdentifier.forUid(stage.sourceUid()), unkeyed(stored, Kind.POSITIONS, environment));
+                if (!stage.sinks().isEmpty()) {
+                    writer.withOperator(
+                            OperatorIdentifier.forUid(stage.uid()), unkeyed(stored, Kind.PREPARED, environment));
+                }
             } else {
-                addGroups(writer, stored, stage, environment);
+                writer.withOperator(OperatorIdentifier.forUid(stage.uid()), keyed(stored, environment));
             }
         }
         writer.write(savepoint);
     }
 
-    private static void addSource(
-            SavepointWriter writer,
-            JobWithSavepoint stored,
-            Plan.StagePlan stage,
-            StreamExecutionEnvironment environment) {
-        Job job = stored.job();
-        var positions = OperatorTransformation.bootstrapWith(environment.fromData(0L))
-                .setMaxParallelism(job.plan().groups())
-                .transform(new OperatorStateBootstrap(stored, stage.index(), OperatorStateBootstrap.Kind.POSITIONS));
-        writer.withOperator(OperatorIdentifier.forUid(OperatorUids.ofSource(job, stage)), positions);
-        if (JobWithSavepoint.sinks(stage.root()).isEmpty()) {
-            return;
-        }
-        var prepared = OperatorTransformation.bootstrapWith(environment.fromData(0L))
-                .setMaxParallelism(job.plan().groups())
-                .transform(new OperatorStateBootstrap(stored, stage.index(), OperatorStateBootstrap.Kind.PREPARED));
-        writer.withOperator(OperatorIdentifier.forUid(OperatorUids.of(job, stage)), prepared);
+    private static StateBootstrapTransformation<Long> unkeyed(
+            StageWithSavepoint stored, Kind kind, StreamExecutionEnvironment environment) {
+        return OperatorTransformation.bootstrapWith(environment.fromData(0L))
+                .setMaxParallelism(stored.job().plan().groups())
+                .transform(new OperatorStateBootstrap(stored, kind));
     }
 
-    private static void addGroups(
-            SavepointWriter writer,
-            JobWithSavepoint stored,
-            Plan.StagePlan stage,
-            StreamExecutionEnvironment environment) {
+    private static StateBootstrapTransformation<Long> keyed(
+            StageWithSavepoint stored, StreamExecutionEnvironment environment) {
         int groups = stored.job().plan().groups();
         int[] keys = KeyGroupMapping.of(groups);
-        var states = OperatorTransformation.bootstrapWith(environment.fromSequence(0, groups - 1L))
+        return OperatorTransformation.bootstrapWith(environment.fromSequence(0, groups - 1L))
                 .setMaxParallelism(groups)
                 .keyBy(group -> keys[group.intValue()], Types.INT)
-                .transform(new KeyedStateBootstrap(stored, stage.index()));
-        writer.withOperator(OperatorIdentifier.forUid(OperatorUids.of(stored.job(), stage)), states);
+                .transform(new KeyedStateBootstrap(stored));
     }
 }

@@ -19,23 +19,20 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Lon
     @Serial
     private static final long serialVersionUID = 1L;
 
-    private final JobWithSavepoint stored;
-    private final int stage;
+    private final StageWithSavepoint stored;
     /** Of the groups that this subtask has, by operator. */
     private transient @Nullable TreeMap<String, TreeMap<Integer, byte[]>> groups;
 
     private transient @Nullable ForeignEngineRestoredState state;
 
-    KeyedStateBootstrap(JobWithSavepoint stored, int stage) {
+    KeyedStateBootstrap(StageWithSavepoint stored) {
         this.stored = stored;
-        this.stage = stage;
     }
 
     private ForeignEngineRestoredState state() throws InterruptedException {
         var read = state;
         if (read == null) {
-            var task = getRuntimeContext().getTaskInfo();
-            read = stored.readShare(task.getIndexOfThisSubtask(), task.getNumberOfParallelSubtasks());
+            read = stored.readShare(getRuntimeContext().getTaskInfo());
             state = read;
         }
         return read;
@@ -44,7 +41,7 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Lon
     @Override
     public void open(OpenContext context) throws Exception {
         var read = new TreeMap<String, TreeMap<Integer, byte[]>>();
-        state().copy(stored.stage(stage), new Copy(read));
+        state().copy(stored.stage().plan(), new Copy(read));
         groups = read;
     }
 
@@ -74,7 +71,7 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Lon
                         .update(bytes);
             }
         }
-        long time = state().time(stored.stage(stage));
+        long time = state().time(stored.stage().plan());
         if (time != Operator.NO_TIME) {
             getRuntimeContext().getState(KeyGroupState.timeDescriptor()).update(time);
         }
@@ -84,7 +81,7 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Lon
     public void initializeState(FunctionInitializationContext context) throws Exception {
         context.getOperatorStateStore()
                 .getListState(PreparedOutput.descriptor())
-                .update(stored.prepared(stage, state()));
+                .update(stored.prepared(state()));
     }
 
     /** All is there since the beginning. */

@@ -18,8 +18,7 @@ final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    private final JobWithSavepoint stored;
-    private final int stage;
+    private final StageWithSavepoint stored;
     private final Kind kind;
 
     /** What is written. */
@@ -28,9 +27,8 @@ final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
         PREPARED
     }
 
-    OperatorStateBootstrap(JobWithSavepoint stored, int stage, Kind kind) {
+    OperatorStateBootstrap(StageWithSavepoint stored, Kind kind) {
         this.stored = stored;
-        this.stage = stage;
         this.kind = kind;
     }
 
@@ -46,17 +44,16 @@ final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
                 : new ListStateDescriptor<>("SourceReaderState", BytePrimitiveArraySerializer.INSTANCE);
         var list = context.getOperatorStateStore().getListState(descriptor);
         var task = getRuntimeContext().getTaskInfo();
-        int subtask = task.getIndexOfThisSubtask();
         if (kind == Kind.PREPARED) {
-            list.update(stored.prepared(stage, stored.readShare(subtask, task.getNumberOfParallelSubtasks())));
-        } else if (subtask == 0) {
+            list.update(stored.prepared(stored.readShare(task)));
+        } else if (task.getIndexOfThisSubtask() == 0) {
             list.update(positions());
         }
     }
 
     private List<byte[]> positions() throws IOException, InterruptedException {
-        var source = stored.stage(stage).root().name();
-        var serializer = new PartitionSplit.Serializer(stored.shared());
+        var source = stored.stage().root().name();
+        var serializer = new PartitionSplit.Serializer(stored.stage().shared());
         var splits = new ArrayList<byte[]>();
         for (var position : stored.readPositions().positions(source).entrySet()) {
             boolean isFinished = stored.snapshot().finished().contains(new PartitionId(source, position.getKey()));

@@ -1,9 +1,9 @@
 package dev.gyre.flink;
 
+import dev.gyre.stream.Job;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.worker.ForeignEngineSourceStage;
 import dev.gyre.stream.worker.ForeignEngineStage;
-import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.streaming.api.operators.BoundedOneInput;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
@@ -20,17 +20,14 @@ final class SourceStageOperator extends StageOperator<ForeignEngineSourceStage>
 
     private boolean isWakeDue;
 
-    SourceStageOperator(StreamOperatorParameters<StageMessage> parameters, PerProcessJob shared, int index) {
-        super(parameters, shared, index, 1);
+    SourceStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage) {
+        super(parameters, stage, 1);
     }
 
     @Override
-    ForeignEngineSourceStage make(Plan whole, Plan.StagePlan own, ForeignEngineStage.Site site) {
-        return new ForeignEngineSourceStage(whole, own, job().types(), site, this::send);
+    ForeignEngineSourceStage make(Job job, Plan.StagePlan own, ForeignEngineStage.Site site) {
+        return new ForeignEngineSourceStage(job.plan(), own, job.types(), site, this::send);
     }
-
-    @Override
-    void restore(ForeignEngineSourceStage made, ForeignEngineStage.Site site, StateInitializationContext context) {}
 
     @Override
     public void processElement(StreamRecord<StageMessage> element) throws Exception {

@@ -50,31 +50,22 @@ abstract class StageOperator<S extends ForeignEngineStage> extends AbstractStrea
     private boolean isFlushDue;
     private boolean isFinished;
 
-    StageOperator(StreamOperatorParameters<StageMessage> parameters, PerProcessJob shared, int index, int inputs) {
+    StageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage, int inputs) {
         super(parameters, inputs);
-        job = shared.job();
-        plan = job.plan().stages().get(index);
+        job = stage.job();
+        plan = stage.plan();
         mailbox = parameters.getMailboxExecutor();
         var configuration = parameters.getContainingTask().getJobConfiguration();
         hasLastCheckpoint = CheckpointingOptions.isCheckpointingEnabled(configuration)
                 && configuration.get(CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH);
-        StageSideOutputs.from(job.plan(), plan)
-                .forEach(edge -> outputs.put(edge.number(), StageSideOutputs.tag(edge.number(), shared)));
+        stage.edges().forEach(edge -> outputs.put(edge.number(), stage.sideOutput(edge.number())));
     }
 
     /** Makes the stage of this subtask. */
-    abstract S make(Plan whole, Plan.StagePlan own, ForeignEngineStage.Site site);
+    abstract S make(Job job, Plan.StagePlan own, ForeignEngineStage.Site site);
 
     final S stage() {
         return Objects.requireNonNull(stage, "the operator is not open");
-    }
-
-    final Job job() {
-        return job;
-    }
-
-    final Plan.StagePlan plan() {
-        return plan;
     }
 
     @Override
@@ -93,14 +84,14 @@ abstract class StageOperator<S extends ForeignEngineStage> extends AbstractStrea
                 generation,
                 PreparedOutput.read(job.types(), list.get()));
         run(() -> {
-            var made = make(job.plan(), plan, site);
+            var made = make(job, plan, site);
             stage = made;
             restore(made, site, context);
         });
     }
 
-    /** Gives the stage its state by key. */
-    abstract void restore(S made, ForeignEngineStage.Site site, StateInitializationContext context) throws Exception;
+    /** Gives the stage its state by key, if it has any. */
+    void restore(S made, ForeignEngineStage.Site site, StateInitializationContext context) {}
 
     /** Work of the job's own operators. */
     @FunctionalInterface

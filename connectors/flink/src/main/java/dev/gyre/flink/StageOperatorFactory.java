@@ -1,6 +1,5 @@
 package dev.gyre.flink;
 
-import dev.gyre.stream.graph.Vertex;
 import java.io.Serial;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperatorFactory;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperatorFactory;
@@ -13,17 +12,10 @@ final class StageOperatorFactory extends AbstractStreamOperatorFactory<StageMess
     @Serial
     private static final long serialVersionUID = 1L;
 
-    private final PerProcessJob job;
-    private final int stage;
+    private final JobStage stage;
 
-    /** @param stage its number in the job's plan */
-    StageOperatorFactory(PerProcessJob job, int stage) {
-        this.job = job;
+    StageOperatorFactory(JobStage stage) {
         this.stage = stage;
-    }
-
-    private boolean isSource() {
-        return job.job().plan().stages().get(stage).root().part() instanceof Vertex.Part.Reads;
     }
 
     @Override
@@ -32,14 +24,14 @@ final class StageOperatorFactory extends AbstractStreamOperatorFactory<StageMess
     public <T extends StreamOperator<StageMessage>> T createStreamOperator(
             StreamOperatorParameters<StageMessage> parameters) {
         return (T)
-                (isSource()
-                        ? new SourceStageOperator(parameters, job, stage)
-                        : new ExchangeStageOperator(parameters, job, stage));
+                (stage.isSource()
+                        ? new SourceStageOperator(parameters, stage)
+                        : new ExchangeStageOperator(parameters, stage));
     }
 
     @Override
     @SuppressWarnings("rawtypes") // as Flink has it
     public Class<? extends StreamOperator> getStreamOperatorClass(ClassLoader loader) {
-        return isSource() ? SourceStageOperator.class : ExchangeStageOperator.class;
+        return stage.isSource() ? SourceStageOperator.class : ExchangeStageOperator.class;
     }
 }

@@ -5,8 +5,6 @@ import dev.gyre.core.Promise;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.exchange.Assignment;
-import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.worker.ForeignEngineRestoredState;
 import dev.gyre.stream.worker.SavepointFolder;
 import java.io.Serializable;
@@ -16,23 +14,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
+import org.apache.flink.api.common.TaskInfo;
 
 /**
- * A job and a savepoint of it, wherever Flink reads them.
+ * A stage and a savepoint of its job, wherever Flink reads them.
  *
  * @param folder of the savepoint
  */
-record JobWithSavepoint(PerProcessJob shared, String folder) implements Serializable {
+record StageWithSavepoint(JobStage stage, String folder) implements Serializable {
     Job job() {
-        return shared.job();
+        return stage.job();
     }
 
     CommittedSnapshot snapshot() {
         return new SavepointFolder(Path.of(folder)).open(job().plan().groups()).snapshot();
-    }
-
-    Plan.StagePlan stage(int index) {
-        return job().plan().stages().get(index);
     }
 
     /** Reads on the thread that calls, which does what the store brings back. */
@@ -58,9 +53,9 @@ record JobWithSavepoint(PerProcessJob shared, String folder) implements Serializ
     }
 
     /** The share of one of several subtasks: its key groups, and what it has to show of the output that sinks have prepared. */
-    ForeignEngineRestoredState readShare(int subtask, int subtasks) throws InterruptedException {
-        var all = IntStream.range(0, subtasks).boxed().toList();
-        return read(Assignment.of(0, job().plan().groups(), all), subtask);
+    ForeignEngineRestoredState readShare(TaskInfo task) throws InterruptedException {
+        var all = IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList();
+        return read(Assignment.of(0, job().plan().groups(), all), task.getIndexOfThisSubtask());
     }
 
     /** How far sources were read, and no key group. */
@@ -68,25 +63,12 @@ record JobWithSavepoint(PerProcessJob shared, String folder) implements Serializ
         return read(Assignment.of(0, job().plan().groups(), List.of(0)), 1);
     }
 
-    /** What sinks of a stage have prepared, as the operator of that stage keeps it. */
-    List<byte[]> prepared(int index, ForeignEngineRestoredState state) {
+    /** What sinks of the stage have prepared, as its operator keeps it. */
+    List<byte[]> prepared(ForeignEngineRestoredState state) {
         var entries = new ArrayList<byte[]>();
-        for (var sink : sinks(stage(index).root())) {
+        for (var sink : stage.sinks()) {
             state.prepared(sink).forEach(one -> entries.add(PreparedOutput.toBytes(job().types(), sink, one)));
         }
         return entries;
-    }
-
-    /** The sinks of a stage: all that is reached from its beginning without an exchange. */
-    static List<String> sinks(Vertex vertex) {
-        var names = new ArrayList<String>();
-        for (var consumer : vertex.consumers()) {
-            if (consumer.vertex().part().isSink()) {
-                names.add(consumer.vertex().name());
-            } else if (!consumer.vertex().part().isRoot()) {
-                names.addAll(sinks(consumer.vertex()));
-            }
-        }
-        return names;
     }
 }
