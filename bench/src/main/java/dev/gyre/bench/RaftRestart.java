@@ -28,7 +28,7 @@ public final class RaftRestart implements AutoCloseable {
 
     /** Writes the log, and times restarts. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        try (var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")))) {
+        try (var scratch = new Scratch()) {
             for (var folder : ExecutableTimer.folders()) {
                 try (var node = new RaftRestart(folder, scratch)) {
                     node.fill();

@@ -15,6 +15,11 @@ public final class Scratch implements AutoCloseable {
     private final Path dir;
     private int next;
 
+    /** A new folder among the temporary files. */
+    public Scratch() throws IOException {
+        this(Path.of(System.getProperty("java.io.tmpdir")));
+    }
+
     /** A new folder below another. */
     public Scratch(Path parent) throws IOException {
         dir = Files.createTempDirectory(Files.createDirectories(parent), "gyre-bench-");

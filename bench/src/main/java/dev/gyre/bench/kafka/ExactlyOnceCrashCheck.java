@@ -1,5 +1,6 @@
 package dev.gyre.bench.kafka;
 
+import dev.gyre.bench.BenchCommand;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.raft.Placement;
@@ -22,21 +23,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.postgresql.ds.PGSimpleDataSource;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bench/run kafka-kill}: whether readers of a topic and of a table see each result once, whatever is killed. */
 @Command(
         name = "bench/run kafka-kill",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description =
                 "Counts from Kafka to Kafka and to PostgreSQL on three servers, which are killed and rescaled while the broker restarts.")
-public final class ExactlyOnceCrashCheck implements Callable<Integer> {
+public final class ExactlyOnceCrashCheck extends BenchCommand {
     private static final int KEYS = 100;
     private static final int RECORDS_A_SECOND = 500;
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -78,7 +75,7 @@ public final class ExactlyOnceCrashCheck implements Callable<Integer> {
 
     /** Runs it; the exit code is 1 if a result is missing, or there twice. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new ExactlyOnceCrashCheck()).execute(args));
+        new ExactlyOnceCrashCheck().runAndExit(args);
     }
 
     private static TopicNames topics(String brokers) {
@@ -94,7 +91,7 @@ public final class ExactlyOnceCrashCheck implements Callable<Integer> {
                 var database = PostgresServer.start();
                 var connection = DriverManager.getConnection(database.url());
                 var sql = connection.createStatement();
-                var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")));
+                var scratch = new Scratch();
                 var job = NetClient.to(String.join(",", places), JobControl.class)) {
             var topics = topics(broker.servers());
             broker.create(topics.in(), TopicNames.PARTITIONS);

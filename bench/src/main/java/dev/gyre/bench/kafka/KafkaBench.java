@@ -1,11 +1,11 @@
 package dev.gyre.bench.kafka;
 
+import dev.gyre.bench.BenchCommand;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.kafka.CountingJobs.Engine;
 import dev.gyre.orders.Broker;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,10 +13,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,11 +23,9 @@ import picocli.CommandLine.Option;
  */
 @Command(
         name = "bench/run kafka",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description =
                 "Counts records of 200 bytes by 10,000 keys, from topic to topic, exactly once; engines in turn on one broker.")
-public final class KafkaBench implements Callable<Integer> {
+public final class KafkaBench extends BenchCommand {
     private static final int KEYS = 10_000;
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -52,16 +48,14 @@ public final class KafkaBench implements Callable<Integer> {
 
     /** Runs the benchmark. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new KafkaBench())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(args));
+        new KafkaBench().runAndExit(args);
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         System.out.printf("%s; writing %,d records%n", ChildJvm.machine(), records);
         try (var broker = new Broker();
-                var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")))) {
+                var scratch = new Scratch()) {
             var input = new TopicNames(broker.servers(), "records", "");
             broker.create(input.in(), TopicNames.PARTITIONS);
             fill(input);

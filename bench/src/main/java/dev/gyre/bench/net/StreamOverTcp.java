@@ -1,5 +1,6 @@
 package dev.gyre.bench.net;
 
+import dev.gyre.bench.BenchCommand;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.PairedRatio;
 import dev.gyre.bench.raft.Placement;
@@ -23,17 +24,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bench/run stream-tcp}: what the network costs a dataflow. */
 @Command(
         name = "bench/run stream-tcp",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description = "W1 with string keys and five fields: on two processes, on two threads, on Flink and on Jet.")
-public final class StreamOverTcp implements Callable<Integer> {
+public final class StreamOverTcp extends BenchCommand {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** The processes of a contender are out of step by less than this. */
@@ -79,9 +77,7 @@ public final class StreamOverTcp implements Callable<Integer> {
 
     /** Runs the benchmark. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new StreamOverTcp())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(args));
+        new StreamOverTcp().runAndExit(args);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.BaselineCommit;
+import dev.gyre.bench.BenchCommand;
 import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.Scratch;
@@ -15,21 +16,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code bench/run raft}: groups of three replicas, ours and others in turn. */
 @Command(
         name = "bench/run raft",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description = "Measures Rafts side by side: throughput, latency and fail-over of three replicas.")
-public final class RaftBench implements Callable<Integer> {
+public final class RaftBench extends BenchCommand {
     private static final int FAIL_OVER_PAYLOAD = 16;
     private static final int FAIL_OVER_OUTSTANDING = 16;
 
@@ -44,9 +38,6 @@ public final class RaftBench implements Callable<Integer> {
         LOCAL,
         TCP
     }
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--only", split = ",", paramLabel = "NAME", description = "Contenders, instead of all.")
     private List<String> only = List.of();
@@ -68,26 +59,25 @@ public final class RaftBench implements Callable<Integer> {
     @Option(names = "--part", split = ",", description = "load, fail_over (default: both).")
     private List<Part> parts = List.of(Part.values());
 
-    @Option(names = "--warm-up", defaultValue = "5", description = "Seconds before anything is measured (default: 5).")
-    private int warmUpSeconds;
+    @Option(names = "--warm-up", description = "Seconds before anything is measured (default: 5).")
+    private int warmUpSeconds = 5;
 
-    @Option(names = "--seconds", defaultValue = "10", description = "Length of a window (default: 10).")
-    private double seconds;
+    @Option(names = "--seconds", description = "Length of a window (default: 10).")
+    private double seconds = 10;
 
-    @Option(names = "--windows", defaultValue = "1", description = "Windows; the median of the quiet ones counts.")
-    private int windows;
+    @Option(names = "--windows", description = "Windows; the median of the quiet ones counts.")
+    private int windows = 1;
 
     @Option(
             names = "--runs",
-            defaultValue = "1",
             description =
                     "JVMs a contender and row of the load, all contenders in turn; the median of all windows counts.")
-    private int runs;
+    private int runs = 1;
 
-    @Option(names = "--fail-overs", defaultValue = "5", description = "Fail-overs of each kind (default: 5).")
-    private int failOvers;
+    @Option(names = "--fail-overs", description = "Fail-overs of each kind (default: 5).")
+    private int failOvers = 5;
 
-    @Option(names = "--heap", defaultValue = "4g", description = "-Xmx of each contender's JVM (default: 4g).")
+    @Option(names = "--heap", description = "-Xmx of each contender's JVM (default: 4g).")
     private String heap = "4g";
 
     @Option(names = "--jvm", paramLabel = "OPTION", description = "One more option for each JVM; may be repeated.")
@@ -107,9 +97,7 @@ public final class RaftBench implements Callable<Integer> {
 
     /** Runs the benchmark. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new RaftBench())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(args));
+        new RaftBench().runAndExit(args);
     }
 
     private List<RaftContender> contenders() {
@@ -117,8 +105,7 @@ public final class RaftBench implements Callable<Integer> {
             if (RaftContenders.named(name).isEmpty()) {
                 var names =
                         RaftContenders.all().stream().map(RaftContender::name).toList();
-                throw new ParameterException(
-                        spec.commandLine(), "No contender is called " + name + "; there are " + names);
+                throw usageError("No contender is called " + name + "; there are " + names);
             }
         }
         return RaftContenders.all().stream()
@@ -130,11 +117,11 @@ public final class RaftBench implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (runs < 1) {
-            throw new ParameterException(spec.commandLine(), "--runs is 1 or more, not " + runs);
+            throw usageError("--runs is 1 or more, not " + runs);
         }
         if (transport == Transport.TCP
                 && (countsForces || BaselineCommit.given().isPresent())) {
-            throw new ParameterException(spec.commandLine(), "--count-forces and --beside need --transport local");
+            throw usageError("--count-forces and --beside need --transport local");
         }
         var contenders = contenders();
         var table = new RaftTable(System.out);

@@ -12,7 +12,6 @@ import dev.gyre.core.host.LocalSettings;
 import dev.gyre.core.host.Syncs;
 import java.io.IOException;
 import java.io.Serializable;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -67,7 +66,7 @@ public final class GroupsRun {
     }
 
     private static void measure(Task task, Consumer<Serializable> results) throws IOException, InterruptedException {
-        try (var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")));
+        try (var scratch = new Scratch();
                 var host = LocalHost.of(
                         NODES, LocalSettings.defaults().dataIn(scratch.dir()).syncing(Syncs.THREAD))) {
             long beginNanos = System.nanoTime();

@@ -1,5 +1,6 @@
 package dev.gyre.bench.raft.groups;
 
+import dev.gyre.bench.BenchCommand;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.PairedRatio;
@@ -12,19 +13,15 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bench/run raft-groups}: what many groups cost at the start, while they are idle, and under writes. */
 @Command(
         name = "bench/run raft-groups",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description =
                 "Runs one durable Raft group and many, in turn. Each has three nodes in a JVM of its own, with 512 MB a node.")
-public final class RaftGroupsBench implements Callable<Integer> {
+public final class RaftGroupsBench extends BenchCommand {
     @Option(names = "--groups", description = "How many are compared with one (default: 1000).")
     private int groups = 1_000;
 
@@ -49,7 +46,7 @@ public final class RaftGroupsBench implements Callable<Integer> {
 
     /** Runs the benchmark. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new RaftGroupsBench()).execute(args));
+        new RaftGroupsBench().runAndExit(args);
     }
 
     @Override

@@ -1,25 +1,22 @@
 package dev.gyre.bench.raft.snapshots;
 
+import dev.gyre.bench.BenchCommand;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.raft.snapshots.SnapshotRun.Seen;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code bench/run raft-snapshots}: whether clients notice how large the state is. */
 @Command(
         name = "bench/run raft-snapshots",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description = "Measures how long a client of three nodes waits at most while they write snapshots of states of"
                 + " several sizes, each in a JVM of its own; and whether a follower that was away catches up"
                 + " without a change of leader.")
-public final class RaftSnapshots implements Callable<Integer> {
+public final class RaftSnapshots extends BenchCommand {
     /** The longest wait with any state, as a multiple of that with the first. */
     private static final double BAR = 2;
 
@@ -33,28 +30,26 @@ public final class RaftSnapshots implements Callable<Integer> {
     @Option(
             names = "--behind",
             description = "Megabytes that the follower lacks, with a state of that size; 0: not at all (default:"
-                    + " ${DEFAULT-VALUE}).",
-            defaultValue = "150")
-    private int behind;
+                    + " ${DEFAULT-VALUE}).")
+    private int behind = 150;
 
-    @Option(names = "--heap", description = "-Xmx of each JVM (default: ${DEFAULT-VALUE}).", defaultValue = "2g")
+    @Option(names = "--heap", description = "-Xmx of each JVM (default: ${DEFAULT-VALUE}).")
     private String heap = "2g";
 
-    @Option(names = "--minutes", description = "That a run may take (default: ${DEFAULT-VALUE}).", defaultValue = "15")
-    private int minutes;
+    @Option(names = "--minutes", description = "That a run may take (default: ${DEFAULT-VALUE}).")
+    private int minutes = 15;
 
     @Option(
             names = "--election",
             paramLabel = "MILLIS",
             description =
                     "The shortest election timeout; a longer one keeps other load from passing for that of snapshots"
-                            + " (default: ${DEFAULT-VALUE}).",
-            defaultValue = "150")
-    private int electionMillis;
+                            + " (default: ${DEFAULT-VALUE}).")
+    private int electionMillis = 150;
 
     /** Runs the command. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new RaftSnapshots()).execute(args));
+        new RaftSnapshots().runAndExit(args);
     }
 
     @Override

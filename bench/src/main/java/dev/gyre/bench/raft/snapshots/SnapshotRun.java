@@ -68,7 +68,7 @@ final class SnapshotRun implements AutoCloseable {
                 task.election(),
                 task.election().multipliedBy(2),
                 task.election().dividedBy(4));
-        try (var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")));
+        try (var scratch = new Scratch();
                 var run = new SnapshotRun(scratch.dir(), task.megabytes(), timing)) {
             return task.behind() > 0 ? run.catchUp(task.behind(), task.most()) : run.writeSnapshots(task.most());
         }

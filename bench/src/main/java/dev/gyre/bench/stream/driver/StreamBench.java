@@ -1,6 +1,7 @@
 package dev.gyre.bench.stream.driver;
 
 import dev.gyre.bench.BaselineCommit;
+import dev.gyre.bench.BenchCommand;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.stream.StreamContender;
@@ -13,26 +14,16 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code bench/run stream}: keyed dataflows, ours and others in turn, and what can be written by hand. */
 @Command(
         name = "bench/run stream",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description =
                 "Measures dataflow engines side by side: records a second, snapshots, and latency, on two threads.")
-public final class StreamBench implements Callable<Integer> {
+public final class StreamBench extends BenchCommand {
     private static final Duration GRACE = Duration.ofMinutes(3);
-
-    @Spec
-    private CommandSpec spec = CommandSpec.create();
 
     @Option(names = "--only", split = ",", paramLabel = "ID", description = "Workloads such as W1, instead of all.")
     private List<String> only = List.of();
@@ -52,18 +43,14 @@ public final class StreamBench implements Callable<Integer> {
     @Option(names = "--seconds", description = "Length of a window (default: 10; 40 for W6).")
     private Optional<Double> seconds = Optional.empty();
 
-    @Option(
-            names = "--windows",
-            defaultValue = "1",
-            description = "Windows; the median of the quiet ones counts (default: 1).")
-    private int windows;
+    @Option(names = "--windows", description = "Windows; the median of the quiet ones counts (default: 1).")
+    private int windows = 1;
 
     @Option(
             names = "--rounds",
-            defaultValue = "1",
             description = "New JVMs of each contender, in turn with the others; the median of all their windows counts"
                     + " (default: 1).")
-    private int rounds;
+    private int rounds = 1;
 
     @Option(names = "--heap", description = "-Xms and -Xmx of each JVM (default: 1g; 256m for W6, 4g for Nexmark).")
     private Optional<String> heap = Optional.empty();
@@ -76,13 +63,13 @@ public final class StreamBench implements Callable<Integer> {
 
     /** Runs the benchmark. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new StreamBench()).execute(args));
+        new StreamBench().runAndExit(args);
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (rounds < 1) {
-            throw new ParameterException(spec.commandLine(), "--rounds " + rounds + ": there is at least one");
+            throw usageError("--rounds " + rounds + ": there is at least one");
         }
         var contenders = contenders();
         var workloads = workloads();
@@ -163,7 +150,7 @@ public final class StreamBench implements Callable<Integer> {
         var found = StreamContenders.named(name);
         if (found.isEmpty()) {
             var all = StreamContenders.all().stream().map(StreamContender::name).toList();
-            throw new ParameterException(spec.commandLine(), "No contender is called " + name + "; there are " + all);
+            throw usageError("No contender is called " + name + "; there are " + all);
         }
         return found;
     }
@@ -178,7 +165,7 @@ public final class StreamBench implements Callable<Integer> {
     private Workload workload(String id) {
         return Workload.of(id).orElseThrow(() -> {
             var all = Arrays.stream(Workload.values()).map(Workload::id).toList();
-            return new ParameterException(spec.commandLine(), "No workload is called " + id + "; there are " + all);
+            return usageError("No workload is called " + id + "; there are " + all);
         });
     }
 }

@@ -16,7 +16,6 @@ import dev.gyre.stream.worker.JobMessage;
 import dev.gyre.stream.worker.JobNode;
 import dev.gyre.stream.worker.JobSettings;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -84,7 +83,7 @@ public final class ThreeNodes implements StreamContender {
             run(workload, LocalSettings.defaults());
             return;
         }
-        try (var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")))) {
+        try (var scratch = new Scratch()) {
             run(workload, LocalSettings.defaults().dataIn(scratch.dir()));
         }
     }

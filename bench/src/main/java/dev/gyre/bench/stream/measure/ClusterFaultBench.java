@@ -1,10 +1,9 @@
 package dev.gyre.bench.stream.measure;
 
+import dev.gyre.bench.BenchCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -12,28 +11,19 @@ import picocli.CommandLine.Option;
 /** {@code bench/run stream-cluster}: a job with a large state on three nodes that keep its snapshots, while it is rescaled and nodes are killed. */
 @Command(
         name = "bench/run stream-cluster",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description =
                 "Runs a job with a large state on three nodes, with a snapshot a second, rescales and kills, and compares its totals with a plain count.")
-public final class ClusterFaultBench implements Callable<Integer> {
-    @Option(
-            names = "--keys",
-            description = "How many, each with a state of 130 bytes (default: ${DEFAULT-VALUE}).",
-            defaultValue = "1000000")
-    private int keys;
+public final class ClusterFaultBench extends BenchCommand {
+    @Option(names = "--keys", description = "How many, each with a state of 130 bytes (default: ${DEFAULT-VALUE}).")
+    private int keys = 1_000_000;
 
     @Option(
             names = "--minutes",
-            description = "In each of them the job is rescaled, and a node is killed (default: ${DEFAULT-VALUE}).",
-            defaultValue = "5")
-    private int minutes;
+            description = "In each of them the job is rescaled, and a node is killed (default: ${DEFAULT-VALUE}).")
+    private int minutes = 5;
 
-    @Option(
-            names = "--rate",
-            description = "Records a second, at most (default: ${DEFAULT-VALUE}).",
-            defaultValue = "200000")
-    private int recordsASecond;
+    @Option(names = "--rate", description = "Records a second, at most (default: ${DEFAULT-VALUE}).")
+    private int recordsASecond = 200_000;
 
     @Option(names = "--folder", description = "Keeps snapshots in a folder that all nodes reach, and not in the nodes.")
     private boolean isInFolder;
@@ -43,7 +33,7 @@ public final class ClusterFaultBench implements Callable<Integer> {
 
     /** Runs the command. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new ClusterFaultBench()).execute(args));
+        new ClusterFaultBench().runAndExit(args);
     }
 
     @Override

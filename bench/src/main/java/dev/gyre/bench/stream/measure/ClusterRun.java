@@ -79,7 +79,7 @@ final class ClusterRun {
      */
     static List<String> run(int keys, int minutes, int recordsASecond, boolean isInFolder)
             throws IOException, InterruptedException {
-        try (var scratch = new Scratch(Path.of(System.getProperty("java.io.tmpdir")))) {
+        try (var scratch = new Scratch()) {
             if (isInFolder) {
                 Files.createDirectory(scratch.dir().resolve("snapshots"));
             }

@@ -15,11 +15,7 @@ final class JvmRelauncher {
     @Option(names = "--here", hidden = true)
     private boolean isHere;
 
-    @Option(
-            names = "--heap",
-            paramLabel = "SIZE",
-            description = "-Xms and -Xmx (default: ${DEFAULT-VALUE}).",
-            defaultValue = "4g")
+    @Option(names = "--heap", paramLabel = "SIZE", description = "-Xms and -Xmx (default: ${DEFAULT-VALUE}).")
     private String heap = "4g";
 
     @Option(names = "--jvm", paramLabel = "OPTION", description = "One more option for the JVM; may be repeated.")

@@ -1,5 +1,6 @@
 package dev.gyre.bench.stream.measure;
 
+import dev.gyre.bench.BenchCommand;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
@@ -10,10 +11,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,10 +20,8 @@ import picocli.CommandLine.Option;
 /** {@code bench/run stream-idle}: what a job costs that has nothing to do. */
 @Command(
         name = "bench/run stream-idle",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description = "Measures the processor time of a job whose source has nothing to give.")
-public final class StreamIdle implements Callable<Integer> {
+public final class StreamIdle extends BenchCommand {
     /** Of one processor. */
     private static final double BAR = 0.01;
 
@@ -39,17 +36,14 @@ public final class StreamIdle implements Callable<Integer> {
     /** Small enough for all keys to be known at once. */
     private static final long KEYS = 1_000;
 
-    @Option(names = "--seconds", description = "How long (default: ${DEFAULT-VALUE}).", defaultValue = "30")
-    private int seconds;
+    @Option(names = "--seconds", description = "How long (default: ${DEFAULT-VALUE}).")
+    private int seconds = 30;
 
-    @Option(names = "--workers", description = "How many (default: ${DEFAULT-VALUE}).", defaultValue = "4")
-    private int workers;
+    @Option(names = "--workers", description = "How many (default: ${DEFAULT-VALUE}).")
+    private int workers = 4;
 
-    @Option(
-            names = "--poll",
-            description = "Milliseconds between two looks of the source (default: ${DEFAULT-VALUE}).",
-            defaultValue = "50")
-    private int pollMillis;
+    @Option(names = "--poll", description = "Milliseconds between two looks of the source (default: ${DEFAULT-VALUE}).")
+    private int pollMillis = 50;
 
     @Option(
             names = "--work",
@@ -64,7 +58,7 @@ public final class StreamIdle implements Callable<Integer> {
 
     /** Runs the command. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new StreamIdle()).execute(args));
+        new StreamIdle().runAndExit(args);
     }
 
     @Override

@@ -1,9 +1,8 @@
 package dev.gyre.bench.stream.measure;
 
+import dev.gyre.bench.BenchCommand;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -11,16 +10,11 @@ import picocli.CommandLine.Option;
 /** {@code bench/run stream-memory}: what is kept behind a slow sink, and what snapshots of a large state cost. */
 @Command(
         name = "bench/run stream-memory",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description =
                 "Puts a slow sink behind a fast source, and sees that memory stays bounded; then takes snapshots of a large state at full load.")
-public final class StreamMemory implements Callable<Integer> {
-    @Option(
-            names = "--minutes",
-            description = "How long the sink is slow; 0: not at all (default: ${DEFAULT-VALUE}).",
-            defaultValue = "1")
-    private int minutes;
+public final class StreamMemory extends BenchCommand {
+    @Option(names = "--minutes", description = "How long the sink is slow; 0: not at all (default: ${DEFAULT-VALUE}).")
+    private int minutes = 1;
 
     @Option(
             names = "--rate",
@@ -28,21 +22,18 @@ public final class StreamMemory implements Callable<Integer> {
             defaultValue = "1000")
     private double rate;
 
-    @Option(
-            names = "--keys",
-            description = "Keys of the large state; 0: none (default: ${DEFAULT-VALUE}).",
-            defaultValue = "5000000")
-    private int keys;
+    @Option(names = "--keys", description = "Keys of the large state; 0: none (default: ${DEFAULT-VALUE}).")
+    private int keys = 5_000_000;
 
-    @Option(names = "--snapshots", description = "How many are taken (default: ${DEFAULT-VALUE}).", defaultValue = "5")
-    private int snapshots;
+    @Option(names = "--snapshots", description = "How many are taken (default: ${DEFAULT-VALUE}).")
+    private int snapshots = 5;
 
     @Mixin
     private JvmRelauncher jvm = new JvmRelauncher();
 
     /** Runs the command. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new StreamMemory()).execute(args));
+        new StreamMemory().runAndExit(args);
     }
 
     @Override

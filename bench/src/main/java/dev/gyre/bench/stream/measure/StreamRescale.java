@@ -1,12 +1,11 @@
 package dev.gyre.bench.stream.measure;
 
+import dev.gyre.bench.BenchCommand;
 import dev.gyre.stream.LocalJob;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.ToLongFunction;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,11 +13,9 @@ import picocli.CommandLine.Option;
 /** {@code bench/run stream-rescale}: how long nothing comes out of a job while it is rescaled at full load. */
 @Command(
         name = "bench/run stream-rescale",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         description =
                 "Rescales a keyed sum at full load between one and two workers, and measures the longest time without output.")
-public final class StreamRescale implements Callable<Integer> {
+public final class StreamRescale extends BenchCommand {
     /** Up to so many keys the bar is the lower one. */
     private static final int FEW_KEYS = 10_000;
 
@@ -32,17 +29,16 @@ public final class StreamRescale implements Callable<Integer> {
             defaultValue = "10000,1000000")
     private List<Integer> keys = List.of();
 
-    @Option(names = "--rescales", description = "How many (default: ${DEFAULT-VALUE}).", defaultValue = "8")
-    private int rescales;
+    @Option(names = "--rescales", description = "How many (default: ${DEFAULT-VALUE}).")
+    private int rescales = 8;
 
-    @Option(names = "--warm-up", description = "Seconds before (default: ${DEFAULT-VALUE}).", defaultValue = "10")
-    private int warmUpSeconds;
+    @Option(names = "--warm-up", description = "Seconds before (default: ${DEFAULT-VALUE}).")
+    private int warmUpSeconds = 10;
 
     @Option(
             names = "--stretch",
-            description = "Milliseconds a rescale, and as long without one (default: ${DEFAULT-VALUE}).",
-            defaultValue = "2000")
-    private int stretchMillis;
+            description = "Milliseconds a rescale, and as long without one (default: ${DEFAULT-VALUE}).")
+    private int stretchMillis = 2_000;
 
     @Option(
             names = "--rehearsed",
@@ -56,7 +52,7 @@ public final class StreamRescale implements Callable<Integer> {
 
     /** Runs the command. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new StreamRescale()).execute(args));
+        new StreamRescale().runAndExit(args);
     }
 
     @Override
