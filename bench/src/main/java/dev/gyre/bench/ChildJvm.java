@@ -19,8 +19,11 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -51,7 +54,32 @@ public final class ChildJvm {
             "-Dorg.jooq.no-logo=true",
             "-Dorg.jooq.no-tips=true");
 
-    private ChildJvm() {}
+    private final Process process;
+    private final List<Object> results = new ArrayList<>();
+    private boolean isAborted;
+
+    private ChildJvm(ProcessBuilder command, boolean takesTurns, Duration patience) throws IOException {
+        command.environment().put(TAKES_TURNS, Boolean.toString(takesTurns));
+        process = command.start();
+        // A benchmark that is killed leaves no JVM behind; of one that has ended, this does nothing.
+        Runtime.getRuntime().addShutdownHook(new Thread(this::kill, "last"));
+        Thread.ofPlatform().daemon().name("patience").start(() -> stopAfter(patience));
+    }
+
+    /** Returns its results of one type, in the order of time. */
+    public <T> List<T> results(Class<T> type) {
+        return results.stream().filter(type::isInstance).map(type::cast).toList();
+    }
+
+    /** Returns its exit code. */
+    public int status() {
+        return process.exitValue();
+    }
+
+    /** Returns whether it was killed because another one of {@link #together} had failed. */
+    public boolean isAborted() {
+        return isAborted;
+    }
 
     /** On what is measured, in a line. */
     public static String machine() {
@@ -72,15 +100,10 @@ public final class ChildJvm {
         }
     }
 
-    /**
-     * What a JVM is there for.
-     *
-     * @param <T> its task
-     */
-    @FunctionalInterface
-    public interface Measurement<T> {
-        /** Measures, and tells each result. */
-        void run(T task, Consumer<Serializable> results) throws Exception;
+    /** What a JVM is there for. */
+    public interface Task extends Serializable {
+        /** In the JVM that was started: measures, and tells each result. */
+        void run(Consumer<Serializable> results) throws Exception;
     }
 
     /** Keeps what is measured under load for a while. */
@@ -138,26 +161,27 @@ public final class ChildJvm {
         }
     }
 
-    /** The command that runs a class in a JVM like this one. */
-    public static List<String> command(List<String> options, Class<?> main, List<String> arguments) {
-        return command(withOneNetty("gyre"), options, main, arguments);
+    /** The command that runs a class in a JVM like this one, and with the same stderr. */
+    public static ProcessBuilder command(List<String> options, Class<?> main, List<String> arguments) {
+        return command("gyre", options, main, arguments);
     }
 
-    private static List<String> command(String classPath, List<String> options, Class<?> main, List<String> arguments) {
+    /** The command that runs a task of a contender, with what other systems need. */
+    public static ProcessBuilder command(String contender, List<String> options, Task task) {
+        var all = new ArrayList<>(FOR_PEERS);
+        all.addAll(options);
+        return command(contender, all, ChildJvm.class, List.of(write(task)));
+    }
+
+    private static ProcessBuilder command(
+            String contender, List<String> options, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
         command.addAll(List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp"));
-        command.addAll(List.of(classPath, main.getName()));
+        command.addAll(List.of(withOneNetty(contender), main.getName()));
         command.addAll(arguments);
-        return command;
-    }
-
-    /** The command that runs a class with a task of a contender, and with what other systems need. */
-    public static List<String> command(String contender, List<String> options, Class<?> main, Serializable task) {
-        var all = new ArrayList<>(FOR_PEERS);
-        all.addAll(options);
-        return command(withOneNetty(contender), all, main, List.of(write(task)));
+        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
     }
 
     /** SOFAJRaft brings an old Netty in one jar: that comes first for it, and last for all others. */
@@ -167,77 +191,86 @@ public final class ChildJvm {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    /**
-     * Runs a command until it ends, or until patience does.
-     *
-     * @param results takes each result, unless the output goes elsewhere
-     * @return its exit code
-     */
-    public static int run(ProcessBuilder command, Duration patience, Consumer<Object> results)
-            throws IOException, InterruptedException {
-        return inTurn(List.of(new Run(command, results)), patience).getFirst();
+    /** Runs a command until it ends, or until patience does. */
+    public static ChildJvm run(ProcessBuilder command, Duration patience) throws IOException, InterruptedException {
+        return new ChildJvm(command, false, patience).readToEnd();
     }
 
-    /** A command, and what takes its results. */
-    public record Run(ProcessBuilder command, Consumer<Object> results) {}
+    /** Runs commands at the same time. They wait for each other: so if one fails, the others are {@linkplain #isAborted aborted}. */
+    public static List<ChildJvm> together(List<ProcessBuilder> commands, Duration patience)
+            throws IOException, InterruptedException, ExecutionException {
+        List<ChildJvm> jvms = new ArrayList<>();
+        try (var threads = Executors.newCachedThreadPool()) {
+            var ended = new ExecutorCompletionService<ChildJvm>(threads);
+            for (var command : commands) {
+                jvms.add(new ChildJvm(command, false, patience));
+                var unused = ended.submit(jvms.getLast()::readToEnd);
+            }
+            for (int i = 0; i < jvms.size(); i++) {
+                if (ended.take().get().status() != 0) {
+                    jvms.forEach(ChildJvm::abort);
+                }
+            }
+        }
+        return jvms;
+    }
 
     /**
-     * As {@link #inTurn(List, Duration)}, in reverse order in every other round. So no command is always the one that waits while the others start.
+     * As {@link #inTurn(List, Duration, ObjIntConsumer)}, in reverse order in every other round. So no command is always the one that waits while the others start.
      */
-    public static List<Integer> inTurn(List<Run> runs, int round, Duration patience)
+    public static List<ChildJvm> inTurn(List<ProcessBuilder> commands, int round, Duration patience)
             throws IOException, InterruptedException {
-        return round % 2 == 0 ? inTurn(runs.reversed(), patience).reversed() : inTurn(runs, patience);
+        boolean isReversed = round % 2 == 0;
+        var jvms = inTurn(isReversed ? commands.reversed() : commands, patience, (result, index) -> {});
+        return isReversed ? jvms.reversed() : jvms;
     }
 
     /**
      * Runs commands by turns, one {@link MeasuredInterval} of each at a time, while the others are stopped by a signal. So all meet the same machine, whose speed changes from minute to minute.
      *
      * @param patience for each of them
-     * @return their exit codes
+     * @param watcher takes each result as it comes, with the index of its command
      */
-    public static List<Integer> inTurn(List<Run> runs, Duration patience) throws IOException, InterruptedException {
-        List<Process> processes = new ArrayList<>();
+    public static List<ChildJvm> inTurn(
+            List<ProcessBuilder> commands, Duration patience, ObjIntConsumer<Object> watcher)
+            throws IOException, InterruptedException {
+        boolean takesTurns = commands.size() > 1;
+        List<ChildJvm> jvms = new ArrayList<>();
         for (boolean goesOn = true; goesOn; ) {
             goesOn = false;
-            for (int i = 0; i < runs.size(); i++) {
-                if (i == processes.size()) {
-                    runs.get(i).command.environment().put(TAKES_TURNS, Boolean.toString(runs.size() > 1));
-                    processes.add(start(runs.get(i).command, patience.multipliedBy(runs.size())));
-                } else if (runs.size() > 1 && processes.get(i).isAlive()) {
-                    signal("CONT", processes.get(i));
-                    processes
-                            .get(i)
-                            .outputWriter(StandardCharsets.UTF_8)
-                            .append('\n')
-                            .flush();
+            for (int i = 0; i < commands.size(); i++) {
+                if (i == jvms.size()) {
+                    jvms.add(new ChildJvm(commands.get(i), takesTurns, patience.multipliedBy(commands.size())));
+                } else if (takesTurns) {
+                    jvms.get(i).resume();
                 }
-                boolean hasMore = readWindow(processes.get(i), runs.get(i).results);
-                if (hasMore && runs.size() > 1) {
-                    signal("STOP", processes.get(i));
+                int index = i;
+                boolean hasMore = jvms.get(i).readTurn(result -> watcher.accept(result, index));
+                if (hasMore && takesTurns) {
+                    jvms.get(i).signal("STOP");
                 }
                 goesOn |= hasMore;
             }
         }
-        return processes.stream().map(Process::exitValue).toList();
+        return jvms;
     }
 
-    private static Process start(ProcessBuilder command, Duration patience) throws IOException {
-        var process = command.start();
-        // A benchmark that is killed leaves no JVM behind; of one that has ended, this does nothing.
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> kill(process), "last"));
-        Thread.ofPlatform().daemon().name("patience").start(() -> stopAfter(process, patience));
-        return process;
+    private ChildJvm readToEnd() throws IOException, InterruptedException {
+        while (readTurn(result -> {})) {
+            // It takes no turns, so it goes on by itself.
+        }
+        return this;
     }
 
     /** Takes results up to the end of a turn. Returns false when the process has ended. */
-    private static boolean readWindow(Process process, Consumer<Object> results)
-            throws IOException, InterruptedException {
+    private boolean readTurn(Consumer<Object> watcher) throws IOException, InterruptedException {
         var lines = process.inputReader(StandardCharsets.UTF_8);
         for (var line = lines.readLine(); line != null; line = lines.readLine()) {
             if (line.startsWith(MARK)) {
                 var result = read(line.substring(MARK.length()));
                 if (!(result instanceof WarmUpTurn)) {
-                    results.accept(result);
+                    results.add(result);
+                    watcher.accept(result);
                 }
                 if (endsTurn(result)) {
                     return true;
@@ -248,12 +281,16 @@ public final class ChildJvm {
         return false;
     }
 
-    private static void signal(String name, Process process) throws IOException, InterruptedException {
-        if (new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
-                        .inheritIO()
-                        .start()
-                        .waitFor()
-                != 0) {
+    private void resume() throws IOException, InterruptedException {
+        if (process.isAlive()) {
+            signal("CONT");
+            process.outputWriter(StandardCharsets.UTF_8).append('\n').flush();
+        }
+    }
+
+    private void signal(String name) throws IOException, InterruptedException {
+        var kill = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()));
+        if (kill.inheritIO().start().waitFor() != 0) {
             throw new IOException("process " + process.pid() + " does not take the signal " + name);
         }
     }
@@ -269,32 +306,36 @@ public final class ChildJvm {
         }
     }
 
-    private static void stopAfter(Process process, Duration patience) {
+    private void stopAfter(Duration patience) {
         try {
             if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
                 System.err.println("!!! not at its end after " + patience);
-                kill(process);
+                kill();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static void kill(Process process) {
+    private void abort() {
+        isAborted |= process.isAlive();
+        kill();
+    }
+
+    private void kill() {
         if (process.isAlive()) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
-            process.destroyForcibly();
+            process.toHandle().destroyForcibly(); // Process would close stdout, which is still being read
         }
     }
 
-    /** In the JVM that was started: measures, and ends the process. */
-    @SuppressWarnings({"SystemExitOutsideMain", "unchecked"}) // the task is what the command was made with
-    public static <T> void measure(Measurement<T> measurement, String... arguments) {
+    /** In the JVM that was started: runs the task, and ends the process. */
+    public static void main(String[] args) {
         var parent = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         System.setOut(System.err); // some peers print what they do
         int status = 0;
         try {
-            measurement.run((T) read(arguments[0]), result -> {
+            ((Task) read(args[0])).run(result -> {
                 parent.println(MARK + write(result));
                 if (endsTurn(result) && takesTurns()) {
                     awaitTurn();

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -24,7 +25,7 @@ import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.Stores;
 
 /** Programs that write the running count of each record's key, exactly once, on two threads, until they are killed. */
-public final class CountingJobs {
+final class CountingJobs {
     static final Duration COMMIT_EVERY = Duration.ofSeconds(1);
 
     private CountingJobs() {}
@@ -36,19 +37,15 @@ public final class CountingJobs {
     }
 
     /** @param folder for what the engine keeps on a disk */
-    record Task(Engine engine, TopicNames topics, String folder) implements Serializable {}
-
-    /** Runs a task. */
-    public static void main(String[] args) {
-        ChildJvm.<Task>measure(
-                (task, results) -> {
-                    switch (task.engine) {
-                        case GYRE -> gyre(task.topics, Path.of(task.folder));
-                        case STREAMS -> streams(task.topics, task.folder);
-                        case FLINK -> FlinkCounter.run(task.topics, Path.of(task.folder));
-                    }
-                },
-                args);
+    record Task(Engine engine, TopicNames topics, String folder) implements ChildJvm.Task {
+        @Override
+        public void run(Consumer<Serializable> results) throws Exception {
+            switch (engine) {
+                case GYRE -> gyre(topics, Path.of(folder));
+                case STREAMS -> streams(topics, folder);
+                case FLINK -> FlinkCounter.run(topics, Path.of(folder));
+            }
+        }
     }
 
     /** Counts from topic to topic; returns the counts, for more sinks. */

@@ -114,7 +114,7 @@ public final class ExactlyOnceCrashCheck extends BenchCommand {
         for (var place : places) {
             var flags = List.of(
                     "--node", "n" + nodes.size(), "--listen", place, "--peers", peers, "--data-dir", folder.toString());
-            commands.add(new ProcessBuilder(ChildJvm.command(options, Server.class, flags))
+            commands.add(ChildJvm.command(options, Server.class, flags)
                     .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())));
             nodes.add(commands.getLast().start());
         }

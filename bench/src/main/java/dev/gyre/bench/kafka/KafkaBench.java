@@ -107,9 +107,7 @@ public final class KafkaBench extends BenchCommand {
     private void measure(String name, CountingJobs.Task task) throws IOException, InterruptedException {
         var topics = task.topics();
         long begin = System.nanoTime();
-        var process = new ProcessBuilder(ChildJvm.command(name, options, CountingJobs.class, task))
-                .inheritIO()
-                .start();
+        var process = ChildJvm.command(name, options, task).inheritIO().start();
         try (var consumer = topics.consumer(topics.out(), new ByteArrayDeserializer())) {
             // Only offsets are watched, which costs the engine no processor. Ends of transactions have offsets, too.
             long committed = 0;

@@ -12,7 +12,6 @@ import dev.gyre.net.NetSettings;
 import java.io.IOException;
 import java.io.Serializable;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -29,9 +28,7 @@ public final class LinkBench {
     /** Each echo that comes back is sent again. */
     record Load(int bytes, int outstanding) implements Serializable {}
 
-    private record Task(Load load, boolean isBare) implements Serializable {}
-
-    private record Rate(double echoes, double others) implements MeasuredInterval {}
+    private record Rate(double rate, double others) implements MeasuredInterval {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Echo(byte[] bytes) {}
@@ -40,10 +37,10 @@ public final class LinkBench {
     public static void main(String[] args) throws IOException, InterruptedException {
         System.out.println(ChildJvm.machine());
         for (var load : List.of(new Load(100, 2_048), new Load(25_000, 64))) {
-            List<Double> ours = new ArrayList<>();
-            List<Double> bare = new ArrayList<>();
-            var runs = List.of(run(new Task(load, false), ours), run(new Task(load, true), bare));
-            ChildJvm.inTurn(runs, Duration.ofMinutes(1));
+            var commands = List.of(command(load, false), command(load, true));
+            var jvms = ChildJvm.inTurn(commands, 1, Duration.ofMinutes(1));
+            var ours = rates(jvms.getFirst());
+            var bare = rates(jvms.getLast());
             for (var rates : List.of(ours, bare)) {
                 if (rates.size() < WINDOWS || rates.contains(0.0)) {
                     throw new IOException("a contender has ended or stalled at " + load + ": " + rates);
@@ -59,32 +56,25 @@ public final class LinkBench {
         return rates.stream().sorted().toList().get(rates.size() / 2);
     }
 
-    private static ChildJvm.Run run(Task task, List<Double> rates) {
+    private static ProcessBuilder command(Load load, boolean isBare) {
         var options = List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch");
-        var command = new ProcessBuilder(ChildJvm.command("link", options, Contender.class, task));
-        return new ChildJvm.Run(command.redirectError(ProcessBuilder.Redirect.INHERIT), result -> {
-            if (result instanceof Rate rate) {
-                rates.add(rate.echoes);
-            }
-        });
+        return ChildJvm.command("link", options, new Contender(load, isBare));
+    }
+
+    private static List<Double> rates(ChildJvm jvm) {
+        return jvm.results(Rate.class).stream().map(Rate::rate).toList();
     }
 
     /** The JVM of one contender. */
-    public static final class Contender {
-        private Contender() {}
-
-        /** Measures a task. */
-        public static void main(String[] args) {
-            ChildJvm.measure(Contender::measure, args);
-        }
-
-        private static void measure(Task task, Consumer<Serializable> results) throws InterruptedException {
+    private record Contender(Load load, boolean isBare) implements ChildJvm.Task {
+        @Override
+        public void run(Consumer<Serializable> results) throws InterruptedException {
             var bytes = new AtomicLong();
             IntConsumer count = length -> bytes.setRelease(bytes.getPlain() + length); // one thread counts
-            if (task.isBare) {
-                NettyEcho.start(task.load, count);
+            if (isBare) {
+                NettyEcho.start(load, count);
             } else {
-                startNodes(task.load, count);
+                startNodes(count);
             }
             ChildJvm.warmUp(WARM_UP, WINDOW, results, Thread::sleep);
             for (int i = 0; i < WINDOWS; i++) {
@@ -93,12 +83,11 @@ public final class LinkBench {
                 long begin = System.nanoTime();
                 Thread.sleep(WINDOW);
                 results.accept(new Rate(
-                        (bytes.get() - before) * 1e9 / task.load.bytes / (System.nanoTime() - begin),
-                        others.processors()));
+                        (bytes.get() - before) * 1e9 / load.bytes / (System.nanoTime() - begin), others.processors()));
             }
         }
 
-        private static void startNodes(Load load, IntConsumer count) {
+        private void startNodes(IntConsumer count) {
             var far = NetNode.start(NetSettings.of("n1"), Echo.class, () -> new Echoing("n0", length -> {}));
             var near = NetNode.start(
                     NetSettings.of("n0").withPeers("n1=" + far.address()), Echo.class, () -> new Echoing("n1", count));

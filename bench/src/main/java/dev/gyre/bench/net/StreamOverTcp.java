@@ -19,11 +19,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -43,9 +42,6 @@ public final class StreamOverTcp extends BenchCommand {
         FLINK,
         JET
     }
-
-    private record Task(Contender contender, int member, List<Integer> ports, Duration warmUp, Duration window)
-            implements Serializable {}
 
     /** What one process has read of each partition, and written. */
     private record Share(double rate, long first, long second, long records, long checksum) implements Serializable {
@@ -107,53 +103,38 @@ public final class StreamOverTcp extends BenchCommand {
 
     private Share measure(Contender contender) throws IOException, InterruptedException, ExecutionException {
         var ports = Placement.together().ports();
-        List<Callable<Share>> members = new ArrayList<>();
-        for (int member = 0;
-                member < (contender == Contender.PROCESSES || contender == Contender.JET ? 2 : 1);
-                member++) {
-            var task =
-                    new Task(contender, member, ports, Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds));
-            members.add(() -> run(task));
-        }
+        var warmUp = Duration.ofSeconds(warmUpSeconds);
+        var window = Duration.ofSeconds(seconds);
+        var tasks = IntStream.range(0, contender == Contender.PROCESSES || contender == Contender.JET ? 2 : 1)
+                .mapToObj(member -> new Task(contender, member, ports, warmUp, window))
+                .toList();
+        var commands = tasks.stream()
+                .map(task -> ChildJvm.command("sales", options, task))
+                .toList();
+        var jvms = ChildJvm.together(commands, PATIENCE.plus(warmUp).plus(window));
         var all = new Share(0, 0, 0, 0, 0);
-        try (var threads = Executors.newCachedThreadPool()) {
-            for (var share : threads.invokeAll(members)) {
-                all = all.plus(share.get());
+        for (int i = 0; i < tasks.size(); i++) {
+            var jvm = jvms.get(i);
+            if (jvm.status() == 0) {
+                all = all.plus(jvm.results(Share.class).getFirst());
+            } else if (!jvm.isAborted()) {
+                throw new IOException(tasks.get(i) + " has failed: " + jvm.results(Object.class));
             }
         }
         return all;
     }
 
-    private Share run(Task task) throws IOException, InterruptedException {
-        var command = new ProcessBuilder(ChildJvm.command("sales", options, Member.class, task));
-        List<Object> results = new ArrayList<>();
-        ChildJvm.run(
-                command.redirectError(ProcessBuilder.Redirect.INHERIT),
-                PATIENCE.plus(task.warmUp).plus(task.window),
-                results::add);
-        if (results.size() == 1 && results.getFirst() instanceof Share share) {
-            return share;
-        }
-        throw new IOException(task + " has failed: " + results);
-    }
-
     /** One process of a contender. */
-    public static final class Member {
-        private Member() {}
-
-        /** Measures a task. */
-        public static void main(String[] args) {
-            ChildJvm.measure(Member::measure, args);
-        }
-
-        private static void measure(Task task, Consumer<Serializable> results)
-                throws InterruptedException, ExecutionException {
+    private record Task(Contender contender, int member, List<Integer> ports, Duration warmUp, Duration window)
+            implements ChildJvm.Task {
+        @Override
+        public void run(Consumer<Serializable> results) throws InterruptedException, ExecutionException {
             var running = new FutureTask<>(() -> {
-                switch (task.contender) {
-                    case PROCESSES -> GyreSales.runMember(task.member, task.ports);
+                switch (contender) {
+                    case PROCESSES -> GyreSales.runMember(member, ports);
                     case THREADS -> GyreSales.runOnThreads();
                     case FLINK -> FlinkSales.run();
-                    case JET -> JetSales.runMember(task.member, task.ports);
+                    case JET -> JetSales.runMember(member, ports);
                 }
                 return OutputTally.result();
             });
@@ -161,10 +142,10 @@ public final class StreamOverTcp extends BenchCommand {
             while (Feed.emitted() == 0 && !running.isDone()) {
                 Thread.sleep(1);
             }
-            Thread.sleep(task.warmUp);
+            Thread.sleep(warmUp);
             long before = Feed.emitted();
             long begin = System.nanoTime();
-            Thread.sleep(task.window);
+            Thread.sleep(window);
             double rate = (Feed.emitted() - before) * 1e9 / (System.nanoTime() - begin);
             Thread.sleep(SKEW);
             Feed.end();

@@ -124,7 +124,7 @@ public final class RaftBench extends BenchCommand {
             throw usageError("--count-forces and --beside need --transport local");
         }
         var contenders = contenders();
-        var table = new RaftTable(System.out);
+        var table = new RaftTable();
         try (var scratch = new Scratch(dir)) {
             if (modes.contains(DurabilityMode.DURABLE) && !scratch.isDisk()) {
                 System.err.println(
@@ -180,7 +180,7 @@ public final class RaftBench extends BenchCommand {
                     var all = found.computeIfAbsent(twins.get(i), absent -> new ArrayList<>());
                     all.add(outcomes.get(i));
                     if (round == runs) {
-                        table.add(twins.get(i), ofLoad(all, 0));
+                        table.add(twins.get(i), all, 0);
                     }
                 }
             }
@@ -189,7 +189,7 @@ public final class RaftBench extends BenchCommand {
         for (int load = 1; load < cells.size(); load++) {
             table.startRow(cells.get(load));
             for (var contender : found.entrySet()) {
-                table.add(contender.getKey(), ofLoad(contender.getValue(), load));
+                table.add(contender.getKey(), contender.getValue(), load);
             }
             endRow(cells.get(load), scratch, table);
         }
@@ -215,12 +215,6 @@ public final class RaftBench extends BenchCommand {
         return names;
     }
 
-    private RaftOutcome ofLoad(List<RaftOutcome> allRuns, int load) {
-        var outcome = new RaftOutcome();
-        allRuns.forEach(run -> outcome.add(run.ofLoad(load, windows)));
-        return outcome;
-    }
-
     private void endRow(LoadParameters cell, Scratch scratch, RaftTable table)
             throws IOException, InterruptedException {
         if (cell.mode() == DurabilityMode.DURABLE) {
@@ -240,19 +234,20 @@ public final class RaftBench extends BenchCommand {
         table.startFailOver();
         for (var contender : contenders) {
             for (var timing : Timing.values()) {
-                var outcome = run(job(contender.name(), RaftJob.Kind.FAIL_OVER, cells, timing, scratch));
-                sound &= outcome.error().isEmpty() && outcome.failedTrials().isEmpty();
-                table.addFailOver(contender.name(), "silent, " + timing, outcome);
+                var job = job(contender.name(), RaftJob.Kind.FAIL_OVER, cells, timing, scratch);
+                sound &= trials(job, "silent, " + timing, table);
             }
-            var outcome = run(job(contender.name(), RaftJob.Kind.TRANSFER, cells, Timing.DEFAULT, scratch));
-            sound &= outcome.error().isEmpty() && outcome.failedTrials().isEmpty();
-            table.addFailOver(contender.name(), "transfer", outcome);
+            var job = job(contender.name(), RaftJob.Kind.TRANSFER, cells, Timing.DEFAULT, scratch);
+            sound &= trials(job, "transfer", table);
         }
         return sound;
     }
 
-    private RaftOutcome run(RaftJob job) throws IOException, InterruptedException {
-        return launcher().runInTurn(List.of(job), 1).getFirst();
+    /** Runs the fail-overs of a job and prints them. Returns whether all came to their end. */
+    private boolean trials(RaftJob job, String title, RaftTable table) throws IOException, InterruptedException {
+        var outcome = launcher().runInTurn(List.of(job), 1).getFirst();
+        table.addFailOver(job.contender(), title, outcome);
+        return outcome.error().isEmpty() && outcome.failedTrials().isEmpty();
     }
 
     private RaftLauncher launcher() {

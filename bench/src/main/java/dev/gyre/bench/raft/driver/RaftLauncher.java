@@ -2,16 +2,13 @@ package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.Scratch;
-import dev.gyre.bench.raft.Group;
 import dev.gyre.bench.raft.Placement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
@@ -24,78 +21,54 @@ import java.util.stream.Collectors;
 record RaftLauncher(List<String> options, boolean countsForces, Path log) {
     /** Runs each job in one JVM; they take turns. */
     List<RaftOutcome> runInTurn(List<RaftJob> jobs, int round) throws IOException, InterruptedException {
-        var outcomes = jobs.stream().map(job -> new RaftOutcome()).toList();
-        List<ChildJvm.Run> runs = new ArrayList<>();
-        for (int i = 0; i < jobs.size(); i++) {
-            runs.add(new ChildJvm.Run(
-                    command(jobs.get(i), Placement.together(), LoadTurns.ALONE), outcomes.get(i)::add));
+        List<ProcessBuilder> commands = new ArrayList<>();
+        for (var job : jobs) {
+            commands.add(command(job, Placement.together(), LoadTurns.ALONE));
         }
-        var codes = ChildJvm.inTurn(runs, round, jobs.getFirst().patience());
-        for (int i = 0; i < jobs.size(); i++) {
-            end(jobs.get(i), outcomes.get(i), codes.get(i));
-        }
-        return outcomes;
+        return outcomes(jobs, ChildJvm.inTurn(commands, round, jobs.getFirst().patience()));
     }
 
-    /** Runs each job in a JVM for each replica; their loads take turns. */
+    /** Runs each job in a JVM for each replica; their loads take turns. If a JVM fails, all end: the others would wait for it. */
     List<RaftOutcome> runApart(List<RaftJob> jobs) throws IOException, InterruptedException {
-        var outcomes = jobs.stream().map(job -> new RaftOutcome()).toList();
-        var shared = Files.createDirectories(Path.of(jobs.getFirst().dir())).toString();
-        var patience = jobs.getFirst().patience().multipliedBy(jobs.size());
-        List<Callable<Integer>> replicas = new ArrayList<>();
+        var shared = jobs.getFirst().dir();
+        List<ProcessBuilder> commands = new ArrayList<>();
         for (int i = 0; i < jobs.size(); i++) {
-            var turns = new LoadTurns(shared, i, jobs.size());
-            var outcome = outcomes.get(i);
             var placement = Placement.together();
             for (int replica : placement.here()) {
-                var command = command(jobs.get(i), placement.only(replica), turns);
-                replicas.add(() -> ChildJvm.run(command, patience, outcome::add));
+                commands.add(command(jobs.get(i), placement.only(replica), new LoadTurns(shared, i, jobs.size())));
             }
         }
         new LoadTurns(shared, 0, jobs.size()).giveTo(0);
-        var codes = new int[jobs.size()];
-        try (var threads = Executors.newCachedThreadPool()) {
-            var ended = threads.invokeAll(replicas);
-            for (int i = 0; i < ended.size(); i++) {
-                codes[i / Group.REPLICAS] =
-                        Math.max(codes[i / Group.REPLICAS], ended.get(i).get());
-            }
+        try {
+            return outcomes(
+                    jobs, ChildJvm.together(commands, jobs.getFirst().patience().multipliedBy(jobs.size())));
         } catch (ExecutionException e) {
             throw new IOException("a replica of " + jobs.getFirst().contender() + " could not be run", e.getCause());
         }
-        for (int i = 0; i < jobs.size(); i++) {
-            end(jobs.get(i), outcomes.get(i), codes[i]);
-        }
-        return outcomes;
     }
 
     private ProcessBuilder command(RaftJob job, Placement placement, LoadTurns turns) throws IOException {
         Files.createDirectories(Path.of(job.dir()));
-        var command = ChildJvm.command(
-                job.contender(), options, RaftProcess.class, new RaftProcess.Task(job, placement, turns));
+        var builder = ChildJvm.command(job.contender(), options, new RaftProcess(job, placement, turns));
         if (countsForces) {
-            command.addAll(
-                    0,
-                    List.of(
-                            "strace",
-                            "-f",
-                            "-c",
-                            "-e",
-                            "trace=fsync,fdatasync,msync",
-                            "-o",
-                            summary(job).toString()));
+            var summary = summary(job).toString();
+            var strace = List.of("strace", "-f", "-c", "-e", "trace=fsync,fdatasync,msync", "-o", summary);
+            builder.command().addAll(0, strace);
         }
-        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        return builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     }
 
-    private void end(RaftJob job, RaftOutcome outcome, int code) throws IOException {
-        if (code != 0) {
-            outcome.fail("ended with status " + code + "; see " + log);
+    /** Gives each job its share of the JVMs, which have ended, and deletes its folder. */
+    private List<RaftOutcome> outcomes(List<RaftJob> jobs, List<ChildJvm> jvms) throws IOException {
+        int each = jvms.size() / jobs.size();
+        List<RaftOutcome> outcomes = new ArrayList<>();
+        for (int i = 0; i < jobs.size(); i++) {
+            var job = jobs.get(i);
+            var own = jvms.subList(i * each, (i + 1) * each);
+            outcomes.add(new RaftOutcome(job, own, log, countsForces ? forces(summary(job)) : ""));
+            Scratch.delete(Path.of(job.dir()));
         }
-        if (countsForces) {
-            outcome.countForces(forces(summary(job)));
-        }
-        Scratch.delete(Path.of(job.dir()));
+        return outcomes;
     }
 
     private static Path summary(RaftJob job) {

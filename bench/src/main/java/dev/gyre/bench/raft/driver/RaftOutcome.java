@@ -1,115 +1,73 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.MeasuredInterval;
-import dev.gyre.bench.raft.driver.RaftProcess.Ended;
+import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.raft.driver.RaftProcess.FailedTrial;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
-/** What a {@link RaftProcess} has found; or several of them, in which case a fault of one is a fault of all. */
-final class RaftOutcome {
-    private final List<RaftIntervalStats> windows = new ArrayList<>();
-    private final List<Double> millis = new ArrayList<>();
-    private final List<String> failedTrials = new ArrayList<>();
-    private String error = "";
-    private Ended ended = new Ended(0, false, 0, "");
-    private String forces = "";
+/**
+ * What the JVMs of one job have found.
+ *
+ * @param log where their stderr is
+ * @param forces what strace has counted, or nothing
+ */
+record RaftOutcome(RaftJob job, List<ChildJvm> jvms, Path log, String forces) {
+    private <T> Stream<T> results(Class<T> type) {
+        return jvms.stream().flatMap(jvm -> jvm.results(type).stream());
+    }
 
-    /** Takes in a result. */
-    synchronized void add(Object result) {
-        switch (result) {
-            case RaftIntervalStats window -> windows.add(window);
-            case Double time -> millis.add(time);
-            case FailedTrial(var message) -> failedTrials.add(message);
-            case Ended how ->
-                ended = new Ended(
-                        ended.submitted() + how.submitted(),
-                        how.agrees(),
-                        Math.max(ended.behind(), how.behind()),
-                        how.found());
-            default -> fail(String.valueOf(result));
+    /** Why the job did not come to its end, or nothing. */
+    String error() {
+        var failure = results(ChildJvm.Failure.class).findFirst();
+        if (failure.isPresent()) {
+            return failure.get().message();
         }
-    }
-
-    /** Takes in all that another run of the same job has found. */
-    void add(RaftOutcome run) {
-        var fault = run.fault();
-        if (!fault.isEmpty()) {
-            fail(fault);
+        int status = jvms.stream()
+                .filter(jvm -> !jvm.isAborted())
+                .mapToInt(ChildJvm::status)
+                .max()
+                .orElse(0);
+        if (status != 0) {
+            return "ended with status " + status + "; see " + log;
         }
-        windows.addAll(run.windows);
-        add(run.ended);
-        forces = forces.isEmpty() ? run.forces : forces + ", " + run.forces;
+        return jvms.stream().anyMatch(ChildJvm::isAborted)
+                ? "stopped, since the group with which it takes turns has failed; measure it alone with --only"
+                : "";
     }
 
-    /** The outcome of one of the loads of a run. A fault of the run is a fault of each. */
-    RaftOutcome ofLoad(int number, int windowsEach) {
-        var part = new RaftOutcome();
-        part.add(this);
-        part.windows.clear();
-        windows.stream().skip((long) number * windowsEach).limit(windowsEach).forEach(part.windows::add);
-        return part;
-    }
-
-    void fail(String message) {
-        error = error.isEmpty() ? message : error;
-    }
-
-    void countForces(String counted) {
-        forces = counted;
-    }
-
-    /** What makes the row worthless, or nothing. */
+    /** What makes the rows of its loads worthless, or nothing. */
     String fault() {
-        if (!error.isEmpty()) {
-            return error;
+        if (!error().isEmpty()) {
+            return error();
         }
-        if (windows.isEmpty()) {
+        if (windows(0).isEmpty()) {
             return "nothing was measured";
         }
-        return ended.agrees()
+        var end = agreement();
+        return end.holds()
                 ? ""
-                : "not counted, the replicas disagree: " + ended.submitted() + " submitted, applied " + ended.found();
+                : "not counted, the replicas disagree: " + end.submitted() + " submitted, applied " + end.found();
     }
 
-    /** The median window. There must be one. */
-    RaftIntervalStats window() {
-        var sorted = sorted();
-        return sorted.get(sorted.size() / 2);
+    /** The windows of one of its loads, in the order of time. */
+    List<RaftIntervalStats> windows(int load) {
+        return results(RaftIntervalStats.class)
+                .skip((long) load * job.times())
+                .limit(job.times())
+                .toList();
     }
 
-    /** The windows that count, from the least rate to the most. */
-    List<RaftIntervalStats> sorted() {
-        return MeasuredInterval.counted(windows, Comparator.comparingDouble(RaftIntervalStats::rate));
-    }
-
-    /** The rate of each window, in the order of time. */
-    List<Double> series() {
-        return windows.stream().map(RaftIntervalStats::rate).toList();
+    /** How its loads have ended. There must be no {@link #error}. */
+    Agreement agreement() {
+        return results(Agreement.class).findFirst().orElseThrow();
     }
 
     List<Double> millis() {
-        return millis.stream().sorted().toList();
+        return results(Double.class).sorted().toList();
     }
 
-    List<String> failedTrials() {
-        return List.copyOf(failedTrials);
-    }
-
-    String error() {
-        return error;
-    }
-
-    long behind() {
-        return ended.behind();
-    }
-
-    long submitted() {
-        return ended.submitted();
-    }
-
-    String forces() {
-        return forces;
+    List<FailedTrial> failedTrials() {
+        return results(FailedTrial.class).toList();
     }
 }

@@ -2,8 +2,8 @@ package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.BaselineCommit;
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.IntervalSeries;
 import dev.gyre.bench.OtherProcesses;
-import dev.gyre.bench.PairedRatio;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.gyre.GyreRaft;
 import java.io.PrintStream;
@@ -13,13 +13,13 @@ import java.util.List;
 
 /** Prints results as they come, in plain text. */
 final class RaftTable {
-    private final PrintStream out;
+    private final PrintStream out = System.out;
     private final List<Result> results = new ArrayList<>();
 
-    private record Result(String name, double rate, List<Double> series) {}
-
-    RaftTable(PrintStream out) {
-        this.out = out;
+    private record Result(String name, IntervalSeries<RaftIntervalStats> series) {
+        double rate() {
+            return series.median().rate();
+        }
     }
 
     void header(List<RaftContender> contenders, String heap, String fileSystem, boolean isApart) {
@@ -39,25 +39,36 @@ final class RaftTable {
                 "  %-20s %12s %10s %10s %10s %8s %7s%n", "", "ops/s", "p50 us", "p99 us", "behind", "failed", "others");
     }
 
-    void add(String name, RaftOutcome outcome) {
-        if (!outcome.fault().isEmpty()) {
-            out.printf("  %-20s !!! FAILED: %s%n", name, outcome.fault());
+    /** Prints one of the loads of a contender, from all its runs. A fault of one run is a fault of all. */
+    void add(String name, List<RaftOutcome> runs, int load) {
+        var fault = runs.stream()
+                .map(RaftOutcome::fault)
+                .filter(text -> !text.isEmpty())
+                .findFirst();
+        if (fault.isPresent()) {
+            out.printf("  %-20s !!! FAILED: %s%n", name, fault.get());
             return;
         }
-        var window = outcome.window();
-        results.add(new Result(name, window.rate(), outcome.series()));
-        var forces = outcome.forces().isEmpty() ? "" : "  " + outcome.forces() + " for " + outcome.submitted() + " ops";
-        print(name, window, Long.toString(outcome.behind()), spread(outcome.sorted()) + forces);
+        var series = IntervalSeries.byRate(
+                runs.stream().flatMap(run -> run.windows(load).stream()).toList());
+        results.add(new Result(name, series));
+        long behind =
+                runs.stream().mapToLong(run -> run.agreement().behind()).max().orElseThrow();
+        print(
+                name,
+                series.median(),
+                Long.toString(behind),
+                series.spread("  median of %d, %,.0f to %,.0f") + forces(runs));
     }
 
-    private static String spread(List<RaftIntervalStats> sorted) {
-        return sorted.size() == 1
-                ? ""
-                : String.format(
-                        "  median of %d, %,.0f to %,.0f",
-                        sorted.size(),
-                        sorted.getFirst().rate(),
-                        sorted.getLast().rate());
+    private static String forces(List<RaftOutcome> runs) {
+        var counts = runs.stream()
+                .map(RaftOutcome::forces)
+                .filter(text -> !text.isEmpty())
+                .toList();
+        long submitted =
+                runs.stream().mapToLong(run -> run.agreement().submitted()).sum();
+        return counts.isEmpty() ? "" : "  " + String.join(", ", counts) + " for " + submitted + " ops";
     }
 
     void addRaw(String name, RaftIntervalStats window) {
@@ -80,31 +91,26 @@ final class RaftTable {
 
     /** Prints the ratio of ours to the best of the others. */
     void endRow() {
-        var best = results.stream()
+        if (results.isEmpty() || !results.getFirst().name().equals(RaftContenders.OURS)) {
+            return;
+        }
+        var ours = results.getFirst();
+        results.stream()
                 .filter(result -> !result.name().startsWith(RaftContenders.OURS))
-                .max(Comparator.comparingDouble(Result::rate));
-        for (var ours : results) {
-            if (BaselineCommit.isTwin(ours.name()) && results.getFirst().name().equals(RaftContenders.OURS)) {
-                out.printf(
-                        "  %s / %s = %s%n",
-                        RaftContenders.OURS,
-                        ours.name(),
-                        PairedRatio.of(results.getFirst().series(), ours.series()));
-            }
-            if (ours.name().equals(GyreRaft.WITH_TLS.name())
-                    && results.getFirst().name().equals(RaftContenders.OURS)) {
-                out.printf(
-                        "  %s / %s = %s%n",
-                        ours.name(),
-                        RaftContenders.OURS,
-                        PairedRatio.of(ours.series(), results.getFirst().series()));
-            }
-            if (ours.name().equals(RaftContenders.OURS) && best.isPresent()) {
-                out.printf(
-                        "  %s / %s = %.2f%n",
-                        ours.name(), best.get().name(), ours.rate() / best.get().rate());
+                .max(Comparator.comparingDouble(Result::rate))
+                .ifPresent(
+                        best -> out.printf("  %s / %s = %.2f%n", ours.name(), best.name(), ours.rate() / best.rate()));
+        for (var variant : results) {
+            if (BaselineCommit.isTwin(variant.name())) {
+                printPaired(ours, variant);
+            } else if (variant.name().equals(GyreRaft.WITH_TLS.name())) {
+                printPaired(variant, ours);
             }
         }
+    }
+
+    private void printPaired(Result one, Result other) {
+        out.printf("  %s / %s = %s%n", one.name(), other.name(), one.series().ratioTo(other.series()));
     }
 
     void startFailOver() {
@@ -115,7 +121,9 @@ final class RaftTable {
         var millis = outcome.millis();
         var failed = outcome.failedTrials();
         if (!failed.isEmpty()) {
-            out.printf("  %-20s %-20s !!! %d trials failed: %s%n", name, kind, failed.size(), failed.get(0));
+            out.printf(
+                    "  %-20s %-20s !!! %d trials failed: %s%n",
+                    name, kind, failed.size(), failed.getFirst().message());
         }
         if (!outcome.error().isEmpty()) {
             out.printf("  %-20s %-20s !!! %s%n", name, kind, outcome.error());

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** One JVM of {@link RaftGroupsBench}: three nodes with a number of groups. */
-public final class GroupsRun {
+final class GroupsRun {
     static final int NODES = 3;
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -37,7 +37,12 @@ public final class GroupsRun {
 
     /** @param outstanding writes under way in all groups together; each round has a window for each number */
     record Task(int groups, List<Integer> outstanding, Duration warmUp, Duration window, int rounds)
-            implements Serializable {
+            implements ChildJvm.Task {
+        @Override
+        public void run(Consumer<Serializable> results) throws IOException, InterruptedException {
+            measure(this, results);
+        }
+
         Duration length() {
             var turn = RAMP.plus(window).plus(DRAIN);
             return PATIENCE.plus(BEFORE_IDLE)
@@ -50,7 +55,7 @@ public final class GroupsRun {
     /** @param idleProcessors of the whole JVM */
     record Start(double ledAfterSeconds, long elections, double idleProcessors) implements Serializable {}
 
-    record Writes(int outstanding, double perSecond, long elections, double others) implements MeasuredInterval {}
+    record Writes(int outstanding, double rate, long elections, double others) implements MeasuredInterval {}
 
     private final LocalClient<Call> client;
     private final Task task;
@@ -58,11 +63,6 @@ public final class GroupsRun {
     private GroupsRun(LocalClient<Call> client, Task task) {
         this.client = client;
         this.task = task;
-    }
-
-    /** Takes the task as its argument. */
-    public static void main(String[] args) {
-        ChildJvm.measure(GroupsRun::measure, args);
     }
 
     private static void measure(Task task, Consumer<Serializable> results) throws IOException, InterruptedException {

@@ -2,8 +2,7 @@ package dev.gyre.bench.raft.groups;
 
 import dev.gyre.bench.BenchCommand;
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.MeasuredInterval;
-import dev.gyre.bench.PairedRatio;
+import dev.gyre.bench.IntervalSeries;
 import dev.gyre.bench.raft.groups.GroupsRun.Start;
 import dev.gyre.bench.raft.groups.GroupsRun.Task;
 import dev.gyre.bench.raft.groups.GroupsRun.Writes;
@@ -55,7 +54,12 @@ public final class RaftGroupsBench extends BenchCommand {
         System.out.println("groups  all led after  elections  idle, all nodes");
         var one = new Contender(1);
         var many = new Contender(groups);
-        var exits = ChildJvm.inTurn(List.of(one.run(), many.run()), many.task.length());
+        var contenders = List.of(one, many);
+        var jvms = ChildJvm.inTurn(
+                List.of(one.command(), many.command()),
+                many.task.length(),
+                (result, i) -> contenders.get(i).take(result));
+        var exits = jvms.stream().map(ChildJvm::status).toList();
         if (exits.stream().anyMatch(exit -> exit != 0)) {
             System.err.println("A JVM has failed; exit codes: " + exits);
             return 1;
@@ -67,10 +71,12 @@ public final class RaftGroupsBench extends BenchCommand {
                     row,
                     one.median(row),
                     many.median(row),
-                    many.windows(row).stream().mapToLong(Writes::elections).sum(),
-                    PairedRatio.of(many.rates(row), one.rates(row)));
+                    many.series(row).windows().stream()
+                            .mapToLong(Writes::elections)
+                            .sum(),
+                    many.series(row).ratioTo(one.series(row)));
         }
-        System.out.println("each at its best: " + PairedRatio.of(many.rates(many.best()), one.rates(one.best())));
+        System.out.println("each at its best: " + many.best().ratioTo(one.best()));
         return 0;
     }
 
@@ -82,11 +88,10 @@ public final class RaftGroupsBench extends BenchCommand {
             task = new Task(count, outstanding, Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds), rounds);
         }
 
-        ChildJvm.Run run() {
+        ProcessBuilder command() {
             var jvm = new ArrayList<>(List.of("-Xmx" + GroupsRun.NODES * 512 + "m"));
             jvm.addAll(options);
-            var command = new ProcessBuilder(ChildJvm.command("gyre", jvm, GroupsRun.class, task));
-            return new ChildJvm.Run(command.redirectError(ProcessBuilder.Redirect.INHERIT), this::take);
+            return ChildJvm.command("gyre", jvm, task);
         }
 
         private void take(Object result) {
@@ -101,31 +106,26 @@ public final class RaftGroupsBench extends BenchCommand {
                             windows.size(),
                             rounds * outstanding.size(),
                             task.groups(),
-                            writes.perSecond(),
+                            writes.rate(),
                             writes.isNoisy() ? " (other processes were busy)" : "");
                 }
                 default -> System.err.println(result);
             }
         }
 
-        List<Writes> windows(int row) {
-            return windows.stream()
+        IntervalSeries<Writes> series(int row) {
+            return IntervalSeries.byRate(windows.stream()
                     .filter(writes -> writes.outstanding() == row)
-                    .toList();
-        }
-
-        List<Double> rates(int row) {
-            return windows(row).stream().map(Writes::perSecond).toList();
+                    .toList());
         }
 
         double median(int row) {
-            var sorted = MeasuredInterval.counted(windows(row), Comparator.comparingDouble(Writes::perSecond));
-            return sorted.get(sorted.size() / 2).perSecond();
+            return series(row).median().rate();
         }
 
         /** The row in which it is fastest. */
-        int best() {
-            return Collections.max(outstanding, Comparator.comparingDouble(this::median));
+        IntervalSeries<Writes> best() {
+            return series(Collections.max(outstanding, Comparator.comparingDouble(this::median)));
         }
     }
 }

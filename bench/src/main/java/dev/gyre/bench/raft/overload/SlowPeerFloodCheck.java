@@ -55,9 +55,7 @@ public final class SlowPeerFloodCheck {
     private Process start(String... arguments) throws IOException {
         var options = List.of(
                 "-Xmx" + FloodNode.HEAP_MEGABYTES + "m", "-XX:+ExitOnOutOfMemoryError", "-XX:+DisplayVMOutputToStderr");
-        nodes.add(new ProcessBuilder(ChildJvm.command(options, FloodNode.class, List.of(arguments)))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start());
+        nodes.add(ChildJvm.command(options, FloodNode.class, List.of(arguments)).start());
         return nodes.getLast();
     }
 

@@ -2,6 +2,7 @@ package dev.gyre.bench.raft.snapshots;
 
 import dev.gyre.bench.BenchCommand;
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.raft.snapshots.SnapshotRun.Seen;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,12 +81,8 @@ public final class RaftSnapshots extends BenchCommand {
     /** Measures in another JVM, and shows what was seen. */
     private Seen child(int size, int away) throws IOException, InterruptedException {
         var task = new SnapshotRun.Task(size, away, Duration.ofMinutes(minutes), Duration.ofMillis(electionMillis));
-        var found = new ArrayList<>();
-        ChildJvm.run(
-                new ProcessBuilder(ChildJvm.command("gyre", List.of("-Xmx" + heap), SnapshotRun.class, task))
-                        .redirectError(ProcessBuilder.Redirect.INHERIT),
-                task.most().multipliedBy(3),
-                found::add);
+        var command = ChildJvm.command("gyre", List.of("-Xmx" + heap), task);
+        var found = ChildJvm.run(command, task.most().multipliedBy(3)).results(Object.class);
         if (found.isEmpty() || !(found.getFirst() instanceof Seen seen)) {
             throw new IOException("the run with " + size + " MB has ended without a result: " + found);
         }
@@ -97,7 +94,7 @@ public final class RaftSnapshots extends BenchCommand {
                 seen.unknown(),
                 seen.elections(),
                 seen.others(),
-                seen.isNoisy() ? "!" : " ",
+                seen.others() > OtherProcesses.NOISY ? "!" : " ",
                 seen.time().toSeconds());
         return seen;
     }

@@ -1,7 +1,6 @@
 package dev.gyre.bench.raft.snapshots;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.MeasuredInterval;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.raft.snapshots.LargeNode.Entry;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Three nodes with a state of some size, and a client that writes entries of 50 kB, one behind the other. */
 final class SnapshotRun implements AutoCloseable {
@@ -46,7 +46,7 @@ final class SnapshotRun implements AutoCloseable {
      * @param others processors that other processes kept busy
      */
     record Seen(Duration longest, Duration usual, int unknown, long elections, double others, Duration time)
-            implements MeasuredInterval {}
+            implements Serializable {}
 
     /**
      * What is done.
@@ -56,21 +56,18 @@ final class SnapshotRun implements AutoCloseable {
      * @param most how long it may take
      * @param election the shortest election time-out
      */
-    record Task(int megabytes, int behind, Duration most, Duration election) implements Serializable {}
+    record Task(int megabytes, int behind, Duration most, Duration election) implements ChildJvm.Task {
+        @Override
+        public void run(Consumer<Serializable> results) throws IOException, InterruptedException {
+            results.accept(measure());
+        }
 
-    /** Measures once. */
-    public static void main(String[] args) {
-        ChildJvm.<Task>measure((task, results) -> results.accept(run(task)), args);
-    }
-
-    private static Seen run(Task task) throws IOException, InterruptedException {
-        var timing = Timing.of(
-                task.election(),
-                task.election().multipliedBy(2),
-                task.election().dividedBy(4));
-        try (var scratch = new Scratch();
-                var run = new SnapshotRun(scratch.dir(), task.megabytes(), timing)) {
-            return task.behind() > 0 ? run.catchUp(task.behind(), task.most()) : run.writeSnapshots(task.most());
+        private Seen measure() throws IOException, InterruptedException {
+            var timing = Timing.of(election, election.multipliedBy(2), election.dividedBy(4));
+            try (var scratch = new Scratch();
+                    var run = new SnapshotRun(scratch.dir(), megabytes, timing)) {
+                return behind > 0 ? run.catchUp(behind, most) : run.writeSnapshots(most);
+            }
         }
     }
 

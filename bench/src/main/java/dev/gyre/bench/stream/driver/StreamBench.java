@@ -73,7 +73,7 @@ public final class StreamBench extends BenchCommand {
         }
         var contenders = contenders();
         var workloads = workloads();
-        var table = new StreamResultPrinter(System.out);
+        var table = new StreamResultPrinter();
         table.header(contenders, options);
         boolean isSound = true;
         for (var workload : workloads) {
@@ -87,7 +87,7 @@ public final class StreamBench extends BenchCommand {
     private boolean measure(List<StreamContender> contenders, Workload workload, StreamResultPrinter table)
             throws IOException, InterruptedException {
         boolean isSound = true;
-        var runs = new HashMap<String, List<StreamOutcome>>();
+        var runs = new HashMap<String, List<ChildJvm>>();
         for (int round = 1; round <= rounds; round++) {
             boolean isLast = round == rounds;
             for (var contender : contenders) {
@@ -100,12 +100,12 @@ public final class StreamBench extends BenchCommand {
                 }
                 boolean isOurs = StreamContenders.engine(contender.name()).equals(StreamContenders.OURS);
                 var twins = isOurs ? BaselineCommit.withTwin(contender.name()) : List.of(contender.name());
-                var outcomes = run(twins, workload, round).iterator();
+                var jvms = run(twins, workload, round).iterator();
                 for (var name : twins) {
                     var those = runs.computeIfAbsent(name, absent -> new ArrayList<>());
-                    those.add(outcomes.next());
+                    those.add(jvms.next());
                     if (isLast) {
-                        var outcome = StreamOutcome.of(those);
+                        var outcome = new StreamOutcome(those);
                         table.add(name, outcome);
                         isSound &= outcome.fault().isEmpty();
                     }
@@ -115,28 +115,19 @@ public final class StreamBench extends BenchCommand {
         return isSound;
     }
 
-    private List<StreamOutcome> run(List<String> twins, Workload workload, int round)
+    private List<ChildJvm> run(List<String> twins, Workload workload, int round)
             throws IOException, InterruptedException {
         var warmUp = warmUpSeconds.map(Duration::ofSeconds).orElse(workload.warmUp());
         var window = seconds.map(MeasuredInterval::length).orElse(workload.window());
-        var job = new StreamRunSpec(twins.getFirst(), workload, warmUp, window, windows);
+        var task = new StreamProcess(twins.getFirst(), workload, warmUp, window, windows);
         var memory = heap.orElse(workload.heap());
         var all = new ArrayList<>(List.of("-Xms" + memory, "-Xmx" + memory));
         all.addAll(options);
-        var outcomes = twins.stream().map(name -> new StreamOutcome()).toList();
-        List<ChildJvm.Run> runs = new ArrayList<>();
-        for (int i = 0; i < twins.size(); i++) {
-            var command = new ProcessBuilder(ChildJvm.command(twins.get(i), all, StreamProcess.class, job))
-                    .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
-            runs.add(new ChildJvm.Run(command, outcomes.get(i)::add));
-        }
-        var codes = ChildJvm.inTurn(runs, round, job.length().plus(GRACE));
-        for (int i = 0; i < twins.size(); i++) {
-            if (codes.get(i) != 0) {
-                outcomes.get(i).fail("FAILED: ended with status " + codes.get(i) + "; see --log");
-            }
-        }
-        return outcomes;
+        var toLog = ProcessBuilder.Redirect.appendTo(log.toFile());
+        var commands = twins.stream()
+                .map(name -> ChildJvm.command(name, all, task).redirectError(toLog))
+                .toList();
+        return ChildJvm.inTurn(commands, round, task.length().plus(GRACE));
     }
 
     private List<StreamContender> contenders() {

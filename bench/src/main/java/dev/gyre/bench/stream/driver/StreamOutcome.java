@@ -1,86 +1,47 @@
 package dev.gyre.bench.stream.driver;
 
-import dev.gyre.bench.MeasuredInterval;
-import java.util.ArrayList;
+import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.IntervalSeries;
+import dev.gyre.bench.stream.driver.StreamProcess.Right;
 import java.util.Comparator;
-import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** What a {@link StreamProcess} has found; or several, one after another. */
-final class StreamOutcome {
-    private final List<StreamIntervalStats> windows = new ArrayList<>();
-    private String fault = "";
-    private boolean isChecked;
-    private long results;
-
-    /** All of one contender and workload: their windows, and the first fault of any. */
-    static StreamOutcome of(List<StreamOutcome> runs) {
-        var all = new StreamOutcome();
-        all.isChecked = true;
-        for (var run : runs) {
-            all.windows.addAll(run.windows);
-            all.results += run.results;
-            if (!run.fault().isEmpty()) {
-                all.fail(run.fault());
-            }
-        }
-        return all;
+/** What the JVMs of one contender and workload have found, one after another. */
+record StreamOutcome(List<ChildJvm> runs) {
+    /** What makes the row worthless: the first fault of any run. */
+    Optional<String> fault() {
+        return runs.stream().flatMap(run -> fault(run).stream()).findFirst();
     }
 
-    /** Takes in a result. */
-    void add(Object result) {
-        switch (result) {
-            case StreamIntervalStats window -> windows.add(window);
-            case StreamProcess.Right(long records) -> {
-                isChecked = true;
-                results = records;
-            }
-            default -> fail("FAILED: " + result);
+    private static Optional<String> fault(ChildJvm run) {
+        var failures = run.results(ChildJvm.Failure.class);
+        if (!failures.isEmpty()) {
+            return Optional.of(failures.getFirst().message());
         }
+        if (run.status() != 0) {
+            return Optional.of("ended with status " + run.status() + "; see --log");
+        }
+        return run.results(Right.class).isEmpty()
+                        || run.results(StreamIntervalStats.class).isEmpty()
+                ? Optional.of("it ended before it was measured and checked")
+                : Optional.empty();
     }
 
-    /** Remembers the first fault. */
-    void fail(String message) {
-        fault = fault.isEmpty() ? message : fault;
-    }
-
-    /** What makes the row worthless, or nothing. */
-    String fault() {
-        if (!fault.isEmpty()) {
-            return fault;
-        }
-        return isChecked && !windows.isEmpty() ? "" : "FAILED: it ended before it was measured and checked";
+    private <T> Stream<T> results(Class<T> type) {
+        return runs.stream().flatMap(run -> run.results(type).stream());
     }
 
     /** How many records came out, or had an effect, from the beginning to the end; all of them right. */
-    long results() {
-        return results;
+    long records() {
+        return results(Right.class).mapToLong(Right::records).sum();
     }
 
-    /** The median window, by latency if there is one, and by rate. There must be one. */
-    StreamIntervalStats window() {
-        var sorted = sorted();
-        return sorted.get(sorted.size() / 2);
-    }
-
-    /** The least and the highest rate of those of which {@link #window} is the median, if there are several. */
-    Optional<DoubleSummaryStatistics> rates() {
-        var sorted = sorted();
-        return sorted.size() == 1
-                ? Optional.empty()
-                : Optional.of(
-                        sorted.stream().mapToDouble(StreamIntervalStats::rate).summaryStatistics());
-    }
-
-    /** The rate of each window, in the order of time. */
-    List<Double> series() {
-        return windows.stream().map(StreamIntervalStats::rate).toList();
-    }
-
-    private List<StreamIntervalStats> sorted() {
-        return MeasuredInterval.counted(
-                windows,
+    /** All windows. Their median is by latency if there is one, and by rate. */
+    IntervalSeries<StreamIntervalStats> series() {
+        return new IntervalSeries<>(
+                results(StreamIntervalStats.class).toList(),
                 Comparator.comparingDouble(StreamIntervalStats::p99Millis)
                         .thenComparingDouble(StreamIntervalStats::rate));
     }

@@ -6,65 +6,63 @@ import dev.gyre.bench.stream.Feed;
 import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.bench.stream.Reference;
 import dev.gyre.bench.stream.SnapshotDurations;
-import dev.gyre.bench.stream.StreamContender;
+import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.nexmark.PlainNexmark;
 import java.io.Serializable;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
-/** What is done in the JVM in which one contender runs one workload. */
-public final class StreamProcess {
+/**
+ * What is done in the JVM in which one contender runs one workload.
+ *
+ * @param contender its name
+ * @param warmUp load before anything is measured
+ * @param window how long each window is
+ * @param windows how many there are
+ */
+record StreamProcess(String contender, Workload workload, Duration warmUp, Duration window, int windows)
+        implements ChildJvm.Task {
     /** For engines that take long to start, and to stop, on a busy machine. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-
-    private final StreamRunSpec job;
-    private final Consumer<Serializable> results;
-    private final FutureTask<Boolean> running;
-
-    private StreamProcess(StreamRunSpec job, Consumer<Serializable> results) {
-        this.job = job;
-        this.results = results;
-        var contender = StreamContenders.named(job.contender()).getFirst();
-        running = new FutureTask<>(task(contender));
-    }
-
-    private Callable<Boolean> task(StreamContender contender) {
-        return () -> {
-            contender.run(job.workload());
-            return true;
-        };
-    }
 
     /** All that came out is right. */
     record Right(long records) implements Serializable {}
 
-    /** Runs one job. */
-    public static void main(String[] args) {
-        ChildJvm.<StreamRunSpec>measure((job, results) -> new StreamProcess(job, results).run(), args);
+    /** How long all windows and the warm-up take. */
+    Duration length() {
+        return warmUp.plus(window.multipliedBy(windows));
     }
 
-    private void run() throws InterruptedException, ExecutionException, TimeoutException {
-        Feed.prepare(job.workload());
+    @Override
+    public void run(Consumer<Serializable> results) throws InterruptedException, ExecutionException, TimeoutException {
+        var engine = StreamContenders.named(contender).getFirst();
+        var running = new FutureTask<>(() -> {
+            engine.run(workload);
+            return true;
+        });
+        Feed.prepare(workload);
         new Thread(running, "contender").start();
-        awaitRecords();
-        ChildJvm.warmUp(job.warmUp(), job.window(), results, this::runFor);
-        for (int i = 0; i < job.windows(); i++) {
-            results.accept(measure());
+        awaitRecords(running);
+        ChildJvm.warmUp(warmUp, window, results, length -> runFor(running, length));
+        for (int i = 0; i < windows; i++) {
+            results.accept(measure(running));
         }
         Feed.end();
         running.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        check();
+        results.accept(check());
     }
 
-    private void awaitRecords() throws InterruptedException, ExecutionException, TimeoutException {
+    private static void awaitRecords(Future<?> running)
+            throws InterruptedException, ExecutionException, TimeoutException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (Feed.emitted() == 0) {
-            runFor(Duration.ofMillis(1));
+            runFor(running, Duration.ofMillis(1));
             if (System.nanoTime() > deadline) {
                 throw new TimeoutException("no record within " + PATIENCE.toSeconds() + " s");
             }
@@ -72,7 +70,7 @@ public final class StreamProcess {
     }
 
     /** Lets it run; it must not end. */
-    private void runFor(Duration duration) throws InterruptedException, ExecutionException {
+    private static void runFor(Future<?> running, Duration duration) throws InterruptedException, ExecutionException {
         try {
             running.get(duration.toNanos(), TimeUnit.NANOSECONDS);
             throw new IllegalStateException("it ended before its feed did");
@@ -81,13 +79,13 @@ public final class StreamProcess {
         }
     }
 
-    private StreamIntervalStats measure() throws InterruptedException, ExecutionException {
+    private StreamIntervalStats measure(Future<?> running) throws InterruptedException, ExecutionException {
         OutputTally.latencies();
         SnapshotDurations.drainNanos();
         var others = new OtherProcesses();
         long before = Feed.emitted();
         long from = System.nanoTime();
-        runFor(job.window());
+        runFor(running, window);
         double seconds = (System.nanoTime() - from) / 1e9;
         long records = Feed.emitted() - before;
         double own = others.ownProcessors();
@@ -106,17 +104,13 @@ public final class StreamProcess {
                 busy);
     }
 
-    private void check() {
-        long[] emitted = new long[Feed.PARTITIONS];
-        for (int i = 0; i < emitted.length; i++) {
-            emitted[i] = Feed.emitted(i);
-        }
-        var workload = job.workload();
+    private Serializable check() {
+        long[] emitted =
+                IntStream.range(0, Feed.PARTITIONS).mapToLong(Feed::emitted).toArray();
         var expected = workload.isNexmark() ? PlainNexmark.of(workload, emitted) : Reference.of(workload, emitted);
         var found = OutputTally.result();
-        results.accept(
-                found.equals(expected)
-                        ? new Right(found.records())
-                        : new ChildJvm.Failure("wrong result: expected " + expected + ", found " + found));
+        return found.equals(expected)
+                ? new Right(found.records())
+                : new ChildJvm.Failure("wrong result: expected " + expected + ", found " + found);
     }
 }

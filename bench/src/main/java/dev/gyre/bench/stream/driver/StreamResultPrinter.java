@@ -2,8 +2,8 @@ package dev.gyre.bench.stream.driver;
 
 import dev.gyre.bench.BaselineCommit;
 import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.IntervalSeries;
 import dev.gyre.bench.OtherProcesses;
-import dev.gyre.bench.PairedRatio;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.flink.GyreOnFlink;
@@ -17,16 +17,12 @@ import java.util.function.Predicate;
 
 /** Prints results as they come, in plain text. */
 final class StreamResultPrinter {
-    private final PrintStream out;
+    private final PrintStream out = System.out;
     private final List<Row> rows = new ArrayList<>();
     private Optional<Row> plain = Optional.empty();
     private boolean isPaced;
 
-    private record Row(String name, StreamIntervalStats window, List<Double> series) {}
-
-    StreamResultPrinter(PrintStream out) {
-        this.out = out;
-    }
+    private record Row(String name, StreamIntervalStats window, IntervalSeries<StreamIntervalStats> series) {}
 
     void header(List<StreamContender> contenders, List<String> options) {
         out.println(ChildJvm.machine() + (options.isEmpty() ? "" : ", " + String.join(" ", options)));
@@ -52,12 +48,14 @@ final class StreamResultPrinter {
     }
 
     void add(String name, StreamOutcome outcome) {
-        if (!outcome.fault().isEmpty()) {
-            out.printf("  %-22s !!! %s%n", name, outcome.fault());
+        var fault = outcome.fault();
+        if (fault.isPresent()) {
+            out.printf("  %-22s !!! FAILED: %s%n", name, fault.get());
             return;
         }
-        var window = outcome.window();
-        rows.add(new Row(name, window, outcome.series()));
+        var series = outcome.series();
+        var window = series.median();
+        rows.add(new Row(name, window, series));
         var latency = isPaced ? "%,10.2f %,10.2f".formatted(window.p50Millis(), window.p99Millis()) : "";
         var snapshots =
                 window.snapshots() == 0 ? "" : "%d (%.1f)".formatted(window.snapshots(), window.snapshotMillis());
@@ -70,11 +68,8 @@ final class StreamResultPrinter {
                 snapshots,
                 window.others(),
                 window.isNoisy() ? "!" : "",
-                outcome.results(),
-                outcome.rates()
-                        .map(rates ->
-                                "  of %d: %,.0f to %,.0f".formatted(rates.getCount(), rates.getMin(), rates.getMax()))
-                        .orElse(""));
+                outcome.records(),
+                series.spread("  of %d: %,.0f to %,.0f"));
     }
 
     /** Prints the ratios of ours, in each of its forms, to the best peer and to the bounds: of rates, or of the 99th percentiles. */
@@ -150,7 +145,8 @@ final class StreamResultPrinter {
                     ours.window().p99Millis() / other.window().p99Millis(),
                     mark);
         } else if (BaselineCommit.isTwin(other.name())) {
-            out.printf("  %s / %s = %s%n", ours.name(), other.name(), PairedRatio.of(ours.series(), other.series()));
+            out.printf(
+                    "  %s / %s = %s%n", ours.name(), other.name(), ours.series().ratioTo(other.series()));
         } else {
             out.printf(
                     "  %s / %s = %.2f%s%n",

@@ -37,7 +37,7 @@ final class JvmRelauncher {
         all.addAll(options);
         List<String> here = new ArrayList<>(List.of("--here"));
         here.addAll(arguments);
-        return ChildJvm.run(
-                new ProcessBuilder(ChildJvm.command(all, command, here)).inheritIO(), PATIENCE, result -> {});
+        return ChildJvm.run(ChildJvm.command(all, command, here).inheritIO(), PATIENCE)
+                .status();
     }
 }
