@@ -84,9 +84,8 @@ public final class ExactlyOnceCrashCheck extends BenchCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException, SQLException {
-        var places = Placement.together().ports().stream()
-                .map(port -> "127.0.0.1:" + port)
-                .toList();
+        var placement = Placement.together();
+        var places = placement.here().stream().map(placement::address).toList();
         try (var broker = new Broker();
                 var database = PostgresServer.start();
                 var connection = DriverManager.getConnection(database.url());
@@ -98,7 +97,7 @@ public final class ExactlyOnceCrashCheck extends BenchCommand {
             broker.create(topics.out(), TopicNames.PARTITIONS);
             sql.execute("CREATE TABLE counts (key text, count bigint)");
             try {
-                start(places, List.of("-Dbrokers=" + broker.servers(), "-Djdbc=" + database.url()), scratch.dir());
+                start(placement, List.of("-Dbrokers=" + broker.servers(), "-Djdbc=" + database.url()), scratch.dir());
                 disturb(broker, job, sql);
                 return isExact(topics, sql) ? 0 : 1;
             } finally {
@@ -107,13 +106,20 @@ public final class ExactlyOnceCrashCheck extends BenchCommand {
         }
     }
 
-    private void start(List<String> places, List<String> properties, Path folder) throws IOException {
+    private void start(Placement placement, List<String> properties, Path folder) throws IOException {
         var options = new ArrayList<>(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         options.addAll(properties);
-        var peers = "n0=%s,n1=%s,n2=%s".formatted(places.get(0), places.get(1), places.get(2));
-        for (var place : places) {
+        var peers = placement.peers();
+        for (int i : placement.here()) {
             var flags = List.of(
-                    "--node", "n" + nodes.size(), "--listen", place, "--peers", peers, "--data-dir", folder.toString());
+                    "--node",
+                    "n" + i,
+                    "--listen",
+                    placement.address(i),
+                    "--peers",
+                    peers,
+                    "--data-dir",
+                    folder.toString());
             commands.add(ChildJvm.command(options, Server.class, flags)
                     .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())));
             nodes.add(commands.getLast().start());

@@ -54,11 +54,6 @@ public final class CountingStateMachine {
         published = count; // publishes the checksum too
     }
 
-    /** What a snapshot has to hold; called by the thread that applies. */
-    public AppliedDigest snapshot() {
-        return new AppliedDigest(count, checksum);
-    }
-
     /** Continues from a snapshot; called by the thread that applies. */
     public void install(AppliedDigest snapshot) {
         count = snapshot.count();
@@ -66,7 +61,7 @@ public final class CountingStateMachine {
         published = count;
     }
 
-    /** What has been applied; the two agree with each other only while nothing is being applied. */
+    /** What has been applied; the two agree with each other only on the thread that applies, or while nothing is being applied. */
     public AppliedDigest applied() {
         long seenCount = published; // read first: what was written before it is then seen too
         return new AppliedDigest(seenCount, checksum);

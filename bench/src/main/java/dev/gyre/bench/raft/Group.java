@@ -1,5 +1,6 @@
 package dev.gyre.bench.raft;
 
+import java.io.IOException;
 import java.util.List;
 
 /** Three running replicas, numbered from 0. */
@@ -34,8 +35,8 @@ public interface Group extends AutoCloseable {
      * @return false if this Raft can never do that
      * @throws IllegalStateException if it refused this time
      */
-    boolean transferLeadership(int from);
+    boolean transferLeadership(int from) throws IOException;
 
     @Override
-    void close();
+    void close() throws IOException;
 }

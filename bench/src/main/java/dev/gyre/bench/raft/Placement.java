@@ -37,6 +37,16 @@ public record Placement(List<Integer> here, List<Integer> ports) implements Seri
         return new Placement(List.of(replica), ports);
     }
 
+    /** Returns host and port of a replica. */
+    public String address(int replica) {
+        return "127.0.0.1:" + ports.get(replica);
+    }
+
+    /** Returns all replicas as {@code --peers} takes them: as the nodes n0, n1 and n2. */
+    public String peers() {
+        return "n0=%s,n1=%s,n2=%s".formatted(address(0), address(1), address(2));
+    }
+
     /** Whether the other replicas are in other JVMs. */
     public boolean isApart() {
         return here.size() == 1;

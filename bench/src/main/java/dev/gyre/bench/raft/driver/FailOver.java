@@ -1,6 +1,7 @@
 package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.raft.Group;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -9,19 +10,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * How long a group takes no operations: from the leader's end to the first commit of an operation that was submitted after
  * it, to another leader. Asks for the leader each millisecond, so that no client's retry time-out is in the figure.
  */
-final class FailOver {
+record FailOver(Group group, RaftJob job) {
     private static final Duration WARM_UP = Duration.ofSeconds(1);
     private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long PROBE_AGAIN_NANOS = Duration.ofMillis(20).toNanos();
-
-    private final Group group;
-    private final RaftJob job;
-
-    FailOver(Group group, RaftJob job) {
-        this.group = group;
-        this.job = job;
-    }
 
     /** Commits operations for a while: a group that was never used is slow for reasons of its own. */
     void warmUp() throws InterruptedException, TimeoutException {
@@ -34,7 +27,7 @@ final class FailOver {
     }
 
     /** Stops the leader, or asks it to hand over, and tells how long it took; not a number if it cannot hand over. */
-    double millis() throws InterruptedException, TimeoutException {
+    double millis() throws IOException, InterruptedException, TimeoutException {
         int old = RaftProcess.awaitLeader(group);
         long from = System.nanoTime();
         if (job.kind() == RaftJob.Kind.FAIL_OVER) {

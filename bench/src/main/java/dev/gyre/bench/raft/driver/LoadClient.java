@@ -59,11 +59,7 @@ final class LoadClient implements AutoCloseable {
         latencies = newHistogram();
         double seconds = (System.nanoTime() - from) / 1e9;
         return new RaftIntervalStats(
-                counted.getTotalCount() / seconds,
-                counted.getValueAtPercentile(50) / 1e3,
-                counted.getValueAtPercentile(99) / 1e3,
-                failed.sum() - failedBefore,
-                others.processors());
+                counted.getTotalCount() / seconds, counted, failed.sum() - failedBefore, others.processors());
     }
 
     void setOutstanding(int operations) {

@@ -1,6 +1,7 @@
 package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.MeasuredInterval;
+import org.HdrHistogram.AbstractHistogram;
 
 /**
  * What was measured in one window of time.
@@ -12,4 +13,9 @@ import dev.gyre.bench.MeasuredInterval;
  * @param others processors that other processes kept busy
  */
 record RaftIntervalStats(double rate, double p50Micros, double p99Micros, long failed, double others)
-        implements MeasuredInterval {}
+        implements MeasuredInterval {
+    /** Takes the percentiles from latencies in nanoseconds. */
+    RaftIntervalStats(double rate, AbstractHistogram nanos, long failed, double others) {
+        this(rate, nanos.getValueAtPercentile(50) / 1e3, nanos.getValueAtPercentile(99) / 1e3, failed, others);
+    }
+}

@@ -20,7 +20,16 @@ final class RawDisk {
     private static final int PREALLOCATED_BYTES = 1 << 26;
     private static final int ZEROS_BYTES = 1 << 20;
 
-    private RawDisk() {}
+    private final FileChannel channel;
+    private final ByteBuffer group;
+    private final boolean preallocated;
+    private long at;
+
+    private RawDisk(FileChannel channel, ByteBuffer group, boolean preallocated) {
+        this.channel = channel;
+        this.group = group;
+        this.preallocated = preallocated;
+    }
 
     /** Measures appending to a file that grows, or writing into one whose blocks are there and written. */
     static RaftIntervalStats measure(
@@ -32,19 +41,14 @@ final class RawDisk {
             if (preallocated) {
                 preallocate(channel);
             }
-            long limit = preallocated ? PREALLOCATED_BYTES : MAX_FILE_BYTES;
-            var writer = new Writer(channel, group, limit, !preallocated);
-            writer.run(warmUp);
+            var disk = new RawDisk(channel, group, preallocated);
+            disk.write(warmUp);
             var others = new OtherProcesses();
             long from = System.nanoTime();
-            var forces = writer.run(window);
+            var forces = disk.write(window);
             double seconds = (System.nanoTime() - from) / 1e9;
             return new RaftIntervalStats(
-                    forces.getTotalCount() * cell.outstanding() / seconds,
-                    forces.getValueAtPercentile(50) / 1e3,
-                    forces.getValueAtPercentile(99) / 1e3,
-                    0,
-                    others.processors());
+                    forces.getTotalCount() * cell.outstanding() / seconds, forces, 0, others.processors());
         } finally {
             Files.deleteIfExists(file);
         }
@@ -57,36 +61,22 @@ final class RawDisk {
         channel.force(true);
     }
 
-    private static final class Writer {
-        private final FileChannel channel;
-        private final ByteBuffer group;
-        private final long limit;
-        private final boolean truncates;
-        private long at;
-
-        Writer(FileChannel channel, ByteBuffer group, long limit, boolean truncates) {
-            this.channel = channel;
-            this.group = group;
-            this.limit = limit;
-            this.truncates = truncates;
-        }
-
-        Histogram run(Duration duration) throws IOException {
-            var forces = new Histogram(TimeUnit.MINUTES.toNanos(1), 3);
-            long deadline = System.nanoTime() + duration.toNanos();
-            while (System.nanoTime() < deadline) {
-                long from = System.nanoTime();
-                if (at + group.capacity() > limit) {
-                    at = 0;
-                    if (truncates) {
-                        channel.truncate(0);
-                    }
+    private Histogram write(Duration duration) throws IOException {
+        long limit = preallocated ? PREALLOCATED_BYTES : MAX_FILE_BYTES;
+        var forces = new Histogram(TimeUnit.MINUTES.toNanos(1), 3);
+        long deadline = System.nanoTime() + duration.toNanos();
+        while (System.nanoTime() < deadline) {
+            long from = System.nanoTime();
+            if (at + group.capacity() > limit) {
+                at = 0;
+                if (!preallocated) {
+                    channel.truncate(0);
                 }
-                at += channel.write(group.clear(), at);
-                channel.force(false);
-                forces.recordValue(System.nanoTime() - from);
             }
-            return forces;
+            at += channel.write(group.clear(), at);
+            channel.force(false);
+            forces.recordValue(System.nanoTime() - from);
         }
+        return forces;
     }
 }

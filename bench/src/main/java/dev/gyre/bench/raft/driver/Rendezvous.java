@@ -3,7 +3,6 @@ package dev.gyre.bench.raft.driver;
 import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Group;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -58,8 +57,7 @@ final class Rendezvous {
             report(group);
             List<AppliedDigest> all = new ArrayList<>();
             for (int replica = 0; replica < Group.REPLICAS; replica++) {
-                var bytes = ByteBuffer.wrap(Files.readAllBytes(reportOf(replica)));
-                all.add(new AppliedDigest(bytes.getLong(), bytes.getLong()));
+                all.add(AppliedDigest.fromBytes(Files.readAllBytes(reportOf(replica))));
             }
             return all;
         } catch (IOException | InterruptedException e) {
@@ -73,9 +71,8 @@ final class Rendezvous {
     }
 
     private void report(Group group) throws IOException {
-        var applied = group.applied().getFirst();
-        var bytes = ByteBuffer.allocate(2 * Long.BYTES).putLong(applied.count()).putLong(applied.checksum());
-        Files.move(Files.write(dir.resolve("new-" + me), bytes.array()), reportOf(me), StandardCopyOption.ATOMIC_MOVE);
+        var bytes = group.applied().getFirst().toBytes();
+        Files.move(Files.write(dir.resolve("new-" + me), bytes), reportOf(me), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private Path reportOf(int replica) {

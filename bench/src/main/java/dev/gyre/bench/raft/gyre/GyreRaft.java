@@ -1,10 +1,9 @@
 package dev.gyre.bench.raft.gyre;
 
-import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.DurabilityMode;
-import dev.gyre.bench.raft.Group;
 import dev.gyre.bench.raft.RaftContender;
+import dev.gyre.bench.raft.ReplicaGroup;
 import dev.gyre.bench.raft.Timing;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSender;
@@ -14,9 +13,6 @@ import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 
 /** Three nodes of a {@link LocalHost}, a thread each; messages by reference, syncs of the log on the node's own thread. */
 public final class GyreRaft {
@@ -50,22 +46,18 @@ public final class GyreRaft {
         return mode == DurabilityMode.MEMORY ? options.inMemory() : options;
     }
 
-    private static final class Replicas implements Group {
+    private static final class Replicas extends ReplicaGroup<Replica.View> {
         private final LocalHost host;
         private final LocalSender<Replica.Command> sender;
-        private final List<Replica.View> views =
-                IntStream.range(0, REPLICAS).mapToObj(Replica.View::new).toList();
-        private final ConcurrentHashMap.KeySetView<Integer, Boolean> stopped = ConcurrentHashMap.newKeySet();
-        private volatile int leader;
 
         Replicas(DurabilityMode mode, Timing timing, Path dir) {
             host = LocalHost.of(REPLICAS, LocalSettings.defaults().dataIn(dir));
             sender = host.sender("client", Replica.Command.class);
-            for (var view : views) {
+            for (int i = 0; i < REPLICAS; i++) {
+                var view = new Replica.View(i);
+                replicas.add(view);
                 host.<Replica.Command, dev.gyre.raft.RaftEvent<Replica.Op>>start(
-                        id(view.number()),
-                        Replica.Command.class,
-                        node -> new Replica(node, options(mode, timing), view));
+                        id(i), Replica.Command.class, node -> new Replica(node, options(mode, timing), view));
             }
         }
 
@@ -74,39 +66,21 @@ public final class GyreRaft {
         }
 
         @Override
-        public void submit(byte[] value, Completion completion) {
-            int target = leader;
-            var op = new Replica.Op(value, completion);
-            if (target < 0 || !sender.send(id(target), new Replica.Command.Submit(op))) {
+        protected void propose(int target, byte[] value, Completion completion) {
+            if (!sender.send(id(target), new Replica.Command.Submit(new Replica.Op(value, completion)))) {
                 leader(); // the next operation may have to go elsewhere
                 completion.done(false);
             }
         }
 
         @Override
-        public List<AppliedDigest> applied() {
-            return alive().stream().map(view -> view.tally().applied()).toList();
-        }
-
-        private List<Replica.View> alive() {
-            return views.stream()
-                    .filter(view -> !stopped.contains(view.number()))
-                    .toList();
-        }
-
-        @Override
-        public int leader() {
-            leader = alive().stream()
-                    .filter(Replica.View::leads)
-                    .findFirst()
-                    .map(Replica.View::number)
-                    .orElse(-1);
-            return leader;
+        protected boolean leads(Replica.View replica) {
+            return replica.leads;
         }
 
         @Override
         public void stopSilently(int replica) {
-            stopped.add(replica);
+            replicas.get(replica).isStopped = true;
             host.kill(id(replica));
         }
 

@@ -2,7 +2,7 @@ package dev.gyre.bench.raft.gyre;
 
 import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
-import dev.gyre.bench.raft.CountingStateMachine;
+import dev.gyre.bench.raft.ReplicaGroup;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
@@ -12,7 +12,6 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
-import java.nio.ByteBuffer;
 
 /** A node that replicates operations and counts them. */
 final class Replica implements Service<Replica.Command, RaftEvent<Replica.Op>> {
@@ -60,26 +59,13 @@ final class Replica implements Service<Replica.Command, RaftEvent<Replica.Op>> {
     }
 
     /** What other threads see of the node. */
-    static final class View {
-        private final int number;
-        private final CountingStateMachine tally;
-        private volatile boolean leads;
+    static final class View extends ReplicaGroup.Member {
+        final int number;
+        volatile boolean leads;
 
         View(int number) {
+            super(number);
             this.number = number;
-            this.tally = new CountingStateMachine(number);
-        }
-
-        int number() {
-            return number;
-        }
-
-        CountingStateMachine tally() {
-            return tally;
-        }
-
-        boolean leads() {
-            return leads;
         }
     }
 
@@ -117,21 +103,11 @@ final class Replica implements Service<Replica.Command, RaftEvent<Replica.Op>> {
             case RaftEvent.ProposalFailed<Op>(var op, var reason) -> op.completion.done(false);
             case RaftEvent.ProposalUnknown<Op>(var op, var reason) -> op.completion.done(false);
             case RaftEvent.LeaderChanged<Op>(var role, var term, var leader) -> view.leads = role == RoleName.LEADER;
-            case RaftEvent.SnapshotRequested<Op>(var index) -> raft.snapshot(index, snapshot());
-            case RaftEvent.RestoreSnapshot<Op>(var index, var term, var state) -> restore(ByteBuffer.wrap(state));
+            case RaftEvent.SnapshotRequested<Op>(var index) ->
+                raft.snapshot(index, view.tally.applied().toBytes());
+            case RaftEvent.RestoreSnapshot<Op>(var index, var term, var state) ->
+                view.tally.install(AppliedDigest.fromBytes(state));
             case RaftEvent.MembershipChanged<Op> seen -> {}
         }
-    }
-
-    private byte[] snapshot() {
-        var applied = view.tally.snapshot();
-        return ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(applied.count())
-                .putLong(applied.checksum())
-                .array();
-    }
-
-    private void restore(ByteBuffer state) {
-        view.tally.install(new AppliedDigest(state.getLong(), state.getLong()));
     }
 }

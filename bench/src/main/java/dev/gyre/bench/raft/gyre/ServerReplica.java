@@ -7,7 +7,6 @@ import dev.gyre.bench.raft.Placement;
 import dev.gyre.core.Event;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
-import dev.gyre.net.Address;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.net.Tls;
@@ -18,12 +17,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.TreeMap;
 
 /** The one replica of a JVM, as a server with the defaults of {@link NetNode}. */
 final class ServerReplica implements Group {
-    private static final String HOST = "127.0.0.1";
-
     private final Replica.View view;
     private final NetNode<Nothing, Signal> server;
 
@@ -41,11 +37,9 @@ final class ServerReplica implements Group {
     ServerReplica(RaftOptions<Replica.Op> options, Path dir, Placement placement, boolean isSecure)
             throws IOException, InterruptedException {
         int number = placement.here().getFirst();
-        var peers = new TreeMap<String, Address>();
-        placement.ports().forEach(port -> peers.put("n" + peers.size(), new Address(HOST, port)));
         var settings = NetSettings.of("n" + number)
-                .listeningAt(HOST + ":" + placement.ports().get(number))
-                .withPeers(peers)
+                .listeningAt(placement.address(number))
+                .withPeers(placement.peers())
                 .dataIn(dir);
         view = new Replica.View(number);
         server = NetNode.start(
@@ -91,12 +85,12 @@ final class ServerReplica implements Group {
 
     @Override
     public List<AppliedDigest> applied() {
-        return List.of(view.tally().applied());
+        return List.of(view.tally.applied());
     }
 
     @Override
     public int leader() {
-        return view.leads() ? view.number() : -1;
+        return view.leads ? view.number : -1;
     }
 
     @Override

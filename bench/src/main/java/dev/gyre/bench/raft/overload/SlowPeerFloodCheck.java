@@ -60,11 +60,9 @@ public final class SlowPeerFloodCheck {
     }
 
     private void startServers() throws IOException {
-        var ports = Placement.together().ports();
-        var peers =
-                "n0=127.0.0.1:%d,n1=127.0.0.1:%d,n2=127.0.0.1:%d".formatted(ports.get(0), ports.get(1), ports.get(2));
+        var placement = Placement.together();
         for (int i = 0; i < NODES; i++) {
-            start("--node", "n" + i, "--listen", "127.0.0.1:" + ports.get(i), "--peers", peers);
+            start("--node", "n" + i, "--listen", placement.address(i), "--peers", placement.peers());
         }
     }
 

@@ -2,10 +2,10 @@ package dev.gyre.bench.raft.peer;
 
 import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
-import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
+import dev.gyre.bench.raft.ReplicaGroup;
 import dev.gyre.bench.raft.Timing;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -58,7 +58,7 @@ public final class JGroupsRaft {
 
     private JGroupsRaft() {}
 
-    private static final class Replicas extends PeerGroup<Replica> {
+    private static final class Replicas extends ReplicaGroup<Replica> {
         Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws Exception {
             var cluster = "bench-" + placement.ports().hashCode(); // in-memory logs are static, by name
 
@@ -71,8 +71,7 @@ public final class JGroupsRaft {
                         .logPrefix(cluster + "-" + i)
                         .logClass((mode == DurabilityMode.DURABLE ? FileBasedLog.class : InMemoryLog.class).getName())
                         .logUseFsync(mode == DurabilityMode.DURABLE);
-                var replica = new Replica(
-                        new JChannel(stack(raft, placement.ports(), i, timing)), raft, new CountingStateMachine(i));
+                var replica = new Replica(new JChannel(stack(raft, placement.ports(), i, timing)), raft, i);
                 raft.stateMachine(replica);
                 replicas.add(replica);
                 replica.channel.name("r" + i).connect(cluster);
@@ -116,7 +115,7 @@ public final class JGroupsRaft {
         }
 
         @Override
-        void propose(int target, byte[] value, Completion completion) {
+        protected void propose(int target, byte[] value, Completion completion) {
             try {
                 var unused = replicas.get(target)
                         .raft
@@ -129,7 +128,7 @@ public final class JGroupsRaft {
         }
 
         @Override
-        boolean leads(Replica replica) {
+        protected boolean leads(Replica replica) {
             return replica.raft.isLeader();
         }
 
@@ -138,7 +137,7 @@ public final class JGroupsRaft {
             var stopped = replicas.get(replica);
             stopped.isStopped = true;
             // As when a process is killed: sockets close, and not a word is said. Closing waits for threads: elsewhere.
-            new Thread(() -> stopped.kill(), "kill").start();
+            new Thread(stopped::kill, "kill").start();
         }
 
         @Override
@@ -152,12 +151,12 @@ public final class JGroupsRaft {
         }
     }
 
-    private static final class Replica extends PeerGroup.Member implements StateMachine {
+    private static final class Replica extends ReplicaGroup.Member implements StateMachine {
         private final JChannel channel;
         private final RAFT raft;
 
-        Replica(JChannel channel, RAFT raft, CountingStateMachine tally) {
-            super(tally);
+        Replica(JChannel channel, RAFT raft, int number) {
+            super(number);
             this.channel = channel;
             this.raft = raft;
         }
@@ -183,7 +182,7 @@ public final class JGroupsRaft {
 
         @Override
         public void writeContentTo(DataOutput out) throws IOException {
-            var applied = tally.snapshot();
+            var applied = tally.applied();
             out.writeLong(applied.count());
             out.writeLong(applied.checksum());
         }

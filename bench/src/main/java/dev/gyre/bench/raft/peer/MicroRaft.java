@@ -2,10 +2,10 @@ package dev.gyre.bench.raft.peer;
 
 import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
-import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
+import dev.gyre.bench.raft.ReplicaGroup;
 import dev.gyre.bench.raft.Timing;
 import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
@@ -55,7 +55,7 @@ public final class MicroRaft {
         return config.build();
     }
 
-    private static final class Replicas extends PeerGroup<Replica> {
+    private static final class Replicas extends ReplicaGroup<Replica> {
         Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws IOException {
             List<RaftEndpoint> members = IntStream.range(0, REPLICAS)
                     .<RaftEndpoint>mapToObj(Endpoint::new)
@@ -81,7 +81,7 @@ public final class MicroRaft {
         }
 
         @Override
-        void propose(int target, byte[] value, Completion completion) {
+        protected void propose(int target, byte[] value, Completion completion) {
             var unused = replicas.get(target).node().replicate(value).whenComplete((result, failure) -> {
                 if (failure != null) {
                     leader(); // the next operation may have to go elsewhere
@@ -91,7 +91,7 @@ public final class MicroRaft {
         }
 
         @Override
-        boolean leads(Replica replica) {
+        protected boolean leads(Replica replica) {
             var known = replica.node().getTerm().getLeaderEndpoint();
             return known != null && known.equals(replica.node().getLocalEndpoint());
         }
@@ -117,12 +117,12 @@ public final class MicroRaft {
         }
     }
 
-    private static final class Replica extends PeerGroup.Member implements Transport, StateMachine {
+    private static final class Replica extends ReplicaGroup.Member implements Transport, StateMachine {
         private final List<Replica> replicas;
         private volatile @Nullable RaftNode node;
 
         Replica(int number, List<Replica> replicas) {
-            super(new CountingStateMachine(number));
+            super(number);
             this.replicas = replicas;
         }
 
@@ -159,7 +159,7 @@ public final class MicroRaft {
 
         @Override
         public void takeSnapshot(long commitIndex, Consumer<Object> snapshotChunkConsumer) {
-            snapshotChunkConsumer.accept(tally.snapshot());
+            snapshotChunkConsumer.accept(tally.applied());
         }
 
         @Override

@@ -24,11 +24,7 @@ final class MicroRaftSerializer implements RaftStoreSerializer {
     private static byte[] bytes(Object operation) {
         return switch (operation) {
             case byte[] value -> value;
-            case AppliedDigest applied ->
-                ByteBuffer.allocate(2 * Long.BYTES)
-                        .putLong(applied.count())
-                        .putLong(applied.checksum())
-                        .array();
+            case AppliedDigest applied -> applied.toBytes();
             default -> operation.toString().getBytes(StandardCharsets.UTF_8);
         };
     }

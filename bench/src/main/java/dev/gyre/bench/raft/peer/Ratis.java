@@ -5,6 +5,7 @@ import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
+import dev.gyre.bench.raft.ReplicaGroup;
 import dev.gyre.bench.raft.Timing;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,7 +69,7 @@ public final class Ratis {
         return properties;
     }
 
-    private static final class Replicas extends PeerGroup<Replica> {
+    private static final class Replicas extends ReplicaGroup<Replica> {
         private final RaftClient client;
         private final RaftGroup group;
         private volatile int firstLeader = -1;
@@ -80,19 +81,16 @@ public final class Ratis {
             for (int i = 0; i < REPLICAS; i++) {
                 peers.add(RaftPeer.newBuilder()
                         .setId("r" + i)
-                        .setAddress("127.0.0.1:" + ports.get(i))
+                        .setAddress(placement.address(i))
                         .build());
             }
             group = RaftGroup.valueOf(RaftGroupId.valueOf(new UUID(1, ports.hashCode())), peers);
             for (int i : placement.here()) {
-                var tally = new CountingStateMachine(i);
-                var server = RaftServer.newBuilder()
+                var builder = RaftServer.newBuilder()
                         .setServerId(peers.get(i).getId())
                         .setGroup(group)
-                        .setProperties(properties(mode, timing, dir.resolve("replica-" + i), ports.get(i)))
-                        .setStateMachine(new TallyMachine(tally))
-                        .build();
-                replicas.add(new Replica(server, tally));
+                        .setProperties(properties(mode, timing, dir.resolve("replica-" + i), ports.get(i)));
+                replicas.add(new Replica(i, builder));
             }
             for (var replica : replicas) {
                 replica.server.start();
@@ -106,7 +104,7 @@ public final class Ratis {
         }
 
         @Override
-        void propose(int target, byte[] value, Completion completion) {
+        protected void propose(int target, byte[] value, Completion completion) {
             var future = target == firstLeader ? byClient(value) : atServer(replicas.get(target).server, value);
             var unused = future.whenComplete((reply, failure) -> completion.done(failure == null && reply.isSuccess()));
         }
@@ -139,7 +137,7 @@ public final class Ratis {
         }
 
         @Override
-        boolean leads(Replica replica) {
+        protected boolean leads(Replica replica) {
             try {
                 return replica.server.getDivision(group.getGroupId()).getInfo().isLeaderReady();
             } catch (IOException e) {
@@ -155,36 +153,28 @@ public final class Ratis {
         }
 
         @Override
-        public boolean transferLeadership(int from) {
+        public boolean transferLeadership(int from) throws IOException {
             var old = replicas.get(from).server;
             var to = replicas.get((from + 1) % REPLICAS).server.getId();
             var request = new TransferLeadershipRequest(
                     client.getId(), old.getId(), group.getGroupId(), ++calls, to, TRANSFER_MILLIS);
-            try {
-                var unused = old.transferLeadershipAsync(request);
-                return true;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            var unused = old.transferLeadershipAsync(request);
+            return true;
         }
 
         @Override
-        public void close() {
-            try {
-                client.close();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+        public void close() throws IOException {
+            client.close();
             alive().toList().forEach(Replica::close);
         }
     }
 
-    private static final class Replica extends PeerGroup.Member {
+    private static final class Replica extends ReplicaGroup.Member {
         private final RaftServer server;
 
-        Replica(RaftServer server, CountingStateMachine tally) {
-            super(tally);
-            this.server = server;
+        Replica(int number, RaftServer.Builder builder) throws IOException {
+            super(number);
+            server = builder.setStateMachine(new TallyMachine(tally)).build();
         }
 
         void close() {

@@ -15,10 +15,10 @@ import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
 import dev.gyre.bench.raft.Completion;
-import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
+import dev.gyre.bench.raft.ReplicaGroup;
 import dev.gyre.bench.raft.Timing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,20 +44,15 @@ public final class SofaJRaft {
 
     private SofaJRaft() {}
 
-    private static final class Replicas extends PeerGroup<Replica> {
+    private static final class Replicas extends ReplicaGroup<Replica> {
         Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws IOException {
             var peers = placement.ports().stream()
                     .map(port -> new PeerId("127.0.0.1", port))
                     .toList();
             for (int i : placement.here()) {
-                var tally = new CountingStateMachine(i);
                 var options = options(mode, timing, Files.createDirectory(dir.resolve("replica-" + i)));
-                options.setFsm(new SofaStateMachine(tally));
                 options.setInitialConf(new Configuration(peers));
-                var peer = peers.get(i);
-                var server = RaftRpcServerFactory.createRaftRpcServer(new Endpoint(peer.getIp(), peer.getPort()));
-                var service = new RaftGroupService("bench", peer, options, server);
-                replicas.add(new Replica(service, peer, tally));
+                replicas.add(new Replica(i, peers.get(i), options));
             }
         }
 
@@ -83,7 +78,7 @@ public final class SofaJRaft {
         }
 
         @Override
-        void propose(int target, byte[] value, Completion completion) {
+        protected void propose(int target, byte[] value, Completion completion) {
             var task = new Task(ByteBuffer.wrap(value), status -> {
                 if (!status.isOk()) {
                     leader(); // the next operation may have to go elsewhere
@@ -94,7 +89,7 @@ public final class SofaJRaft {
         }
 
         @Override
-        boolean leads(Replica replica) {
+        protected boolean leads(Replica replica) {
             return replica.node.isLeader();
         }
 
@@ -119,15 +114,17 @@ public final class SofaJRaft {
         }
     }
 
-    private static final class Replica extends PeerGroup.Member {
+    private static final class Replica extends ReplicaGroup.Member {
         private final RaftGroupService service;
         private final Node node;
         private final PeerId peer;
 
-        Replica(RaftGroupService service, PeerId peer, CountingStateMachine tally) {
-            super(tally);
-            this.service = service;
+        Replica(int number, PeerId peer, NodeOptions options) {
+            super(number);
             this.peer = peer;
+            options.setFsm(new SofaStateMachine(tally));
+            var server = RaftRpcServerFactory.createRaftRpcServer(new Endpoint(peer.getIp(), peer.getPort()));
+            service = new RaftGroupService("bench", peer, options, server);
             node = service.start();
         }
 

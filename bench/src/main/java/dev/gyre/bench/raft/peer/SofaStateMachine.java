@@ -10,7 +10,6 @@ import com.alipay.sofa.jraft.storage.snapshot.SnapshotWriter;
 import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.CountingStateMachine;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -37,11 +36,8 @@ final class SofaStateMachine extends StateMachineAdapter {
 
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-        var applied = tally.snapshot();
         try {
-            var bytes =
-                    ByteBuffer.allocate(2 * Long.BYTES).putLong(applied.count()).putLong(applied.checksum());
-            Files.write(Path.of(writer.getPath(), FILE), bytes.array());
+            Files.write(Path.of(writer.getPath(), FILE), tally.applied().toBytes());
             writer.addFile(FILE);
             done.run(Status.OK());
         } catch (IOException e) {
@@ -52,8 +48,7 @@ final class SofaStateMachine extends StateMachineAdapter {
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
         try {
-            var bytes = ByteBuffer.wrap(Files.readAllBytes(Path.of(reader.getPath(), FILE)));
-            tally.install(new AppliedDigest(bytes.getLong(), bytes.getLong()));
+            tally.install(AppliedDigest.fromBytes(Files.readAllBytes(Path.of(reader.getPath(), FILE))));
             return true;
         } catch (IOException e) {
             return false;

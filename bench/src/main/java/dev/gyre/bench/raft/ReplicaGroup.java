@@ -1,34 +1,30 @@
-package dev.gyre.bench.raft.peer;
+package dev.gyre.bench.raft;
 
-import dev.gyre.bench.raft.AppliedDigest;
-import dev.gyre.bench.raft.Completion;
-import dev.gyre.bench.raft.CountingStateMachine;
-import dev.gyre.bench.raft.Group;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the groups of all peers have in common: operations go to the replica that led when that was last asked. */
-abstract class PeerGroup<R extends PeerGroup.Member> implements Group {
-    final List<R> replicas = new ArrayList<>();
+/** What the groups of all contenders have in common: operations go to the replica that led when that was last asked. */
+public abstract class ReplicaGroup<R extends ReplicaGroup.Member> implements Group {
+    protected final List<R> replicas = new ArrayList<>();
     private volatile int leader = -1;
 
     /** One replica. */
-    abstract static class Member {
-        final CountingStateMachine tally;
-        volatile boolean isStopped;
+    public abstract static class Member {
+        public final CountingStateMachine tally;
+        public volatile boolean isStopped;
 
-        Member(CountingStateMachine tally) {
-            this.tally = tally;
+        protected Member(int number) {
+            tally = new CountingStateMachine(number);
         }
     }
 
-    abstract boolean leads(R replica);
+    protected abstract boolean leads(R replica);
 
     /** Proposes an operation. If that shows that another leads, {@link #leader} is to be asked again. */
-    abstract void propose(int target, byte[] value, Completion completion);
+    protected abstract void propose(int target, byte[] value, Completion completion);
 
-    final Stream<R> alive() {
+    protected final Stream<R> alive() {
         return replicas.stream().filter(replica -> !replica.isStopped);
     }
 
