@@ -1,48 +1,59 @@
 package dev.gyre.bench.stream.baseline;
 
+import dev.gyre.bench.stream.Feed;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /** Written by hand: with records that are objects, as an engine has to take them; or with numbers in arrays, which is what the machine can do. */
-public final class HandWritten implements StreamContender {
-    private final boolean isPrimitive;
+public final class HandWritten {
+    /** With records that are objects. */
+    public static final StreamContender OBJECTS = new StreamContender(
+            "hand",
+            "two threads, batches of " + Worker.BATCH + " objects by rings, open addressing, snapshots copy tables",
+            workload -> gapUnless(!workload.isNexmark()),
+            workload -> run(workload, false));
 
-    /** @param isPrimitive whether there are no objects */
-    public HandWritten(boolean isPrimitive) {
-        this.isPrimitive = isPrimitive;
-    }
+    /** Without objects. */
+    public static final StreamContender PRIMITIVES = new StreamContender(
+            "hand-primitive",
+            "the same without objects",
+            workload -> gapUnless(workload == Workload.SUM || workload == Workload.STATELESS),
+            workload -> run(workload, true));
 
-    @Override
-    public String name() {
-        return isPrimitive ? "hand-primitive" : "hand";
-    }
+    private HandWritten() {}
 
-    @Override
-    public String settings() {
-        return isPrimitive
-                ? "the same without objects"
-                : "two threads, batches of " + Worker.BATCH
-                        + " objects by rings, open addressing, snapshots copy tables";
-    }
-
-    @Override
-    public Optional<String> gap(Workload workload) {
-        boolean isWritten =
-                isPrimitive ? workload == Workload.SUM || workload == Workload.STATELESS : !workload.isNexmark();
+    private static Optional<String> gapUnless(boolean isWritten) {
         return isWritten ? Optional.empty() : Optional.of("not written");
     }
 
-    @Override
-    public void run(Workload workload) throws Exception {
+    /** Runs a worker for each partition, each on a thread of its own, until all have ended. */
+    private static void run(Workload workload, boolean isPrimitive) throws InterruptedException, ExecutionException {
         var link = new Worker.Link();
-        switch (workload) {
-            case SUM, SUM_WITH_SNAPSHOTS ->
-                ThreadPerPartition.run(
-                        index -> isPrimitive ? new PrimitiveSumWorker(index, link) : new SumWorker(index, link));
-            case WINDOWS, LATENCY -> ThreadPerPartition.run(index -> new WindowWorker(index, link));
-            case STATELESS -> ThreadPerPartition.run(index -> new StatelessWorker(index, isPrimitive));
-            case Q0, Q1, Q2, Q3, Q5, Q7, Q8 -> throw new IllegalArgumentException(workload + " is not written");
+        try (var threads = Executors.newFixedThreadPool(Feed.PARTITIONS)) {
+            List<Future<Boolean>> running = new ArrayList<>();
+            for (int i = 0; i < Feed.PARTITIONS; i++) {
+                running.add(threads.submit(worker(workload, isPrimitive, i, link)));
+            }
+            for (var each : running) {
+                each.get();
+            }
         }
+    }
+
+    private static Callable<Boolean> worker(Workload workload, boolean isPrimitive, int index, Worker.Link link) {
+        return switch (workload) {
+            case SUM, SUM_WITH_SNAPSHOTS ->
+                isPrimitive ? new PrimitiveSumWorker(index, link) : new SumWorker(index, link);
+            case WINDOWS, LATENCY -> new WindowWorker(index, link);
+            case STATELESS -> new StatelessWorker(index, isPrimitive);
+            case Q0, Q1, Q2, Q3, Q5, Q7, Q8 -> throw new IllegalArgumentException(workload + " is not written");
+        };
     }
 }

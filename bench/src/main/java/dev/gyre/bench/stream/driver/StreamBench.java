@@ -91,7 +91,7 @@ public final class StreamBench extends BenchCommand {
         for (int round = 1; round <= rounds; round++) {
             boolean isLast = round == rounds;
             for (var contender : contenders) {
-                var gap = contender.gap(workload);
+                var gap = contender.gap().apply(workload);
                 if (gap.isPresent() && isLast) {
                     table.addGap(contender.name(), gap.get());
                 }

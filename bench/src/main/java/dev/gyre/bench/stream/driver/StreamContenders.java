@@ -3,7 +3,6 @@ package dev.gyre.bench.stream.driver;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.baseline.HandWritten;
 import dev.gyre.bench.stream.flink.FlinkContender;
-import dev.gyre.bench.stream.flink.GyreOnFlink;
 import dev.gyre.bench.stream.gyre.GyreStream;
 import dev.gyre.bench.stream.gyre.ThreeNodes;
 import dev.gyre.bench.stream.jet.JetCore;
@@ -21,22 +20,22 @@ final class StreamContenders {
 
     static List<StreamContender> all() {
         return List.of(
-                new GyreStream(false),
-                new GyreStream(true),
-                new ThreeNodes(ThreeNodes.Kept.IN_MEMORY),
-                new ThreeNodes(ThreeNodes.Kept.ON_RAFT),
-                new ThreeNodes(ThreeNodes.Kept.ON_DISK),
-                new JetCore(),
-                new FlinkContender(),
-                new GyreOnFlink(),
-                new HandWritten(false),
-                new HandWritten(true));
+                GyreStream.OBJECTS,
+                GyreStream.NUMBERS,
+                ThreeNodes.IN_MEMORY.contender(),
+                ThreeNodes.ON_RAFT.contender(),
+                ThreeNodes.ON_DISK.contender(),
+                JetCore.CONTENDER,
+                FlinkContender.DATA_STREAM,
+                FlinkContender.HOSTING_GYRE,
+                HandWritten.OBJECTS,
+                HandWritten.PRIMITIVES);
     }
 
     /** One contender of that name, or all variants of an engine of that name. The variant that is called like its engine is had alone by {@code ours-objects}. */
     static List<StreamContender> named(String name) {
         if (name.equals(OURS + "-objects")) {
-            return List.of(new GyreStream(false));
+            return List.of(GyreStream.OBJECTS);
         }
         return all().stream()
                 .filter(contender -> contender.name().equals(name)

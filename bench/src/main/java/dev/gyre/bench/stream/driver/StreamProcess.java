@@ -43,7 +43,7 @@ record StreamProcess(String contender, Workload workload, Duration warmUp, Durat
     public void run(Consumer<Serializable> results) throws InterruptedException, ExecutionException, TimeoutException {
         var engine = StreamContenders.named(contender).getFirst();
         var running = new FutureTask<>(() -> {
-            engine.run(workload);
+            engine.runner().run(workload);
             return true;
         });
         Feed.prepare(workload);

@@ -6,7 +6,7 @@ import dev.gyre.bench.IntervalSeries;
 import dev.gyre.bench.OtherProcesses;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
-import dev.gyre.bench.stream.flink.GyreOnFlink;
+import dev.gyre.bench.stream.flink.FlinkContender;
 import dev.gyre.bench.stream.gyre.ThreeNodes;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -82,11 +82,12 @@ final class StreamResultPrinter {
                             && !BaselineCommit.isTwin(row.name())
                             && !isBound(row)
                             && !isThree(row)
-                            && !row.name().equals(GyreOnFlink.NAME))
+                            && !row.name().equals(FlinkContender.HOSTING_GYRE.name()))
                     .ifPresent(peer -> ratio(ours, peer));
             rows.stream().filter(StreamResultPrinter::isBound).forEach(bound -> ratio(ours, bound));
         });
-        named(GyreOnFlink.NAME).ifPresent(hosted -> named("flink").ifPresent(flink -> ratio(hosted, flink)));
+        named(FlinkContender.HOSTING_GYRE.name())
+                .ifPresent(hosted -> named("flink").ifPresent(flink -> ratio(hosted, flink)));
         var three = named(ThreeNodes.NAME);
         rows.stream()
                 .filter(row -> isThree(row) && !row.name().equals(ThreeNodes.NAME))

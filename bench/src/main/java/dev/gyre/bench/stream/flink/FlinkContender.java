@@ -4,6 +4,8 @@ import dev.gyre.bench.stream.Feed;
 import dev.gyre.bench.stream.MapFilterChain;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
+import dev.gyre.bench.stream.gyre.GyreStream;
+import dev.gyre.flink.FlinkJobs;
 import java.time.Duration;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
@@ -22,7 +24,7 @@ import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /** Flink by its DataStream API, on a cluster inside this JVM. */
-public final class FlinkContender implements StreamContender {
+public final class FlinkContender {
     private static final Duration BUFFER_TIMEOUT = Duration.ofMillis(100);
     private static final Duration BUFFER_TIMEOUT_PACED = Duration.ofMillis(1);
 
@@ -32,19 +34,26 @@ public final class FlinkContender implements StreamContender {
     private static final TypeInformation<Tuple3<Long, Long, Long>> WINDOW =
             Types.TUPLE(Types.LONG, Types.LONG, Types.LONG);
 
-    @Override
-    public String name() {
-        return "flink";
+    /** Jobs that are written for Flink. */
+    public static final StreamContender DATA_STREAM = new StreamContender(
+            "flink",
+            "Flink 2.3.0, DataStream, cluster in the JVM: object reuse, own serializer, mutable state on the heap, source that"
+                    + " emits batches, sink chained, windows by timers, checkpoints in memory, buffer time-out 1 ms for W6",
+            FlinkContender::run);
+
+    /** Our jobs, unchanged, on Flink. The table compares them with those that are written for it. */
+    public static final StreamContender HOSTING_GYRE = new StreamContender(
+            "hosted", "the jobs of ours by FlinkJobs.add, with the configuration of flink", FlinkContender::runHosted);
+
+    private FlinkContender() {}
+
+    private static void runHosted(Workload workload) throws Exception {
+        var environment = StreamExecutionEnvironment.createLocalEnvironment(Feed.PARTITIONS, configuration(workload));
+        FlinkJobs.add(() -> GyreStream.job(workload), environment);
+        environment.execute(workload.id());
     }
 
-    @Override
-    public String settings() {
-        return "Flink 2.3.0, DataStream, cluster in the JVM: object reuse, own serializer, mutable state on the heap, source that"
-                + " emits batches, sink chained, windows by timers, checkpoints in memory, buffer time-out 1 ms for W6";
-    }
-
-    @Override
-    public void run(Workload workload) throws Exception {
+    private static void run(Workload workload) throws Exception {
         var environment = StreamExecutionEnvironment.createLocalEnvironment(Feed.PARTITIONS, configuration(workload));
         switch (workload) {
             case SUM, SUM_WITH_SNAPSHOTS -> sum(environment);

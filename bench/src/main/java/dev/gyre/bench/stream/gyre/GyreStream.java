@@ -12,35 +12,27 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** The keyed dataflow of this project. */
-public final class GyreStream implements StreamContender {
+public final class GyreStream {
     static final long NANOS_PER_MILLI = 1_000_000;
 
-    private final boolean isNumeric;
+    private static final String SETTINGS = "LocalJob, two workers, snapshots in memory, rehearsed for W2";
 
-    /** @param isNumeric whether keys and values are numbers from end to end */
-    public GyreStream(boolean isNumeric) {
-        this.isNumeric = isNumeric;
-    }
+    /** With records that are objects. */
+    public static final StreamContender OBJECTS =
+            new StreamContender("ours", SETTINGS, workload -> run(workload, false));
 
-    @Override
-    public String name() {
-        return isNumeric ? "ours-numbers" : "ours";
-    }
+    /** With keys and values that are numbers from end to end. */
+    public static final StreamContender NUMBERS = new StreamContender(
+            "ours-numbers",
+            SETTINGS + "; numbersBy instead of keyBy",
+            workload -> workload == Workload.SUM || workload == Workload.SUM_WITH_SNAPSHOTS
+                    ? Optional.empty()
+                    : Optional.of("as ours"),
+            workload -> run(workload, true));
 
-    @Override
-    public String settings() {
-        return "LocalJob, two workers, snapshots in memory, rehearsed for W2"
-                + (isNumeric ? "; numbersBy instead of keyBy" : "");
-    }
+    private GyreStream() {}
 
-    @Override
-    public Optional<String> gap(Workload workload) {
-        boolean isSum = workload == Workload.SUM || workload == Workload.SUM_WITH_SNAPSHOTS;
-        return isNumeric && !isSum ? Optional.of("as ours") : Optional.empty();
-    }
-
-    @Override
-    public void run(Workload workload) throws InterruptedException {
+    private static void run(Workload workload, boolean isNumeric) throws InterruptedException {
         var settings = LocalJob.Settings.workers(Feed.PARTITIONS);
         if (workload.hasSnapshots()) {
             settings = settings.snapshotEvery(Duration.ofMillis(Workload.SNAPSHOT_INTERVAL_MILLIS));

@@ -23,7 +23,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** The keyed dataflow of this project on three nodes that decide together, to see what it costs where snapshots are kept. */
-public final class ThreeNodes implements StreamContender {
+public enum ThreeNodes {
+    /** In the memory of the process, once. */
+    IN_MEMORY("", "snapshots in the memory of the process"),
+    /** In a Raft group whose log is in memory. */
+    ON_RAFT("-raft", "replicated snapshots, logs in memory"),
+    /** In a Raft group whose log is on a disk. */
+    ON_DISK("-disk", "replicated snapshots and decisions in logs in the folder for temporary files");
+
     /** What is compared with, which keeps snapshots in the memory of the process. */
     public static final String NAME = "three";
 
@@ -33,53 +40,30 @@ public final class ThreeNodes implements StreamContender {
     private static final Timing TIMING =
             Timing.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofMillis(200));
 
-    private final Kept kept;
+    private final String ending;
+    private final String title;
 
-    /** Where snapshots are. */
-    public enum Kept {
-        /** In the memory of the process, once. */
-        IN_MEMORY("", "snapshots in the memory of the process"),
-        /** In a Raft group whose log is in memory. */
-        ON_RAFT("-raft", "replicated snapshots, logs in memory"),
-        /** In a Raft group whose log is on a disk. */
-        ON_DISK("-disk", "replicated snapshots and decisions in logs in the folder for temporary files");
-
-        private final String ending;
-        private final String title;
-
-        Kept(String ending, String title) {
-            this.ending = ending;
-            this.title = title;
-        }
+    ThreeNodes(String ending, String title) {
+        this.ending = ending;
+        this.title = title;
     }
 
-    /** Three nodes that keep snapshots there. */
-    public ThreeNodes(Kept kept) {
-        this.kept = kept;
+    /** As a contender. */
+    public StreamContender contender() {
+        return new StreamContender(
+                NAME + ending, "three nodes of a LocalHost, three workers, " + title, this::gap, this::run);
     }
 
-    @Override
-    public String name() {
-        return NAME + kept.ending;
-    }
-
-    @Override
-    public String settings() {
-        return "three nodes of a LocalHost, three workers, " + kept.title;
-    }
-
-    @Override
-    public Optional<String> gap(Workload workload) {
+    private Optional<String> gap(Workload workload) {
         return switch (workload) {
-            case SUM -> kept == Kept.IN_MEMORY ? Optional.empty() : Optional.of("as " + NAME + ": no snapshots");
+            case SUM -> this == IN_MEMORY ? Optional.empty() : Optional.of("as " + NAME + ": no snapshots");
             case SUM_WITH_SNAPSHOTS -> Optional.empty();
             default -> Optional.of("says nothing of where snapshots are kept");
         };
     }
 
-    @Override
-    public void run(Workload workload) throws InterruptedException, IOException {
-        if (kept != Kept.ON_DISK) {
+    private void run(Workload workload) throws InterruptedException, IOException {
+        if (this != ON_DISK) {
             run(workload, LocalSettings.defaults());
             return;
         }
@@ -97,7 +81,7 @@ public final class ThreeNodes implements StreamContender {
             host.onFailure(failure -> ends.add(Optional.of(new IllegalStateException("a node ended: " + failure))));
             for (var id : host.nodeIds()) {
                 var loop = new Loop(id, host.sender("c-store-" + id, JobMessage.class), new ConcurrentLinkedQueue<>());
-                var stores = kept == Kept.IN_MEMORY
+                var stores = this == IN_MEMORY
                         ? SnapshotStores.of(memory.store(loop::run))
                         : ReplicatedSnapshots.stores(ReplicatedSnapshots.Settings.defaults());
                 var settings = new JobSettings(
@@ -105,7 +89,7 @@ public final class ThreeNodes implements StreamContender {
                         job.types(),
                         control,
                         TIMING,
-                        kept == Kept.ON_DISK,
+                        this == ON_DISK,
                         NODES,
                         stores,
                         loop::runAll,

@@ -17,31 +17,24 @@ import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.jet.WindowPreCountP.WindowedCount;
 
 /** Jet by its core API. */
-public final class JetCore implements StreamContender {
+public final class JetCore {
     private static final String SPIN_MICROS = "25"; // the least; by default it sleeps 500 when there is nothing to do
 
-    @Override
-    public String name() {
-        return "jet-core";
-    }
+    /** As a contender. */
+    public static final StreamContender CONTENDER = new StreamContender(
+            "jet-core",
+            "Hazelcast Jet 5.7.0, core API: own processors and tables, partitioner by key, events by reference, windows in"
+                    + " two stages, sinks fused by hand, snapshots in memory",
+            JetCore::run);
 
-    @Override
-    public String settings() {
-        return "Hazelcast Jet 5.7.0, core API: own processors and tables, partitioner by key, events by reference, windows in"
-                + " two stages, sinks fused by hand, snapshots in memory";
-    }
+    private JetCore() {}
 
-    @Override
-    public void run(Workload workload) {
+    /** On a cluster of one member that talks to nobody. */
+    private static void run(Workload workload) {
         var dag = dag(workload);
         for (var vertex : dag) {
             vertex.localParallelism(Feed.PARTITIONS);
         }
-        run(workload, dag);
-    }
-
-    /** On a cluster of one member that talks to nobody. */
-    private static void run(Workload workload, DAG dag) {
         HazelcastInstance member = Hazelcast.newHazelcastInstance(config(workload));
         try {
             member.getJet().newJob(dag, jobConfig(workload)).join();
