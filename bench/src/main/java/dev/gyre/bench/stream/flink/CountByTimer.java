@@ -1,6 +1,7 @@
 package dev.gyre.bench.stream.flink;
 
 import java.util.Arrays;
+import java.util.Objects;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
@@ -32,11 +33,7 @@ final class CountByTimer extends KeyedProcessFunction<Long, FlinkEvent, Tuple3<L
     }
 
     private ValueState<long[]> state() {
-        var state = open;
-        if (state == null) {
-            throw new IllegalStateException("not open");
-        }
-        return state;
+        return Objects.requireNonNull(open, "not open");
     }
 
     @Override

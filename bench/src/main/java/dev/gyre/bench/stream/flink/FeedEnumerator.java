@@ -7,15 +7,8 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives each reader the partition of its number; a reader that was restored has it. */
-final class FeedEnumerator implements SplitEnumerator<FeedSplit, Boolean> {
-    private final SplitEnumeratorContext<FeedSplit> context;
-    private final boolean isAssigned;
-
-    FeedEnumerator(SplitEnumeratorContext<FeedSplit> context, boolean isAssigned) {
-        this.context = context;
-        this.isAssigned = isAssigned;
-    }
-
+record FeedEnumerator(SplitEnumeratorContext<FeedSplit> context, boolean isAssigned)
+        implements SplitEnumerator<FeedSplit, Boolean> {
     @Override
     public void addReader(int reader) {
         if (!isAssigned) {

@@ -11,12 +11,7 @@ import org.apache.flink.api.connector.source.SplitEnumeratorContext;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
 
 /** The feed as a source; each reader has one partition. */
-final class FlinkFeed<T> implements Source<T, FeedSplit, Boolean> {
-    private static final long serialVersionUID = 1;
-
-    private final FeedRecordFactory<T> maker;
-    private final boolean hasTimes;
-
+record FlinkFeed<T>(FeedRecordFactory<T> maker, boolean hasTimes) implements Source<T, FeedSplit, Boolean> {
     /** Always the same event. */
     static final class Events implements FeedRecordFactory<FlinkEvent> {
         private static final long serialVersionUID = 1;
@@ -33,11 +28,6 @@ final class FlinkFeed<T> implements Source<T, FeedSplit, Boolean> {
         private Object readResolve() {
             return new Events();
         }
-    }
-
-    FlinkFeed(FeedRecordFactory<T> maker, boolean hasTimes) {
-        this.maker = maker;
-        this.hasTimes = hasTimes;
     }
 
     @Override

@@ -11,9 +11,6 @@ import org.apache.flink.api.common.functions.RichMapFunction;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
 import org.apache.flink.api.common.typeinfo.Types;
-import org.apache.flink.api.common.typeutils.SimpleTypeSerializerSnapshot;
-import org.apache.flink.api.common.typeutils.TypeSerializerSnapshot;
-import org.apache.flink.api.common.typeutils.base.TypeSerializerSingleton;
 import org.apache.flink.api.java.tuple.Tuple2;
 import org.apache.flink.api.java.typeutils.ValueTypeInfo;
 import org.apache.flink.configuration.TaskManagerOptions;
@@ -74,8 +71,12 @@ public final class FlinkSales {
         }
     }
 
-    private static final class Serializer extends TypeSerializerSingleton<Sale> {
+    private static final class Serializer extends ImmutableSerializer<Sale> {
         private static final long serialVersionUID = 1;
+
+        Serializer() {
+            super(Sale.class);
+        }
 
         @Override
         public void serialize(Sale sale, DataOutputView out) throws IOException {
@@ -89,54 +90,6 @@ public final class FlinkSales {
         @Override
         public Sale deserialize(DataInputView in) throws IOException {
             return new Sale(StringValue.readString(in), in.readLong(), in.readLong(), in.readInt(), in.readDouble());
-        }
-
-        @Override
-        public Sale deserialize(Sale reuse, DataInputView in) throws IOException {
-            return deserialize(in);
-        }
-
-        @Override
-        public boolean isImmutableType() {
-            return true;
-        }
-
-        @Override
-        public Sale createInstance() {
-            return Sale.of(0, 0);
-        }
-
-        @Override
-        public Sale copy(Sale from) {
-            return from;
-        }
-
-        @Override
-        public Sale copy(Sale from, Sale reuse) {
-            return from;
-        }
-
-        @Override
-        public void copy(DataInputView in, DataOutputView out) throws IOException {
-            serialize(deserialize(in), out);
-        }
-
-        @Override
-        public int getLength() {
-            return -1; // keys differ
-        }
-
-        @Override
-        public TypeSerializerSnapshot<Sale> snapshotConfiguration() {
-            return new Snapshot();
-        }
-    }
-
-    /** How Flink remembers which serializer it was. */
-    public static final class Snapshot extends SimpleTypeSerializerSnapshot<Sale> {
-        /** Flink makes it by reflection. */
-        public Snapshot() {
-            super(Serializer::new);
         }
     }
 }

@@ -7,15 +7,7 @@ import org.apache.flink.api.connector.sink2.SinkWriter;
 import org.apache.flink.api.connector.sink2.WriterInitContext;
 
 /** Results go to a tally. */
-final class FlinkTally<T> implements Sink<T> {
-    private static final long serialVersionUID = 1;
-
-    private final Entry<T> entry;
-
-    FlinkTally(Entry<T> entry) {
-        this.entry = entry;
-    }
-
+record FlinkTally<T>(Entry<T> entry) implements Sink<T> {
     /** What is done with a result. */
     @FunctionalInterface
     interface Entry<T> extends Serializable {

@@ -30,8 +30,8 @@ import org.apache.flink.util.Collector;
  */
 final class NexmarkFlows {
     private static final CustomSerializerTypeInfo<MarketEvent> EVENTS = PersonAuctionSerializer.TYPE;
-    private static final CustomSerializerTypeInfo<Bid> BIDS = LambdaSerializer.chained(Bid.class);
-    private static final CustomSerializerTypeInfo<PaneCount> PANES = LambdaSerializer.of(
+    private static final CustomSerializerTypeInfo<Bid> BIDS = ImmutableSerializer.chained(Bid.class);
+    private static final CustomSerializerTypeInfo<PaneCount> PANES = ImmutableSerializer.of(
             PaneCount.class,
             (pane, out) -> {
                 out.writeLong(pane.endMillis());
@@ -39,7 +39,7 @@ final class NexmarkFlows {
                 out.writeLong(pane.bids());
             },
             in -> new PaneCount(in.readLong(), in.readLong(), in.readLong()));
-    private static final CustomSerializerTypeInfo<HotItem> HOT_ITEMS = LambdaSerializer.of(
+    private static final CustomSerializerTypeInfo<HotItem> HOT_ITEMS = ImmutableSerializer.of(
             HotItem.class,
             (item, out) -> {
                 out.writeLong(item.endMillis());
@@ -47,7 +47,7 @@ final class NexmarkFlows {
                 out.writeLong(item.bids());
             },
             in -> new HotItem(in.readLong(), in.readLong(), in.readLong()));
-    private static final CustomSerializerTypeInfo<WindowHighestBid> HIGHEST = LambdaSerializer.of(
+    private static final CustomSerializerTypeInfo<WindowHighestBid> HIGHEST = ImmutableSerializer.of(
             WindowHighestBid.class,
             (highest, out) -> {
                 out.writeLong(highest.endMillis());
@@ -100,12 +100,12 @@ final class NexmarkFlows {
                         out.collect(QueryFunctions.selected(bid));
                     }
                 })
-                .returns(LambdaSerializer.chained(SelectedBid.class));
+                .returns(ImmutableSerializer.chained(SelectedBid.class));
     }
 
     private static DataStream<LocalItem> localItems(DataStream<MarketEvent> events) {
         return events.keyBy(event -> QueryFunctions.person(event), Types.LONG)
-                .process(new SellerAuctionJoinFunction(), LambdaSerializer.chained(LocalItem.class));
+                .process(new SellerAuctionJoinFunction(), ImmutableSerializer.chained(LocalItem.class));
     }
 
     private static DataStream<HotItem> hotItems(DataStream<Bid> bids) {
@@ -133,6 +133,6 @@ final class NexmarkFlows {
                                 NewSellers::new,
                                 event -> QueryFunctions.end(event.millis(), QueryFunctions.WINDOW_MILLIS),
                                 QueryFunctions.WINDOW_MILLIS),
-                        LambdaSerializer.chained(NewSeller.class));
+                        ImmutableSerializer.chained(NewSeller.class));
     }
 }

@@ -11,7 +11,7 @@ import org.apache.flink.core.memory.DataOutputView;
 /** Persons and auctions as they cross the exchange before a join: without the texts that nobody asks for. */
 final class PersonAuctionSerializer {
     static final CustomSerializerTypeInfo<MarketEvent> TYPE =
-            LambdaSerializer.of(MarketEvent.class, PersonAuctionSerializer::write, PersonAuctionSerializer::read);
+            ImmutableSerializer.of(MarketEvent.class, PersonAuctionSerializer::write, PersonAuctionSerializer::read);
 
     private static final String LEFT_OUT = "";
 

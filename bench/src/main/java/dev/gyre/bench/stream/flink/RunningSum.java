@@ -1,5 +1,6 @@
 package dev.gyre.bench.stream.flink;
 
+import java.util.Objects;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.functions.RichMapFunction;
 import org.apache.flink.api.common.state.ValueState;
@@ -24,10 +25,7 @@ final class RunningSum extends RichMapFunction<FlinkEvent, FlinkEvent> {
 
     @Override
     public FlinkEvent map(FlinkEvent event) throws Exception {
-        var state = sums;
-        if (state == null) {
-            throw new IllegalStateException("not open");
-        }
+        var state = Objects.requireNonNull(sums, "not open");
         var sum = state.value();
         if (sum == null) {
             state.update(new LongValue(event.value));

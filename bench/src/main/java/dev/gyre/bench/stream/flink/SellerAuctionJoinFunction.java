@@ -7,6 +7,7 @@ import dev.gyre.bench.stream.nexmark.MarketEvent;
 import dev.gyre.bench.stream.nexmark.Person;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
@@ -28,11 +29,7 @@ final class SellerAuctionJoinFunction extends KeyedProcessFunction<Long, MarketE
     }
 
     private ValueState<List<MarketEvent>> state() {
-        var state = known;
-        if (state == null) {
-            throw new IllegalStateException("not open");
-        }
-        return state;
+        return Objects.requireNonNull(known, "not open");
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.gyre.bench.stream.flink;
 
 import dev.gyre.bench.stream.nexmark.WindowAggregator;
+import java.io.Serializable;
+import java.util.Objects;
 import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
@@ -16,12 +18,17 @@ final class StageFunction<I, O> extends KeyedProcessFunction<Long, I, O> {
     private static final long serialVersionUID = 1;
 
     private final StageOperator.Maker<I, O> maker;
-    private final LambdaSerializer.ToLong<I> end;
+    private final WindowEnd<I> end;
     private final long slideMillis;
     private transient @Nullable ValueState<WindowAggregator<I, O>> stages;
 
-    /** With a function that gives the end of the first window of a record, in milliseconds. */
-    StageFunction(StageOperator.Maker<I, O> maker, LambdaSerializer.ToLong<I> end, long slideMillis) {
+    /** Gives the end of the first window of a record, in milliseconds. */
+    @FunctionalInterface
+    interface WindowEnd<I> extends Serializable {
+        long of(I value);
+    }
+
+    StageFunction(StageOperator.Maker<I, O> maker, WindowEnd<I> end, long slideMillis) {
         this.maker = maker;
         this.end = end;
         this.slideMillis = slideMillis;
@@ -31,16 +38,12 @@ final class StageFunction<I, O> extends KeyedProcessFunction<Long, I, O> {
     @SuppressWarnings({"unchecked", "rawtypes"}) // a class of a generic type
     public void open(OpenContext context) {
         CustomSerializerTypeInfo<WindowAggregator<I, O>> type =
-                (CustomSerializerTypeInfo) LambdaSerializer.chained(WindowAggregator.class);
+                (CustomSerializerTypeInfo) ImmutableSerializer.chained(WindowAggregator.class);
         stages = getRuntimeContext().getState(new ValueStateDescriptor<>("stage", type));
     }
 
     private ValueState<WindowAggregator<I, O>> state() {
-        var state = stages;
-        if (state == null) {
-            throw new IllegalStateException("not open");
-        }
-        return state;
+        return Objects.requireNonNull(stages, "not open");
     }
 
     @Override

@@ -8,17 +8,15 @@ import org.apache.flink.core.memory.DataInputView;
 import org.apache.flink.core.memory.DataOutputView;
 
 /**
- * A serializer of records that do not change, made of two functions: no copies, no names, no nulls. Not for snapshots.
+ * A serializer of records that do not change: no copies, no names, no nulls. Not for snapshots.
  *
  * @param <T> the records
  */
-final class LambdaSerializer<T> extends TypeSerializerSingleton<T> {
+abstract class ImmutableSerializer<T> extends TypeSerializerSingleton<T> {
     private static final long serialVersionUID = 1;
     private static final int LENGTH_VARIES = -1;
 
     private final Class<T> type;
-    private final Writer<T> writer;
-    private final Reader<T> reader;
 
     /** Writes a record. */
     @FunctionalInterface
@@ -32,20 +30,25 @@ final class LambdaSerializer<T> extends TypeSerializerSingleton<T> {
         T read(DataInputView in) throws IOException;
     }
 
-    /** A number of a record. */
-    @FunctionalInterface
-    interface ToLong<T> extends Serializable {
-        long of(T value);
-    }
-
-    private LambdaSerializer(Class<T> type, Writer<T> writer, Reader<T> reader) {
+    ImmutableSerializer(Class<T> type) {
         this.type = type;
-        this.writer = writer;
-        this.reader = reader;
     }
 
+    /** The type of records that two functions write and read. */
     static <T> CustomSerializerTypeInfo<T> of(Class<T> type, Writer<T> writer, Reader<T> reader) {
-        return new CustomSerializerTypeInfo<>(type, new LambdaSerializer<>(type, writer, reader));
+        return new CustomSerializerTypeInfo<>(type, new ImmutableSerializer<>(type) {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            public void serialize(T value, DataOutputView target) throws IOException {
+                writer.write(value, target);
+            }
+
+            @Override
+            public T deserialize(DataInputView source) throws IOException {
+                return reader.read(source);
+            }
+        });
     }
 
     /** The type of records that only go from one chained operator to the next: that they are written fails, so that it is noticed. */
@@ -86,23 +89,13 @@ final class LambdaSerializer<T> extends TypeSerializerSingleton<T> {
     }
 
     @Override
-    public void serialize(T value, DataOutputView target) throws IOException {
-        writer.write(value, target);
-    }
-
-    @Override
-    public T deserialize(DataInputView source) throws IOException {
-        return reader.read(source);
-    }
-
-    @Override
     public T deserialize(T reuse, DataInputView source) throws IOException {
-        return reader.read(source);
+        return deserialize(source);
     }
 
     @Override
     public void copy(DataInputView source, DataOutputView target) throws IOException {
-        writer.write(reader.read(source), target);
+        serialize(deserialize(source), target);
     }
 
     @Override
@@ -112,7 +105,7 @@ final class LambdaSerializer<T> extends TypeSerializerSingleton<T> {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof LambdaSerializer<?> form && form.type.equals(type);
+        return other instanceof ImmutableSerializer<?> form && form.type.equals(type);
     }
 
     @Override
