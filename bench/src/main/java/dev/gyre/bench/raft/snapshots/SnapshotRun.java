@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -79,7 +78,9 @@ final class SnapshotRun implements AutoCloseable {
             start("n" + i);
         }
         client = host.client(Msg.class);
-        until(() -> views.values().stream().anyMatch(view -> view.leads));
+        while (views.values().stream().noneMatch(view -> view.leads)) {
+            Thread.sleep(10);
+        }
     }
 
     private void start(String node) {
@@ -90,19 +91,13 @@ final class SnapshotRun implements AutoCloseable {
         return views.computeIfAbsent(node, absent -> new View());
     }
 
-    private static void until(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(10);
-        }
-    }
-
     /** Writes entries until each node has written a snapshot, or for a while. */
-    Seen writeSnapshots(Duration most) throws InterruptedException {
+    Seen writeSnapshots(Duration most) {
         return write(most, () -> views.values().stream().allMatch(view -> view.written.get() > 0));
     }
 
     /** Ends a node that does not lead, writes so many megabytes without it, starts it again, and writes on until it has caught up. */
-    Seen catchUp(int behindMegabytes, Duration most) throws InterruptedException {
+    Seen catchUp(int behindMegabytes, Duration most) {
         var follower = views.keySet().stream()
                 .filter(node -> !view(node).leads)
                 .findFirst()
@@ -124,7 +119,7 @@ final class SnapshotRun implements AutoCloseable {
     }
 
     /** Writes on until something holds; throws when that takes too long. */
-    private Seen write(Duration most, BooleanSupplier isDone) throws InterruptedException {
+    private Seen write(Duration most, BooleanSupplier isDone) {
         long before = setting.leaderships().get();
         var others = new OtherProcesses();
         var waits = new long[1 << 10];
@@ -151,16 +146,11 @@ final class SnapshotRun implements AutoCloseable {
     }
 
     /** At nodes that run, in turn. */
-    private boolean isWritten(int number) throws InterruptedException {
+    private boolean isWritten(int number) {
         var running = views.keySet().stream().filter(node -> !node.equals(away)).toList();
-        try {
-            return client.call(running.get(number % running.size()), new Msg.Put(TEXT), PATIENCE)
-                                    .get()
-                            instanceof Outcome.Ok<Msg>(Msg.Done(boolean isKnown))
-                    && isKnown;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
-        }
+        var outcome = client.call(running.get(number % running.size()), new Msg.Put(TEXT), PATIENCE)
+                .join();
+        return outcome instanceof Outcome.Ok<Msg>(Msg.Done(boolean isKnown)) && isKnown;
     }
 
     @Override

@@ -18,23 +18,12 @@ import java.util.stream.IntStream;
  *
  * @param <T> what a record is made into
  */
-final class FeedSource<T> implements Source<T> {
+record FeedSource<T>(FeedRecordFactory<T> record) implements Source<T> {
     private static final Polled LATER = Polled.later(Duration.ofNanos(50_000));
-
-    private final FeedRecordFactory<T> record;
-
-    private FeedSource(FeedRecordFactory<T> record) {
-        this.record = record;
-    }
 
     /** Makes a record of its number. */
     static <T> FeedSource<T> of(LongFunction<T> record) {
         return new FeedSource<>((sequence, millis) -> record.apply(sequence));
-    }
-
-    /** Makes a record of its number and its time. */
-    static <T> FeedSource<T> of(FeedRecordFactory<T> record) {
-        return new FeedSource<>(record);
     }
 
     /** Events that know their time. */

@@ -46,7 +46,7 @@ public final class GyreSales {
         return Job.named(
                 "sales",
                 flow -> flow.types(Sale.class)
-                        .source("feed", FeedSource.of(Sale::of))
+                        .source("feed", new FeedSource<>(Sale::of))
                         .keyBy("key", Sale::key)
                         .fold("sum", 0L, (sum, sale) -> sum + sale.value())
                         .entries()

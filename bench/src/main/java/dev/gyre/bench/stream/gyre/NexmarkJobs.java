@@ -59,7 +59,7 @@ final class NexmarkJobs {
     }
 
     private static <T> Stream<T> asked(Job.Flow flow, FeedRecordFactory<T> what) {
-        return flow.source("market", FeedSource.of(what));
+        return flow.source("market", new FeedSource<>(what));
     }
 
     /** Events are in order, and so are some of them. */

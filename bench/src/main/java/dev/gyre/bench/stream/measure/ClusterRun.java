@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
@@ -212,13 +211,9 @@ final class ClusterRun {
                 workers, answer, seconds, waits.takeLongest() / 1e6, before / 1e6);
     }
 
-    private Outcome<JobControl> call(JobControl request) throws InterruptedException {
-        try {
-            var up = host.nodeIds().stream().filter(host::isRunning).findFirst().orElseThrow();
-            return client.call(up, request, PATIENCE).get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
-        }
+    private Outcome<JobControl> call(JobControl request) {
+        var up = host.nodeIds().stream().filter(host::isRunning).findFirst().orElseThrow();
+        return client.call(up, request, PATIENCE).join();
     }
 
     /** Looks at the job for so long. */
@@ -230,7 +225,7 @@ final class ClusterRun {
         }
     }
 
-    private void look() throws InterruptedException {
+    private void look() {
         if (!(call(new JobControl.JobStatus()) instanceof Outcome.Ok<JobControl>(JobControl.JobStatusOk now))) {
             return;
         }

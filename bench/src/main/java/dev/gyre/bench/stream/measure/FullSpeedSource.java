@@ -22,10 +22,6 @@ final class FullSpeedSource implements Source<KeyValueRecord> {
         this.keys = keys;
     }
 
-    int keys() {
-        return keys;
-    }
-
     /** Nothing more comes. */
     void end() {
         ends = true;

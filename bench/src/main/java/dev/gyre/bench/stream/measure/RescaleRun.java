@@ -7,10 +7,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 
 /** A job at full load that goes from one worker to two and back, again and again; and as long stretches in between. */
 final class RescaleRun {
+    /** Up to so many keys the bar is the lower one. */
+    private static final int FEW_KEYS = 10_000;
+
+    private static final Duration BAR_FEW = Duration.ofMillis(10);
+    private static final Duration BAR_MANY = Duration.ofMillis(50);
+
     /** By then every group has had output again, or something is wrong. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -21,65 +27,73 @@ final class RescaleRun {
     private final FullSpeedSource load;
     private final Audit audit;
     private final List<String> problems = new ArrayList<>();
+    private final List<Gaps> seen = new ArrayList<>();
 
-    /**
-     * What was seen of one rescale, and of as long a stretch right before it. Gaps are the longest times without output, in nanoseconds: of any record, of any group that stayed
-     * with its worker, of any that moved.
-     */
-    record Row(
-            int from,
-            int to,
-            long quietAny,
-            long quietGroup,
-            long any,
-            long stayed,
-            long moved,
-            long commitNanos,
-            double recordsASecond,
-            double others) {
-        boolean isNoisy() {
-            return others > OtherProcesses.NOISY;
-        }
+    /** The longest times without output during one rescale, in nanoseconds: of any record, and of whatever kind. */
+    private record Gaps(long any, long worst, boolean isNoisy) {}
 
-        /** The longest gap of whatever kind. */
-        long worst() {
-            return Math.max(any, Math.max(stayed, moved));
-        }
-    }
-
-    /** @param stretch how long the job runs for each rescale, and as long without one before it */
-    RescaleRun(int keys, Duration stretch) {
+    private RescaleRun(int keys, Duration stretch) {
         this.stretch = stretch;
         this.load = new FullSpeedSource(keys);
         this.audit = new Audit(keys);
     }
 
-    /** Runs a job until it was rescaled so many times; rows are told as they come. */
-    List<Row> run(int rescales, Duration warmUp, Consumer<Row> told) throws InterruptedException {
-        var rows = new ArrayList<Row>();
-        try (var job = LocalJob.start(
-                KeyedSumJob.job(load, audit), LocalJob.Settings.workers(1).upTo(2))) {
-            TimeUnit.NANOSECONDS.sleep(warmUp.toNanos());
-            for (int i = 0; i < rescales && problems.isEmpty(); i++) {
-                rows.add(measure(job, 1 + i % 2, 2 - i % 2));
-                told.accept(rows.getLast());
-            }
-            problems.addAll(audit.end(load, job));
+    /**
+     * Runs a job until it was rescaled so many times, and prints what is seen.
+     *
+     * @param stretch how long the job runs for each rescale, and as long without one before it
+     * @return whether all came out once, and the bar is kept by the job as a whole; whether it is by each group is printed
+     */
+    static boolean run(int keys, int rescales, Duration warmUp, Duration stretch, boolean isRehearsed)
+            throws InterruptedException {
+        System.out.printf(
+                "%n%,d keys%n  %-8s %10s %10s | %10s %10s %10s | %10s %12s %8s%n",
+                keys, "workers", "quiet any", "a group", "any", "stays", "moves", "commit", "records/s", "others");
+        if (isRehearsed) {
+            LocalJob.rehearse();
         }
-        return rows;
+        var run = new RescaleRun(keys, stretch);
+        try (var job = LocalJob.start(
+                KeyedSumJob.job(run.load, run.audit),
+                LocalJob.Settings.workers(1).upTo(2))) {
+            Thread.sleep(warmUp);
+            for (int i = 0; i < rescales && run.problems.isEmpty(); i++) {
+                run.rescale(job, 1 + i % 2, 2 - i % 2);
+            }
+            run.problems.addAll(run.audit.end(run.load, job));
+        }
+        return run.report(keys <= FEW_KEYS ? BAR_FEW : BAR_MANY);
     }
 
-    /** What is wrong with the run; empty if each record came out once. */
-    List<String> problems() {
-        return problems;
+    private boolean report(Duration bar) {
+        problems.forEach(problem -> System.out.println("  !!! WRONG: " + problem));
+        System.out.printf(
+                "  bar %d ms%s%n",
+                bar.toMillis(), seen.stream().anyMatch(Gaps::isNoisy) ? " (others were at work)" : "");
+        boolean isKept = judge("without any output", bar, Gaps::any);
+        judge("without output of one group or another", bar, Gaps::worst);
+        if (problems.isEmpty()) {
+            System.out.printf("  %,d records came out once each, sums rose by each%n", audit.records());
+        }
+        return isKept && problems.isEmpty();
     }
 
-    /** How many records came out. */
-    long records() {
-        return audit.records();
+    private boolean judge(String what, Duration bar, ToLongFunction<Gaps> gap) {
+        long[] sorted = seen.stream().mapToLong(gap).sorted().toArray();
+        long longest =
+                sorted.length == 0 ? Long.MAX_VALUE : sorted[sorted.length - 1]; // without rescales nothing was shown
+        boolean isKept = longest < bar.toNanos();
+        System.out.printf(
+                "  %s: longest %.1f ms, in the median of rescales %.1f ms: %s%n",
+                what,
+                longest / 1e6,
+                sorted.length == 0 ? Double.NaN : sorted[sorted.length / 2] / 1e6,
+                isKept ? "kept" : "MISSED");
+        return isKept;
     }
 
-    private Row measure(LocalJob job, int from, int to) throws InterruptedException {
+    /** Prints the gaps of one rescale, and of as long a stretch right before it: of any record, of any group that stayed with its worker, of any that moved. */
+    private void rescale(LocalJob job, int from, int to) throws InterruptedException {
         var gaps = audit.gaps();
         var others = new OtherProcesses();
         awaitAllGroups(System.nanoTime());
@@ -116,17 +130,22 @@ final class RescaleRun {
             problems.add("from " + from + " to " + to + " workers " + movedGroups + " of " + OutputPauses.GROUPS
                     + " groups have moved, not half of them");
         }
-        return new Row(
+        double busyOthers = others.processors();
+        long any = busy.longest();
+        seen.add(new Gaps(any, Math.max(any, Math.max(stayed, moved)), busyOthers > OtherProcesses.NOISY));
+        System.out.printf(
+                "  %d to %-3d %10.2f %10.2f | %10.2f %10.2f %10.2f | %10.2f %,12.0f %8.2f%s%n",
                 from,
                 to,
-                quiet.longest(),
-                quietGroup,
-                busy.longest(),
-                stayed,
-                moved,
-                commit - begin,
+                quiet.longest() / 1e6,
+                quietGroup / 1e6,
+                any / 1e6,
+                stayed / 1e6,
+                moved / 1e6,
+                (commit - begin) / 1e6,
                 rate,
-                others.processors());
+                busyOthers,
+                seen.getLast().isNoisy() ? "!" : "");
     }
 
     private int[] workers() {

@@ -9,13 +9,10 @@ import java.util.function.Consumer;
 public final class GlobalHotItemsStage implements WindowAggregator<HotItem, HotItem> {
     private final TreeMap<Long, List<HotItem>> windows = new TreeMap<>();
 
+    /** Adds an item to those that have as many bids as it, or takes it instead of those that have fewer. */
     @Override
     public void accept(HotItem item) {
-        add(windows.computeIfAbsent(item.endMillis(), end -> new ArrayList<>()), item);
-    }
-
-    /** Adds an item to those that have as many bids as it, or takes it instead of those that have fewer. */
-    public static void add(List<HotItem> hottest, HotItem item) {
+        var hottest = windows.computeIfAbsent(item.endMillis(), end -> new ArrayList<>());
         if (!hottest.isEmpty()) {
             long most = hottest.getFirst().bids();
             if (item.bids() < most) {
