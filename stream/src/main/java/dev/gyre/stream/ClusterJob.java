@@ -134,30 +134,17 @@ public final class ClusterJob {
          * is not, the job goes on without snapshots, and tells it. Several jobs may share it, if they have different names.
          */
         public Settings snapshotsIn(Path folder) {
-            return new Settings(
-                    workers,
-                    controllers,
-                    snapshotInterval,
-                    heartbeatTimeout,
-                    timing,
-                    links,
-                    snapshots,
-                    Optional.of(folder),
-                    restarts);
+            return with(Optional.of(folder), restarts);
         }
 
         /** With another number of restarts without a snapshot between; 0: the first failure of an operator suspends the job. */
         public Settings restarts(int most) {
+            return with(snapshotFolder, most);
+        }
+
+        private Settings with(Optional<Path> folder, int most) {
             return new Settings(
-                    workers,
-                    controllers,
-                    snapshotInterval,
-                    heartbeatTimeout,
-                    timing,
-                    links,
-                    snapshots,
-                    snapshotFolder,
-                    most);
+                    workers, controllers, snapshotInterval, heartbeatTimeout, timing, links, snapshots, folder, most);
         }
 
         private SnapshotStores stores(String job) {
@@ -206,18 +193,19 @@ public final class ClusterJob {
 
     private static JobNode part(NodeContext<?, ?> node, RaftGroups<?> groups, Job job, Settings settings) {
         var run = new JobSettings(
-                        job.plan(),
-                        job.types(),
-                        settings.control(),
-                        settings.timing(),
-                        true,
-                        settings.controllers(),
-                        settings.stores(job.name()),
-                        () -> {},
-                        new JobSettings.Watcher() {},
-                        TransportMode.OverLinks.asBytes(settings.links(), job.plan(), job.types()),
-                        JobSettings.PORTION_BYTES)
-                .restarts(settings.restarts());
+                job.plan(),
+                job.types(),
+                settings.control(),
+                settings.timing(),
+                true,
+                settings.controllers(),
+                settings.stores(job.name()),
+                () -> {},
+                new JobSettings.Watcher() {},
+                TransportMode.OverLinks.asBytes(settings.links(), job.plan(), job.types()),
+                JobSettings.PORTION_BYTES,
+                false,
+                settings.restarts());
         return node.embed(
                 JobMessage.class,
                 (NodeContext<JobMessage, JobNode.Signal> own) ->

@@ -18,17 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /** How a job of this process goes: its nodes tell, and whoever has started it waits. For any thread. */
 final class JobMonitor {
+    /** The job is at its end, or is suspended. */
+    final Milestone stopped = new Milestone();
+    /** The job is at its end: who waits for that waits through suspensions. */
+    final Milestone completed = new Milestone();
+
     private final String job;
     private final CountDownLatch registered;
     private final RestoredTypesCheck trial = new RestoredTypesCheck();
     private volatile boolean isOnTrial;
-    private volatile CountDownLatch stopped = new CountDownLatch(1);
-    private volatile CountDownLatch completed = new CountDownLatch(1);
     private volatile boolean wasComplete;
-    /** Whether the job was closed before it had stopped, or before it was complete. */
-    private volatile boolean isStopCut;
-
-    private volatile boolean isCompletionCut;
     private volatile @Nullable RuntimeException failure;
     private volatile Optional<RuntimeException> snapshotFailure = Optional.empty();
     private volatile @Nullable JobException end;
@@ -65,34 +64,10 @@ final class JobMonitor {
 
     /** What a node is to tell: of all workers what concerns them, and how the job stands from the node that decides. Others hear of that later. */
     JobSettings.Watcher watcher(boolean decides) {
-        return new Watching(decides);
+        return decides ? new DeciderWatcher() : new WorkerWatcher();
     }
 
-    private final class Watching implements JobSettings.Watcher {
-        private final boolean decides;
-
-        Watching(boolean decides) {
-            this.decides = decides;
-        }
-
-        @Override
-        public void began(JobPhase phase) {
-            if (decides) {
-                wasComplete = phase == JobPhase.COMPLETE;
-                if (phase == JobPhase.SUSPENDED) {
-                    trial.end();
-                    stopped.countDown();
-                }
-            }
-        }
-
-        @Override
-        public void snapshotTrouble(Optional<String> why) {
-            if (decides) {
-                snapshotFailure = why.map(IllegalStateException::new);
-            }
-        }
-
+    private class WorkerWatcher implements JobSettings.Watcher {
         @Override
         public Collection<List<OperatorNotices.Told>> noticed(int worker, List<OperatorNotices.Told> told) {
             notices.put(worker, told);
@@ -102,35 +77,6 @@ final class JobMonitor {
         @Override
         public void registered() {
             registered.countDown();
-        }
-
-        @Override
-        public void stopped(boolean isComplete) {
-            if (decides) {
-                if (isComplete) {
-                    completed.countDown();
-                }
-                stopped.countDown();
-            }
-        }
-
-        @Override
-        public void resumed() {
-            if (decides) {
-                if (stopped.getCount() == 0) {
-                    stopped = new CountDownLatch(1);
-                }
-                if (completed.getCount() == 0) {
-                    completed = new CountDownLatch(1); // whoever waits through a suspension waits for the same
-                }
-            }
-        }
-
-        @Override
-        public void decided(long term, Decision decision) {
-            if (decides && isOnTrial) {
-                trial.follow(decision);
-            }
         }
 
         @Override
@@ -146,29 +92,96 @@ final class JobMonitor {
         }
     }
 
+    private final class DeciderWatcher extends WorkerWatcher {
+        @Override
+        public void began(JobPhase phase) {
+            wasComplete = phase == JobPhase.COMPLETE;
+            if (phase == JobPhase.SUSPENDED) {
+                trial.end();
+                stopped.reach();
+            }
+        }
+
+        @Override
+        public void snapshotTrouble(Optional<String> why) {
+            snapshotFailure = why.map(IllegalStateException::new);
+        }
+
+        @Override
+        public void stopped(boolean isComplete) {
+            if (isComplete) {
+                completed.reach();
+            }
+            stopped.reach();
+        }
+
+        @Override
+        public void resumed() {
+            stopped.renew();
+            completed.renew();
+        }
+
+        @Override
+        public void decided(long term, Decision decision) {
+            if (isOnTrial) {
+                trial.follow(decision);
+            }
+        }
+    }
+
+    /** A point in the life of the job that threads wait for. */
+    final class Milestone {
+        private volatile CountDownLatch reached = new CountDownLatch(1);
+        /** Whether the job was closed before it got here. */
+        private volatile boolean isCut;
+
+        private void reach() {
+            reached.countDown();
+        }
+
+        /** The job goes on, and may get here again. Whoever still waits keeps the latch that it has. */
+        private void renew() {
+            if (reached.getCount() == 0) {
+                reached = new CountDownLatch(1);
+            }
+        }
+
+        private void cut() {
+            isCut |= reached.getCount() > 0;
+            reach();
+        }
+
+        void await() throws InterruptedException {
+            reached.await();
+            throwEnd();
+            if (isCut) {
+                throw new IllegalStateException(
+                        "job \"" + job + "\" was closed before its end, while it was waited for");
+            }
+        }
+
+        /** Waits for this time at most, and returns whether the job is here. */
+        boolean await(Duration timeout) throws InterruptedException {
+            boolean isReached = reached.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            throwEnd();
+            return isReached && !isCut;
+        }
+    }
+
     /** The job is not begun again. */
     private void end(PermanentFailure why) {
         var last = new JobException(job, why);
         failure = last;
         end = last;
         trial.end();
-        stopped.countDown();
-        completed.countDown();
+        stopped.reach();
+        completed.reach();
     }
 
     /** The job is closed: who waits for it would wait for ever. */
     void close() {
-        isStopCut |= stopped.getCount() > 0;
-        isCompletionCut |= completed.getCount() > 0;
-        stopped.countDown();
-        completed.countDown();
-    }
-
-    private void throwIf(boolean isCut) {
-        throwEnd();
-        if (isCut) {
-            throw new IllegalStateException("job \"" + job + "\" was closed before its end, while it was waited for");
-        }
+        stopped.cut();
+        completed.cut();
     }
 
     /** Waits until all workers that there may be are known; says whether they are, after this time at most. */
@@ -188,32 +201,6 @@ final class JobMonitor {
             isOnTrial = false;
         }
         throwEnd();
-    }
-
-    /** Waits until the job is at its end, or is suspended. */
-    void awaitStop() throws InterruptedException {
-        stopped.await();
-        throwIf(isStopCut);
-    }
-
-    /** As {@link #awaitStop()}, for this time at most; says whether it is. */
-    boolean awaitStop(Duration timeout) throws InterruptedException {
-        boolean isStopped = stopped.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        throwEnd();
-        return isStopped && !isStopCut;
-    }
-
-    /** Waits until the job is at its end, through suspensions. */
-    void awaitCompletion() throws InterruptedException {
-        completed.await();
-        throwIf(isCompletionCut);
-    }
-
-    /** As {@link #awaitCompletion()}, for this time at most; says whether it is. */
-    boolean awaitCompletion(Duration timeout) throws InterruptedException {
-        boolean isComplete = completed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        throwEnd();
-        return isComplete && !isCompletionCut;
     }
 
     private void throwEnd() {

@@ -17,6 +17,7 @@ import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.worker.JobMessage;
 import dev.gyre.stream.worker.JobNode;
 import dev.gyre.stream.worker.JobSettings;
+import dev.gyre.stream.worker.TransportMode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -173,17 +174,19 @@ public final class LocalJob implements AutoCloseable {
         for (var id : host.nodeIds().reversed()) {
             var loop = new Loop(id, host.sender("c-store-" + id, JobMessage.class));
             var run = new JobSettings(
-                            job.plan(),
-                            job.types(),
-                            settings.control(),
-                            TIMING,
-                            settings.data.isPresent(),
-                            1,
-                            SnapshotStores.of(stores.apply(loop)),
-                            loop::run,
-                            course.watcher(id.equals(DECIDER)))
-                    .together()
-                    .restarts(settings.restarts);
+                    job.plan(),
+                    job.types(),
+                    settings.control(),
+                    TIMING,
+                    settings.data.isPresent(),
+                    1,
+                    SnapshotStores.of(stores.apply(loop)),
+                    loop::run,
+                    course.watcher(id.equals(DECIDER)),
+                    new TransportMode.Direct(),
+                    JobSettings.PORTION_BYTES,
+                    true,
+                    settings.restarts);
             ServiceFactory<JobMessage, JobNode.Signal> factory =
                     node -> new JobNode(node, run).startingFrom(job.savepoint());
             host.start(id, JobMessage.class, factory);
@@ -217,7 +220,7 @@ public final class LocalJob implements AutoCloseable {
      * @throws IllegalStateException when the rehearsal fails; so would the job
      */
     public static void rehearse() throws InterruptedException {
-        WarmUpJob.run();
+        new WarmUpJob().run();
     }
 
     /**
@@ -271,7 +274,7 @@ public final class LocalJob implements AutoCloseable {
      * @throws IllegalStateException when it is closed before that
      */
     public void await() throws InterruptedException {
-        course.awaitStop();
+        course.stopped.await();
     }
 
     /**
@@ -280,7 +283,7 @@ public final class LocalJob implements AutoCloseable {
      * @throws JobException as {@link #await()}
      */
     public boolean await(Duration timeout) throws InterruptedException {
-        return course.awaitStop(timeout);
+        return course.stopped.await(timeout);
     }
 
     /**
@@ -289,7 +292,7 @@ public final class LocalJob implements AutoCloseable {
      * @throws JobException as {@link #await()}
      */
     public void awaitComplete() throws InterruptedException {
-        course.awaitCompletion();
+        course.completed.await();
     }
 
     /**
@@ -298,7 +301,7 @@ public final class LocalJob implements AutoCloseable {
      * @throws JobException as {@link #await()}
      */
     public boolean awaitComplete(Duration timeout) throws InterruptedException {
-        return course.awaitCompletion(timeout);
+        return course.completed.await(timeout);
     }
 
     /** The job that runs. */

@@ -2,7 +2,7 @@ package dev.gyre.stream;
 
 import dev.gyre.stream.control.Decision;
 import java.time.Duration;
-import java.util.List;
+import java.util.Collections;
 import java.util.TreeMap;
 
 /**
@@ -68,10 +68,7 @@ final class RestoredTypesCheck {
     synchronized void await() throws InterruptedException {
         long deadlineNanos = System.nanoTime() + BOUND.toNanos();
         for (long now = System.nanoTime(); !isOver && now < deadlineNanos; now = System.nanoTime()) {
-            long last = List.copyOf(passedNanos.values()).stream()
-                    .mapToLong(Long::longValue)
-                    .max()
-                    .orElse(Long.MAX_VALUE);
+            long last = passedNanos.isEmpty() ? Long.MAX_VALUE : Collections.max(passedNanos.values());
             if (last <= now) {
                 return;
             }

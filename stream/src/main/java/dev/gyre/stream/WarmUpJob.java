@@ -40,13 +40,7 @@ final class WarmUpJob {
     private volatile boolean isSlow;
     private volatile boolean isOver;
 
-    private WarmUpJob() {}
-
-    static void run() throws InterruptedException {
-        new WarmUpJob().play();
-    }
-
-    private void play() throws InterruptedException {
+    void run() throws InterruptedException {
         var settings = LocalJob.Settings.workers(1).upTo(2);
         try (var job = LocalJob.start(job(), settings)) {
             for (int i = 0; i < RESCALES; i++) {

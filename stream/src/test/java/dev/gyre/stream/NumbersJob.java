@@ -118,7 +118,9 @@ final class NumbersJob {
                         () -> {},
                         world().watcher(context.nodeId()),
                         carriage,
-                        portionBytes(context.nodeId())));
+                        portionBytes(context.nodeId()),
+                        false,
+                        JobSettings.RESTARTS));
     }
 
     /** At every second node groups are written one by one, so that they are changed before. */

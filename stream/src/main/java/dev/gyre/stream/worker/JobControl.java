@@ -58,18 +58,5 @@ public sealed interface JobControl {
             @Nullable Long snapshot,
             long records,
             @Nullable List<String> notices)
-            implements JobControl {
-        /** How a job stands that has nothing else to tell. */
-        public JobStatusOk(
-                String phase,
-                @Nullable String leader,
-                List<String> workers,
-                List<String> alive,
-                long generation,
-                long version,
-                @Nullable Long snapshot,
-                long records) {
-            this(phase, leader, workers, alive, generation, version, snapshot, records, List.of());
-        }
-    }
+            implements JobControl {}
 }

@@ -48,36 +48,7 @@ public record JobSettings(
     /** Some thousand keys, half a millisecond. Less would make snapshots of a small state take many turns, more would stop the records of a large one. */
     public static final int PORTION_BYTES = 1 << 16;
 
-    /** With nodes that come and go one by one. */
-    public JobSettings(
-            Plan plan,
-            Types types,
-            ControlSettings control,
-            Timing timing,
-            boolean isDurable,
-            int controllers,
-            SnapshotStores stores,
-            Runnable onWoken,
-            Watcher watcher,
-            TransportMode carriage,
-            int portionBytes) {
-        this(
-                plan,
-                types,
-                control,
-                timing,
-                isDurable,
-                controllers,
-                stores,
-                onWoken,
-                watcher,
-                carriage,
-                portionBytes,
-                false,
-                RESTARTS);
-    }
-
-    /** On a host whose nodes pass frames by reference and lose none. */
+    /** On a host whose nodes come and go one by one, pass frames by reference and lose none. */
     public JobSettings(
             Plan plan,
             Types types,
@@ -99,43 +70,9 @@ public record JobSettings(
                 onWoken,
                 watcher,
                 new TransportMode.Direct(),
-                PORTION_BYTES);
-    }
-
-    /** With nodes that begin and end together, the first of which decides alone. */
-    public JobSettings together() {
-        return new JobSettings(
-                plan,
-                types,
-                control,
-                timing,
-                isDurable,
-                1,
-                stores,
-                onWoken,
-                watcher,
-                carriage,
-                portionBytes,
-                true,
-                restarts);
-    }
-
-    /** With another number of restarts. */
-    public JobSettings restarts(int most) {
-        return new JobSettings(
-                plan,
-                types,
-                control,
-                timing,
-                isDurable,
-                controllers,
-                stores,
-                onWoken,
-                watcher,
-                carriage,
-                portionBytes,
-                isTogether,
-                most);
+                PORTION_BYTES,
+                false,
+                RESTARTS);
     }
 
     /** Is told how the job stands, on the nodes' threads. */

@@ -113,21 +113,22 @@ final class Processes {
                 MILLISECOND.multipliedBy(2000),
                 MILLISECOND.multipliedBy(50),
                 2);
-        var settings = new JobSettings(
+        return new JobSettings(
                 job.plan(),
                 job.types(),
                 control,
                 Timing.defaults(),
                 true,
-                life.controllers(),
+                life.isOneProcess() ? 1 : life.controllers(),
                 SnapshotStores.of(world.snapshots.store(Runnable::run)),
                 () -> {},
                 new Watcher(),
                 life.isLinked()
                         ? TransportMode.OverLinks.asBytes(LINKS, job.plan(), job.types())
                         : new TransportMode.Direct(),
-                JobSettings.PORTION_BYTES);
-        return life.isOneProcess() ? settings.together() : settings;
+                JobSettings.PORTION_BYTES,
+                life.isOneProcess(),
+                JobSettings.RESTARTS);
     }
 
     /** Nothing fails but what is told to. */
