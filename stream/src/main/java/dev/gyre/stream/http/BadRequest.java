@@ -4,14 +4,7 @@ package dev.gyre.stream.http;
 final class BadRequest extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final String problem;
-
     BadRequest(String problem) {
         super(problem, null, false, false);
-        this.problem = problem;
-    }
-
-    String problem() {
-        return problem;
     }
 }

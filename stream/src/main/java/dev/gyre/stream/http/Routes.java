@@ -64,23 +64,23 @@ final class Routes implements HttpHandler {
         this.running = running;
         this.guard = guard;
         this.patience = patience;
-        routes.put("/status", new Route("GET", List.of(), query -> status()));
-        routes.put("/snapshot", new Route("POST", List.of(), query -> change(running::snapshot)));
-        routes.put("/rescale", new Route("POST", List.of(WORKERS, ONTO), this::rescale));
-        routes.put("/suspend", new Route("POST", List.of(), query -> change(running::suspend)));
-        routes.put("/resume", new Route("POST", List.of(), query -> change(running::resume)));
-        routes.put("/savepoint", new Route("POST", List.of(FOLDER), this::savepoint));
-        routes.put(
-                "/graph",
-                new Route(
-                        "GET", List.of(), query -> HttpReply.text(running.job().describe())));
-        routes.put(
-                "/graph.svg",
-                new Route(
-                        "GET",
-                        List.of(),
-                        query -> HttpReply.drawing(running.job().toSvg())));
-        routes.put("/", new Route("GET", List.of(), query -> HttpReply.page()));
+        get("/status", query -> status());
+        post("/snapshot", query -> change(running::snapshot));
+        post("/rescale", this::rescale, WORKERS, ONTO);
+        post("/suspend", query -> change(running::suspend));
+        post("/resume", query -> change(running::resume));
+        post("/savepoint", this::savepoint, FOLDER);
+        get("/graph", query -> HttpReply.text(running.job().describe()));
+        get("/graph.svg", query -> HttpReply.drawing(running.job().toSvg()));
+        get("/", query -> HttpReply.page());
+    }
+
+    private void get(String path, Action action) {
+        routes.put(path, new Route("GET", List.of(), action));
+    }
+
+    private void post(String path, Action action, String... parameters) {
+        routes.put(path, new Route("POST", List.of(parameters), action));
     }
 
     @Override
@@ -97,7 +97,7 @@ final class Routes implements HttpHandler {
             var refusal = guard.refusal(exchange);
             return refusal.isPresent() ? refusal.get() : routed(exchange);
         } catch (BadRequest e) {
-            return HttpReply.problem(HttpReply.BAD_REQUEST, e.problem());
+            return HttpReply.problem(HttpReply.BAD_REQUEST, String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the server is being closed");
@@ -228,20 +228,9 @@ final class Routes implements HttpHandler {
                 || standing.notices().contains(failure.get().getMessage())) {
             return answer;
         }
-        var notices = new ArrayList<>(standing.notices());
-        notices.add(
-                failure.get() instanceof JobException
-                        ? String.valueOf(failure.get().getMessage())
-                        : "a worker has failed, and the job went on from its last snapshot: " + failure.get());
-        return new Answer.Standing(
-                standing.request(),
-                standing.phase(),
-                standing.generation(),
-                standing.version(),
-                standing.workers(),
-                standing.alive(),
-                standing.operation(),
-                standing.snapshot(),
-                notices);
+        var notice = failure.get() instanceof JobException
+                ? String.valueOf(failure.get().getMessage())
+                : "a worker has failed, and the job went on from its last snapshot: " + failure.get();
+        return standing.with(List.of(notice));
     }
 }
