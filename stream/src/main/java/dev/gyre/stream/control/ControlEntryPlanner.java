@@ -1,7 +1,6 @@
 package dev.gyre.stream.control;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -70,7 +69,7 @@ final class ControlEntryPlanner {
             failedIn = state.generation();
             failures++;
         }
-        return nanos(settings.retryDelay()) << Math.min(failures - 1, MAX_DOUBLINGS);
+        return settings.retryDelay().toNanos() << Math.min(failures - 1, MAX_DOUBLINGS);
     }
 
     void startFrom(Savepoint savepoint) {
@@ -113,10 +112,9 @@ final class ControlEntryPlanner {
 
     /** When a snapshot is due, if no event brings something else before; {@link Long#MAX_VALUE}: at no time. */
     long wakeAt() {
-        boolean isIdle = state.phase() == JobPhase.RUNNING && state.operation().isEmpty();
         return settings.snapshotInterval()
-                .filter(interval -> isIdle)
-                .map(interval -> operation.sinceNanos() + nanos(interval))
+                .filter(interval -> state.isIdle())
+                .map(interval -> operation.sinceNanos() + interval.toNanos())
                 .orElse(Long.MAX_VALUE);
     }
 
@@ -126,13 +124,13 @@ final class ControlEntryPlanner {
             return heard.end().map(WorkerReports.End::toString);
         }
         return state.operation()
-                .filter(one -> one instanceof Operation.Rescaling
-                        && operation.age(state.operation(), nowNanos) > nanos(settings.rescaleTimeout()))
+                .filter(one -> one instanceof Operation.Rescaling && hasLasted(settings.rescaleTimeout(), nowNanos))
                 .map(one -> "a rescale takes longer than " + settings.rescaleTimeout() + ": " + one);
     }
 
-    private static long nanos(Duration time) {
-        return time.toNanos();
+    /** Whether the same operation, or none, has been under way for longer than this. */
+    private boolean hasLasted(Duration time, long nowNanos) {
+        return operation.age(state.operation(), nowNanos) > time.toNanos();
     }
 
     private Optional<ControlEntry> workers(long nowNanos) {
@@ -145,7 +143,7 @@ final class ControlEntryPlanner {
         }
         for (int worker : state.alive()) {
             long heardNanos = heard.aliveNanos.computeIfAbsent(worker, unknown -> nowNanos);
-            if (nowNanos - heardNanos > nanos(settings.heartbeatTimeout())) {
+            if (nowNanos - heardNanos > settings.heartbeatTimeout().toNanos()) {
                 return Optional.of(new ControlEntry.WorkerLost(
                         worker, state.incarnation(worker).orElseThrow()));
             }
@@ -179,7 +177,7 @@ final class ControlEntryPlanner {
     }
 
     private Optional<String> whyAbort(long nowNanos) {
-        return operation.age(state.operation(), nowNanos) > nanos(settings.snapshotTimeout())
+        return hasLasted(settings.snapshotTimeout(), nowNanos)
                 ? Optional.of("it took longer than " + settings.snapshotTimeout())
                 : heard.snapshotFailure();
     }
@@ -217,23 +215,12 @@ final class ControlEntryPlanner {
 
     /** Those who had the job and live, and spare ones for the others; as many as it is to begin with, when nobody had it. Empty to wait. */
     private List<Integer> workersToStart(long nowNanos) {
-        var alive = state.alive();
-        var before = state.workers();
-        if (before.isEmpty()) {
-            return alive.size() >= settings.workersToBegin() ? first(alive, settings.workersToBegin()) : List.of();
+        if (state.workers().isEmpty()) {
+            int wanted = settings.workersToBegin();
+            return state.alive().size() >= wanted ? state.chooseWorkers(wanted) : List.of();
         }
-        int wanted = opening.wanted(before.size());
-        if (opening.isWaiting(wanted, nowNanos)) {
-            return List.of();
-        }
-        var order = new ArrayList<>(before);
-        order.retainAll(alive);
-        alive.stream().filter(worker -> !order.contains(worker)).forEach(order::add);
-        return first(order, wanted);
-    }
-
-    private static List<Integer> first(List<Integer> workers, int most) {
-        return List.copyOf(new TreeSet<>(workers.subList(0, Math.min(most, workers.size()))));
+        int wanted = opening.wanted(state.workers().size());
+        return opening.isWaiting(wanted, nowNanos) ? List.of() : state.chooseWorkers(wanted);
     }
 
     private Optional<ControlEntry> partitions() {
@@ -281,17 +268,15 @@ final class ControlEntryPlanner {
 
     /** Workers that still restore what they start from are left alone, and where one has failed all begin anew first. A user who cancels or resumes waits for nobody. */
     private boolean canBegin() {
-        boolean isIdle = state.phase() == JobPhase.RUNNING && state.operation().isEmpty();
-        return !isIdle || (heard.areReady() && heard.failure().isEmpty());
+        return !state.isIdle() || (heard.areReady() && heard.failure().isEmpty());
     }
 
     private Optional<ControlEntry> begin(long nowNanos) {
-        boolean isIdle = state.phase() == JobPhase.RUNNING && state.operation().isEmpty();
-        var own = isIdle && isPatient(nowNanos) ? ownSnapshot() : Optional.<ControlEntry>empty();
-        if (own.isEmpty() && isIdle && state.isRescaledSinceSnapshot()) {
+        var own = state.isIdle() && isPatient(nowNanos) ? ownSnapshot() : Optional.<ControlEntry>empty();
+        if (own.isEmpty() && state.isIdle() && state.isRescaledSinceSnapshot()) {
             return Optional.empty(); // the snapshot that follows a rescale comes before all else; it waits for a moment
         }
-        return own.or(desk::next).or(() -> isIdle ? byInterval(nowNanos) : Optional.empty());
+        return own.or(desk::next).or(() -> state.isIdle() ? byInterval(nowNanos) : Optional.empty());
     }
 
     /** After a snapshot that came to nothing, the coordinator's own ones wait for a while. */
@@ -300,8 +285,7 @@ final class ControlEntryPlanner {
                 .or(() -> state.savepoint().map(Savepoint::snapshot))
                 .map(CommittedSnapshot::snapshot)
                 .orElse(0L);
-        return state.nextSnapshot() == last + 1
-                || operation.age(state.operation(), nowNanos) > nanos(settings.retryDelay());
+        return state.nextSnapshot() == last + 1 || hasLasted(settings.retryDelay(), nowNanos);
     }
 
     /** After a rescale, and before the end; and the end itself. */
@@ -320,7 +304,7 @@ final class ControlEntryPlanner {
 
     private Optional<ControlEntry> byInterval(long nowNanos) {
         return settings.snapshotInterval()
-                .filter(interval -> operation.age(state.operation(), nowNanos) >= nanos(interval))
+                .filter(interval -> operation.age(state.operation(), nowNanos) >= interval.toNanos())
                 .map(interval -> snapshot());
     }
 

@@ -3,6 +3,7 @@ package dev.gyre.stream.control;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.exchange.Assignment;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -139,6 +140,19 @@ public final class ControlState {
     /** What is under way. */
     public Optional<Operation> operation() {
         return job.operation;
+    }
+
+    /** Whether the job runs, and nothing is under way. */
+    boolean isIdle() {
+        return job.phase == JobPhase.RUNNING && job.operation.isEmpty();
+    }
+
+    /** At most so many workers that live, ascending: those that run the job come first, then spare ones. */
+    List<Integer> chooseWorkers(int most) {
+        var order = new LinkedHashSet<>(workers());
+        order.retainAll(alive());
+        order.addAll(alive());
+        return order.stream().limit(most).sorted().toList();
     }
 
     /** The snapshots from which the job could go on, the oldest first. */

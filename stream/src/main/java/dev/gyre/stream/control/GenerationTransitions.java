@@ -7,13 +7,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /** Entries about workers, and about the runs of a job. */
-final class GenerationTransitions {
-    private final JobState job;
-
-    GenerationTransitions(JobState job) {
-        this.job = job;
-    }
-
+record GenerationTransitions(JobState job) {
     List<Decision> register(int worker, long incarnation) {
         var known = job.workers.life(worker);
         if (known.isPresent() && incarnation <= known.get().incarnation()) {
@@ -57,10 +51,9 @@ final class GenerationTransitions {
             return JobState.refused(
                     "the generation is " + job.generation + ", and " + start.generation() + " is not the next");
         }
-        if (!start.snapshot().equals(job.lastCommitted().map(CommittedSnapshot::snapshot))) {
-            return JobState.refused(
-                    "generation " + start.generation() + " is to start from snapshot " + start.snapshot()
-                            + ", but the last is " + job.lastCommitted().map(CommittedSnapshot::snapshot));
+        if (!start.snapshot().equals(job.lastCommittedId())) {
+            return JobState.refused("generation " + start.generation() + " is to start from snapshot "
+                    + start.snapshot() + ", but the last is " + job.lastCommittedId());
         }
         var refusal = job.workers.refusal(start.workers(), job.groups);
         if (refusal.isPresent()) {
@@ -94,8 +87,7 @@ final class GenerationTransitions {
         job.phase = JobPhase.SUSPENDED;
         job.stoppedBy = Optional.of(reason);
         job.dismiss();
-        decisions.add(new Decision.Suspended(
-                in, job.lastCommitted().map(CommittedSnapshot::snapshot).orElse(0L)));
+        decisions.add(new Decision.Suspended(in, job.lastCommittedId().orElse(0L)));
         return decisions;
     }
 
@@ -107,8 +99,7 @@ final class GenerationTransitions {
         }
         if (job.phase == JobPhase.COMPLETE) {
             job.partitions.reopen();
-            job.reopenedAt =
-                    job.lastCommitted().map(CommittedSnapshot::snapshot).orElse(0L);
+            job.reopenedAt = job.lastCommittedId().orElse(0L);
             job.dismiss();
         }
         job.phase = JobPhase.STARTING;

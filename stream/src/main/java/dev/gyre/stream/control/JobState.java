@@ -45,10 +45,8 @@ final class JobState {
                 lastVersion,
                 lastSnapshot,
                 List.copyOf(sets),
-                operation.flatMap(
-                        one -> one instanceof Operation.Snapshot snapshot ? Optional.of(snapshot) : Optional.empty()),
-                operation.flatMap(one ->
-                        one instanceof Operation.Rescaling rescaling ? Optional.of(rescaling) : Optional.empty()),
+                operation(Operation.Snapshot.class),
+                operation(Operation.Rescaling.class),
                 List.copyOf(committed),
                 workers.kept(),
                 partitions.kept(),
@@ -90,6 +88,15 @@ final class JobState {
 
     Optional<CommittedSnapshot> lastCommitted() {
         return committed.isEmpty() ? Optional.empty() : Optional.of(committed.getLast());
+    }
+
+    Optional<Long> lastCommittedId() {
+        return lastCommitted().map(CommittedSnapshot::snapshot);
+    }
+
+    /** What is under way, if it is of this kind. */
+    <T extends Operation> Optional<T> operation(Class<T> kind) {
+        return operation.filter(kind::isInstance).map(kind::cast);
     }
 
     /** Whether nothing can come behind a snapshot: it began when all sources that there are had finished. */
@@ -171,16 +178,10 @@ final class JobState {
     }
 
     Optional<Operation.Snapshot> snapshotUnderWay(long snapshot, long in) {
-        return operation.flatMap(
-                one -> one instanceof Operation.Snapshot own && own.snapshot() == snapshot && in == generation
-                        ? Optional.of(own)
-                        : Optional.empty());
+        return operation(Operation.Snapshot.class).filter(own -> own.snapshot() == snapshot && in == generation);
     }
 
     Optional<Operation.Rescaling> rescaleUnderWay(long version, long in) {
-        return operation.flatMap(
-                one -> one instanceof Operation.Rescaling own && own.version() == version && in == generation
-                        ? Optional.of(own)
-                        : Optional.empty());
+        return operation(Operation.Rescaling.class).filter(own -> own.version() == version && in == generation);
     }
 }

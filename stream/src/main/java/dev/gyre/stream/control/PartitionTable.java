@@ -7,6 +7,7 @@ import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The partitions of all sources: who polls them, and which are finished. The life of a partition:
@@ -54,6 +55,12 @@ final class PartitionTable {
         return changes;
     }
 
+    /** A source that was not listed is open, and has no partitions. */
+    private Source source(String name) {
+        var source = sources.get(name);
+        return source == null ? new Source() : source;
+    }
+
     /** As they are kept. */
     List<KeptSource> kept() {
         var all = new ArrayList<KeptSource>();
@@ -92,23 +99,21 @@ final class PartitionTable {
 
     /** Those of a list that are not known, ascending. */
     List<PartitionId> fresh(String name, Collection<String> partitions) {
-        return new TreeSet<>(partitions)
-                .stream()
-                        .map(partition -> new PartitionId(name, partition))
-                        .filter(id -> !isKnown(id))
-                        .toList();
+        return ids(name, partitions).filter(id -> !isKnown(id)).toList();
+    }
+
+    private static Stream<PartitionId> ids(String name, Collection<String> partitions) {
+        return new TreeSet<>(partitions).stream().map(partition -> new PartitionId(name, partition));
     }
 
     /** Gives the partitions that have no owner to workers; nothing moves. */
     List<PartitionOwner> assignFree(List<Integer> workers) {
         changes++;
         var assigned = new ArrayList<PartitionOwner>();
-        var all = new TreeMap<Integer, Integer>();
-        workers.forEach(worker -> all.put(worker, 0));
+        var all = noLoad(workers);
         owners().forEach(one -> all.computeIfPresent(one.owner(), (worker, held) -> held + 1));
         sources.forEach((name, source) -> {
-            var own = new TreeMap<Integer, Integer>();
-            workers.forEach(worker -> own.put(worker, 0));
+            var own = noLoad(workers);
             source.owners.values().forEach(owner -> own.computeIfPresent(owner, (worker, held) -> held + 1));
             for (var entry : source.owners.entrySet()) {
                 if (entry.getValue() == NOBODY) {
@@ -123,10 +128,16 @@ final class PartitionTable {
         return assigned;
     }
 
-    /** How all that are not finished would be shared out to workers. */
-    List<PartitionOwner> shares(List<Integer> workers) {
+    /** By worker, how many partitions it has: none yet. */
+    private static SortedMap<Integer, Integer> noLoad(List<Integer> workers) {
         var load = new TreeMap<Integer, Integer>();
         workers.forEach(worker -> load.put(worker, 0));
+        return load;
+    }
+
+    /** How all that are not finished would be shared out to workers. */
+    List<PartitionOwner> shares(List<Integer> workers) {
+        var load = noLoad(workers);
         var shares = new ArrayList<PartitionOwner>();
         sources.forEach((name, source) -> PartitionPlacement.rebalance(source.owners, load)
                 .forEach(
@@ -138,10 +149,7 @@ final class PartitionTable {
     void move(List<PartitionOwner> shares) {
         changes++;
         for (var share : shares) {
-            var source = sources.get(share.id().source());
-            if (source != null) {
-                source.owners.replace(share.id().partition(), share.owner());
-            }
+            source(share.id().source()).owners.replace(share.id().partition(), share.owner());
         }
     }
 
@@ -171,69 +179,51 @@ final class PartitionTable {
 
     /** Those of a list that are polled, ascending. */
     List<PartitionId> polled(String name, Collection<String> partitions) {
-        var source = sources.get(name);
-        return source == null
-                ? List.of()
-                : new TreeSet<>(partitions)
-                        .stream()
-                                .filter(source.owners::containsKey)
-                                .map(partition -> new PartitionId(name, partition))
-                                .toList();
+        return ids(name, partitions)
+                .filter(id -> source(name).owners.containsKey(id.partition()))
+                .toList();
     }
 
     void finish(PartitionId id) {
         changes++;
-        var source = sources.get(id.source());
-        if (source != null && source.owners.remove(id.partition()) != null) {
+        var source = source(id.source());
+        if (source.owners.remove(id.partition()) != null) {
             source.finished.add(id.partition());
         }
     }
 
     void forget(PartitionId id) {
         changes++;
-        var source = sources.get(id.source());
-        if (source != null) {
-            source.owners.remove(id.partition());
-            source.finished.remove(id.partition());
-        }
+        source(id.source()).owners.remove(id.partition());
+        source(id.source()).finished.remove(id.partition());
     }
 
-    boolean isKnown(PartitionId id) {
-        var source = sources.get(id.source());
-        return source != null
-                && (source.owners.containsKey(id.partition()) || source.finished.contains(id.partition()));
+    private boolean isKnown(PartitionId id) {
+        return source(id.source()).owners.containsKey(id.partition()) || isFinished(id);
     }
 
     /** All that are known of a source. */
     List<String> known(String name) {
-        var source = sources.get(name);
-        if (source == null) {
-            return List.of();
-        }
-        var all = new TreeSet<>(source.owners.navigableKeySet());
-        all.addAll(source.finished);
+        var all = new TreeSet<>(source(name).owners.navigableKeySet());
+        all.addAll(source(name).finished);
         return List.copyOf(all);
     }
 
     boolean isFinished(PartitionId id) {
-        var source = sources.get(id.source());
-        return source != null && source.finished.contains(id.partition());
+        return source(id.source()).finished.contains(id.partition());
     }
 
     /** Whether all partitions that a source will have are known, and none is without an owner. */
     boolean areAssigned(String name) {
-        var source = sources.get(name);
-        return source != null && source.closed && !source.owners.containsValue(NOBODY);
+        return isClosed(name) && !source(name).owners.containsValue(NOBODY);
     }
 
     boolean areAssignedSoFar(String name) {
-        var source = sources.get(name);
-        return source != null && !source.closed && !source.owners.containsValue(NOBODY);
+        return isListed(name) && !isClosed(name) && !source(name).owners.containsValue(NOBODY);
     }
 
     boolean isPolledBy(PartitionId id, int worker) {
-        var source = sources.get(id.source());
-        return source != null && source.owners.getOrDefault(id.partition(), NOBODY) == worker;
+        return isListed(id.source()) && source(id.source()).owners.getOrDefault(id.partition(), NOBODY) == worker;
     }
 
     boolean isListed(String name) {
@@ -241,13 +231,11 @@ final class PartitionTable {
     }
 
     boolean isClosed(String name) {
-        var source = sources.get(name);
-        return source != null && source.closed;
+        return source(name).closed;
     }
 
     boolean isFinished(String name) {
-        var source = sources.get(name);
-        return source != null && source.isFinished();
+        return source(name).isFinished();
     }
 
     boolean areAllFinished() {

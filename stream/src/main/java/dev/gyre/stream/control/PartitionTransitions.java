@@ -4,13 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Entries about partitions of sources. */
-final class PartitionTransitions {
-    private final JobState job;
-
-    PartitionTransitions(JobState job) {
-        this.job = job;
-    }
-
+record PartitionTransitions(JobState job) {
     List<Decision> found(ControlEntry.PartitionsFound found) {
         var source = found.source();
         var added = job.partitions.fresh(source, found.partitions());
@@ -26,14 +20,13 @@ final class PartitionTransitions {
         var decisions = new ArrayList<Decision>();
         // Nobody's until a generation starts, or the rescale that did not know them is committed.
         boolean hasWorkers = job.phase == JobPhase.RUNNING
-                && job.operation.filter(Operation.Rescaling.class::isInstance).isEmpty();
+                && job.operation(Operation.Rescaling.class).isEmpty();
         decisions.add(
                 new Decision.PartitionsAssigned(hasWorkers ? job.partitions.assignFree(job.workersNow()) : List.of()));
         if (closes) {
             decisions.add(new Decision.SourceClosed(source));
         }
-        addFinished(source, wasFinished, decisions);
-        return decisions;
+        return withEnd(source, wasFinished, decisions);
     }
 
     List<Decision> gone(String source, List<String> partitions) {
@@ -46,10 +39,7 @@ final class PartitionTransitions {
         }
         boolean wasFinished = job.partitions.isFinished(source);
         gone.forEach(job.partitions::forget);
-        var decisions = new ArrayList<Decision>();
-        decisions.add(new Decision.PartitionsRemoved(gone));
-        addFinished(source, wasFinished, decisions);
-        return decisions;
+        return withEnd(source, wasFinished, List.of(new Decision.PartitionsRemoved(gone)));
     }
 
     List<Decision> finished(ControlEntry.PartitionsFinished finished) {
@@ -60,15 +50,15 @@ final class PartitionTransitions {
                     + finished.generation() + " is not running");
         }
         ended.forEach(job.partitions::finish);
-        var decisions = new ArrayList<Decision>();
-        decisions.add(new Decision.PartitionsRemoved(ended));
-        addFinished(source, false, decisions);
-        return decisions;
+        return withEnd(source, false, List.of(new Decision.PartitionsRemoved(ended)));
     }
 
-    private void addFinished(String source, boolean wasFinished, List<Decision> decisions) {
+    /** Decisions, and behind them the end of the source if it has come with them. */
+    private List<Decision> withEnd(String source, boolean wasFinished, List<Decision> decisions) {
+        var all = new ArrayList<>(decisions);
         if (!wasFinished && job.partitions.isFinished(source)) {
-            decisions.add(new Decision.SourceFinished(source));
+            all.add(new Decision.SourceFinished(source));
         }
+        return all;
     }
 }

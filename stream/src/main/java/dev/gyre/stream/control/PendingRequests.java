@@ -103,8 +103,7 @@ final class PendingRequests {
         if (refusal.isPresent()) {
             return Optional.of(refused(request, refusal.get()));
         }
-        boolean isIdle = state.phase() == JobPhase.RUNNING && state.operation().isEmpty();
-        if (isIdle && isRescale(request) && target(request).equals(state.workers())) {
+        if (state.isIdle() && isRescale(request) && target(request).equals(state.workers())) {
             return Optional.of(
                     new ControlEntry.Settle(request.id(), true, "runs on workers " + state.workers() + " already"));
         }
@@ -136,7 +135,7 @@ final class PendingRequests {
             case Request.RescaleTo(var id, var workers) ->
                 count(workers).or(() -> refuseIf(isSuspended, "the job is suspended: resume it first"));
             case Request.RescaleOnto(var id, var workers) ->
-                set(workers).or(() -> refuseIf(isSuspended, "the job is suspended: resume it first"));
+                state.whyNotOn(workers).or(() -> refuseIf(isSuspended, "the job is suspended: resume it first"));
             case Request.Status status -> Optional.empty();
         };
     }
@@ -153,20 +152,12 @@ final class PendingRequests {
         return refuseIf(workers > alive, "there are " + alive + " workers, not " + workers);
     }
 
-    private Optional<String> set(List<Integer> workers) {
-        return state.whyNotOn(workers);
-    }
-
     /** Whom a rescale is to: for a number, who works now first, then spare ones, each by their numbers. */
     private List<Integer> target(Request request) {
         if (request instanceof Request.RescaleOnto(var id, var workers)) {
             return List.copyOf(new TreeSet<>(workers));
         }
-        int count = request instanceof Request.RescaleTo(var id, var workers) ? workers : 0;
-        var order = new ArrayList<>(state.workers());
-        order.removeIf(worker -> !state.isAlive(worker));
-        state.alive().stream().filter(worker -> !order.contains(worker)).forEach(order::add);
-        return List.copyOf(new TreeSet<>(order.subList(0, Math.min(count, order.size()))));
+        return request instanceof Request.RescaleTo(var id, var workers) ? state.chooseWorkers(workers) : List.of();
     }
 
     /** The entry of the first request that can begin now. */
@@ -178,7 +169,7 @@ final class PendingRequests {
     }
 
     private Optional<ControlEntry> entry(Request request) {
-        boolean isIdle = state.phase() == JobPhase.RUNNING && state.operation().isEmpty();
+        boolean isIdle = state.isIdle();
         var id = Optional.of(request.id());
         long in = state.generation();
         return switch (request) {

@@ -9,13 +9,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /** Entries about changes of the workers. */
-final class RescaleTransitions {
-    private final JobState job;
-
-    RescaleTransitions(JobState job) {
-        this.job = job;
-    }
-
+record RescaleTransitions(JobState job) {
     List<Decision> begin(ControlEntry.BeginRescale begin) {
         var refusal = job.notNow(begin.generation(), begin.request())
                 .or(() -> job.workers.refusal(begin.workers(), job.groups));

@@ -9,13 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Entries about snapshots. */
-final class SnapshotTransitions {
-    private final JobState job;
-
-    SnapshotTransitions(JobState job) {
-        this.job = job;
-    }
-
+record SnapshotTransitions(JobState job) {
     List<Decision> begin(ControlEntry.BeginSnapshot begin, boolean suspends) {
         long snapshot = begin.snapshot();
         var request = begin.request();

@@ -35,7 +35,7 @@ class ControlMutantsTest {
             WorkerReports    ¦ containsAll(rescaling.participants())                          ¦ containsAll(rescaling.workers())
             RequestState     ¦ case DONE -> Optional.of(new Answer.Done(                      ¦ case DONE -> Optional.of(new Answer.Failed(
             PartitionPlacement ¦ while (held.size() > even + (i < odd ? 1 : 0))                 ¦ while (held.size() > even + 2)
-            ControlEntryPlanner   ¦ > nanos(settings.snapshotTimeout())                            ¦ < 0
+            ControlEntryPlanner   ¦ hasLasted(settings.snapshotTimeout(), nowNanos)                ¦ operation.age(state.operation(), nowNanos) < 0
             Coordinator      ¦ isProposing = false;                                           ¦ isProposing = outcome == ControlInput.ProposalOutcome.UNKNOWN;
             Coordinator      ¦ && nowNanos - solicitedNanos                                   ¦ || nowNanos - solicitedNanos
             """)
