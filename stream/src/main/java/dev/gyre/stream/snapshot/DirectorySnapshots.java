@@ -105,11 +105,6 @@ public final class DirectorySnapshots implements AutoCloseable {
         return name.toString();
     }
 
-    /** The name of an object's file until it is complete. */
-    private Path putting(String name) {
-        return folder.resolve(OngoingFileWrite.PUTTING + name);
-    }
-
     private void prepare() throws IOException {
         if (shared.isEmpty()) {
             return;
@@ -153,7 +148,8 @@ public final class DirectorySnapshots implements AutoCloseable {
     public static SnapshotStores shared(Path shared, String job) {
         return home -> home.node()
                 .<SharedFolderService.NoFolderMessage, Runnable, SharedFolderService>embed(
-                        SharedFolderService.NoFolderMessage.class, node -> new SharedFolderService(node, shared, job));
+                        SharedFolderService.NoFolderMessage.class, node -> new SharedFolderService(node, shared, job))
+                .store();
     }
 
     /**
@@ -162,6 +158,18 @@ public final class DirectorySnapshots implements AutoCloseable {
      * @param loop runs what completes a promise on the worker's thread; it is called by the thread of the disk
      */
     public SnapshotStore store(Executor loop) {
+        return storeOn(loop::execute);
+    }
+
+    /** Runs what completes a promise on a worker's thread. */
+    interface Loop extends Executor {
+        /** Is shown each promise of a store, and returns the one for the worker. */
+        default <T> Promise<T> awaited(Promise<T> promise) {
+            return promise;
+        }
+    }
+
+    SnapshotStore storeOn(Loop loop) {
         return new Store(loop);
     }
 
@@ -180,14 +188,13 @@ public final class DirectorySnapshots implements AutoCloseable {
 
     /** A read of an object that has been opened. */
     @FunctionalInterface
-    private interface Reading {
-        Outcome<byte[]> of(FileChannel channel, BlockChecksums sums)
-                throws IOException, SnapshotFileFormat.DamagedException;
+    private interface Reading<T> {
+        Outcome<T> of(FileChannel channel, BlockChecksums sums) throws IOException, SnapshotFileFormat.DamagedException;
     }
 
-    private Outcome<byte[]> reading(String name, Reading reading) throws IOException {
+    private <T> Outcome<T> reading(String name, Reading<T> reading) throws IOException {
         var file = folder.resolve(name);
-        try (var channel = SnapshotFileFormat.open(file)) {
+        try (var channel = FileChannel.open(file)) {
             if (!last.name.equals(name)) {
                 last = new Read(name, SnapshotFileFormat.sums(channel));
             }
@@ -200,34 +207,15 @@ public final class DirectorySnapshots implements AutoCloseable {
     }
 
     private Outcome<String> find(String name) throws IOException {
-        return switch (reading(name, (channel, sums) -> StoreOutcomes.ok(new byte[0]))) {
-            case Outcome.Ok<byte[]> there -> StoreOutcomes.ok(name);
-            case Outcome.Failed<byte[]>(var error)
-            when error.code().equals(ErrorCode.KEY_DOES_NOT_EXIST) ->
-                StoreOutcomes.failed(
-                        error.code(),
-                        folder + " has no " + name
-                                + ", which a worker has stored: somebody deleted it, or other nodes have another"
-                                + " folder of this name. Keep snapshots where all nodes reach the same files");
-            case Outcome.Failed<byte[]>(var error) -> new Outcome.Failed<>(error);
-            case Outcome.Unknown<byte[]>(var error) -> new Outcome.Unknown<>(error);
-        };
-    }
-
-    private Outcome<byte[]> get(String name) throws IOException {
-        return reading(
-                name,
-                (channel, sums) -> sums.size() > Integer.MAX_VALUE - 64
-                        ? StoreOutcomes.tooLarge(name, sums.size())
-                        : StoreOutcomes.ok(SnapshotFileFormat.read(channel, sums, 0, (int) sums.size())));
-    }
-
-    private Outcome<byte[]> read(String name, long offset, int length) throws IOException {
-        return reading(
-                name,
-                (channel, sums) -> offset > sums.size() - length
-                        ? StoreOutcomes.tooShort(name, sums.size(), offset, length)
-                        : StoreOutcomes.ok(SnapshotFileFormat.read(channel, sums, offset, length)));
+        var found = reading(name, (channel, sums) -> StoreOutcomes.ok(name));
+        if (found instanceof Outcome.Failed<String>(var error) && error.code().equals(ErrorCode.KEY_DOES_NOT_EXIST)) {
+            return StoreOutcomes.failed(
+                    error.code(),
+                    folder + " has no " + name
+                            + ", which a worker has stored: somebody deleted it, or other nodes have another"
+                            + " folder of this name. Keep snapshots where all nodes reach the same files");
+        }
+        return found;
     }
 
     private Outcome<SnapshotStore.Deleted> delete(String name) throws IOException {
@@ -252,9 +240,9 @@ public final class DirectorySnapshots implements AutoCloseable {
     }
 
     private final class Store implements SnapshotStore {
-        private final Executor loop;
+        private final Loop loop;
 
-        Store(Executor loop) {
+        Store(Loop loop) {
             this.loop = loop;
         }
 
@@ -277,7 +265,7 @@ public final class DirectorySnapshots implements AutoCloseable {
                                         : folder + " does not keep up: " + SnapshotThread.MAX_REQUESTS
                                                 + " requests wait for the disk"));
             }
-            return promise;
+            return loop.awaited(promise);
         }
 
         private <T> Outcome<T> outcome(String name, String what, Request<T> request) {
@@ -306,18 +294,9 @@ public final class DirectorySnapshots implements AutoCloseable {
             var file = new OngoingFileWrite(folder, name, files);
             long size = content.stream().mapToLong(ByteBuffer::remaining).sum();
             return later(name, "cannot be written", () -> {
-                FilesBeingWritten.begin(putting(name), file);
                 file.write(content);
-                return finish(file, name, size);
-            });
-        }
-
-        private Outcome<Stored> finish(OngoingFileWrite file, String name, long size) {
-            try {
                 return file.finish(size);
-            } finally {
-                FilesBeingWritten.end(putting(name), file);
-            }
+            });
         }
 
         @Override
@@ -341,7 +320,6 @@ public final class DirectorySnapshots implements AutoCloseable {
                 int length = bytes.remaining();
                 size += length;
                 return later(name, "cannot be written", () -> {
-                    FilesBeingWritten.begin(putting(name), file);
                     file.write(List.of(bytes));
                     return StoreOutcomes.ok(length);
                 });
@@ -349,18 +327,12 @@ public final class DirectorySnapshots implements AutoCloseable {
 
             @Override
             public Promise<Stored> finish() {
-                return later(name, "cannot be written", () -> {
-                    FilesBeingWritten.begin(putting(name), file);
-                    return Store.this.finish(file, name, size);
-                });
+                return later(name, "cannot be written", () -> file.finish(size));
             }
 
             @Override
             public void giveUp() {
-                disk.submit(() -> {
-                    file.giveUp();
-                    FilesBeingWritten.end(putting(name), file);
-                });
+                disk.submit(file::giveUp);
             }
         }
 
@@ -372,14 +344,26 @@ public final class DirectorySnapshots implements AutoCloseable {
         @Override
         public Promise<byte[]> get(String name) {
             Storage.checkName(name);
-            return later(name, "cannot be read", () -> DirectorySnapshots.this.get(name));
+            return readLater(
+                    name,
+                    (channel, sums) -> sums.size() > Integer.MAX_VALUE - 64
+                            ? StoreOutcomes.tooLarge(name, sums.size())
+                            : StoreOutcomes.ok(SnapshotFileFormat.read(channel, sums, 0, (int) sums.size())));
         }
 
         @Override
         public Promise<byte[]> read(String name, long offset, int length) {
             Storage.checkName(name);
             StoreOutcomes.checkPart(offset, length);
-            return later(name, "cannot be read", () -> DirectorySnapshots.this.read(name, offset, length));
+            return readLater(
+                    name,
+                    (channel, sums) -> offset > sums.size() - length
+                            ? StoreOutcomes.tooShort(name, sums.size(), offset, length)
+                            : StoreOutcomes.ok(SnapshotFileFormat.read(channel, sums, offset, length)));
+        }
+
+        private Promise<byte[]> readLater(String name, Reading<byte[]> reading) {
+            return later(name, "cannot be read", () -> reading(name, reading));
         }
 
         @Override
@@ -391,6 +375,12 @@ public final class DirectorySnapshots implements AutoCloseable {
         @Override
         public Promise<List<String>> list() {
             return later("", "cannot be listed", DirectorySnapshots.this::list);
+        }
+
+        /** Each job has a folder of its own in a shared one. */
+        @Override
+        public boolean isOfOneJob() {
+            return shared.isPresent();
         }
     }
 }

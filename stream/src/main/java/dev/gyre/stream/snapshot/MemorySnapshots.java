@@ -9,7 +9,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
 
 /**
  * Objects in the memory of one process, for all of its workers: for tests, simulations, and jobs that need to survive no more than the loss of a
@@ -124,9 +123,8 @@ public final class MemorySnapshots {
             this.loop = loop;
         }
 
-        private <T> Promise<T> done(Supplier<Outcome<T>> request) {
+        private <T> Promise<T> done(Outcome<T> outcome) {
             var promise = new Promise<T>();
-            var outcome = request.get();
             loop.execute(() -> promise.complete(outcome));
             return promise;
         }
@@ -134,28 +132,28 @@ public final class MemorySnapshots {
         @Override
         public Promise<Stored> put(String name, List<ByteBuffer> content) {
             Storage.checkName(name);
-            return done(() -> MemorySnapshots.this.put(name, content));
+            return done(MemorySnapshots.this.put(name, content));
         }
 
         @Override
         public Promise<byte[]> get(String name) {
-            return done(() -> MemorySnapshots.this.get(name));
+            return done(MemorySnapshots.this.get(name));
         }
 
         @Override
         public Promise<byte[]> read(String name, long offset, int length) {
             StoreOutcomes.checkPart(offset, length);
-            return done(() -> MemorySnapshots.this.read(name, offset, length));
+            return done(MemorySnapshots.this.read(name, offset, length));
         }
 
         @Override
         public Promise<Deleted> delete(String name) {
-            return done(() -> MemorySnapshots.this.delete(name));
+            return done(MemorySnapshots.this.delete(name));
         }
 
         @Override
         public Promise<List<String>> list() {
-            return done(MemorySnapshots.this::list);
+            return done(MemorySnapshots.this.list());
         }
     }
 }

@@ -38,6 +38,7 @@ final class OngoingFileWrite {
 
     /** Appends bytes, unless it has failed: {@link #finish} tells. */
     void write(List<ByteBuffer> bytes) {
+        FilesBeingWritten.begin(putting, this);
         if (end.isPresent()) {
             return;
         }
@@ -48,7 +49,7 @@ final class OngoingFileWrite {
             }
             for (var slice : end.isEmpty() ? bytes : List.<ByteBuffer>of()) {
                 sums.add(slice);
-                SnapshotFileFormat.writeAll(channel, slice.duplicate(), files);
+                writeAll(channel, slice.duplicate());
             }
         } catch (FileAlreadyExistsException e) {
             end = Optional.of(StoreOutcomes.failed(
@@ -56,6 +57,12 @@ final class OngoingFileWrite {
                     putting + " exists: the object is being put, or was when a process ended"));
         } catch (IOException e) {
             fail(e);
+        }
+    }
+
+    private void writeAll(FileChannel to, ByteBuffer bytes) throws IOException {
+        while (bytes.hasRemaining()) {
+            files.write(to, bytes);
         }
     }
 
@@ -105,6 +112,7 @@ final class OngoingFileWrite {
             end = Optional.of(StoreOutcomes.failed(ErrorCode.ABORT, file + " was given up"));
             delete(new IOException("given up"));
         }
+        FilesBeingWritten.end(putting, this);
     }
 
     /**
@@ -113,6 +121,14 @@ final class OngoingFileWrite {
      * @param size how many they were: a request that the thread had no room for would leave a hole
      */
     Outcome<SnapshotStore.Stored> finish(long size) {
+        try {
+            return complete(size);
+        } finally {
+            FilesBeingWritten.end(putting, this);
+        }
+    }
+
+    private Outcome<SnapshotStore.Stored> complete(long size) {
         write(List.of()); // what has no bytes has a file, too
         var made = channel;
         if (end.isPresent() || made == null) {
@@ -127,7 +143,7 @@ final class OngoingFileWrite {
         Outcome<SnapshotStore.Stored> outcome;
         try {
             try (made) {
-                SnapshotFileFormat.writeAll(made, SnapshotFileFormat.trailer(all), files);
+                writeAll(made, SnapshotFileFormat.trailer(all));
                 files.force(made);
                 isNamed = true; // from here on, who knows
                 files.move(putting, file);

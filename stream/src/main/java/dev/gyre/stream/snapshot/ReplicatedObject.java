@@ -3,76 +3,50 @@ package dev.gyre.stream.snapshot;
 import dev.gyre.stream.snapshot.SnapshotStoreCommand.Piece;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An object in chunks, while it is put and afterwards. */
-final class ReplicatedObject {
+/**
+ * An object in chunks, while it is put and afterwards.
+ *
+ * @param put the index of the entry that began it
+ * @param pieces its chunks, each from when it has come
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record ReplicatedObject(
+        String name,
+        long put,
+        long size,
+        int chunkBytes,
+        @Nullable Piece[] pieces) {
     /** What one takes beside its bytes: so that a great many empty ones count too. */
     static final int OVERHEAD = 256;
 
     /** What a chunk takes beside its bytes. */
     static final int CHUNK_OVERHEAD = 64;
 
-    private final String name;
-    private final long put;
-    private final long size;
-    private final int chunkBytes;
-    private final @Nullable Piece[] pieces;
-    private int present;
-
-    /** @param put the index of the entry that began it */
+    /** An object of which no chunk has come. */
     ReplicatedObject(String name, long put, long size, int chunkBytes) {
-        this.name = name;
-        this.put = put;
-        this.size = size;
-        this.chunkBytes = chunkBytes;
-        this.pieces = new Piece[chunks(size, chunkBytes)];
+        this(name, put, size, chunkBytes, new Piece[Math.toIntExact((size + chunkBytes - 1) / chunkBytes)]);
     }
 
     /** As it is now: chunks that come later are not in it. */
     ReplicatedObject copy() {
-        var copy = new ReplicatedObject(name, put, size, chunkBytes);
-        System.arraycopy(pieces, 0, copy.pieces, 0, pieces.length);
-        copy.present = present;
-        return copy;
+        return new ReplicatedObject(name, put, size, chunkBytes, pieces.clone());
     }
 
-    static int chunks(long size, int chunkBytes) {
-        return Math.toIntExact((size + chunkBytes - 1) / chunkBytes);
-    }
-
-    /** What an object counts for against the bound, before it is there. */
-    static long counted(long size, int chunkBytes) {
-        return size + OVERHEAD + (long) CHUNK_OVERHEAD * ((size + chunkBytes - 1) / chunkBytes);
-    }
-
-    String name() {
-        return name;
-    }
-
-    long put() {
-        return put;
-    }
-
-    long size() {
-        return size;
-    }
-
-    int chunkBytes() {
-        return chunkBytes;
-    }
-
+    /** What it counts for against the bound, whether its chunks have come or not. */
     long counted() {
-        return counted(size, chunkBytes);
+        return size + OVERHEAD + (long) CHUNK_OVERHEAD * pieces.length;
     }
 
     /** How many chunks have come. */
     int present() {
-        return present;
+        return (int) chunks().stream().filter(Objects::nonNull).count();
     }
 
     boolean isWhole() {
-        return present == pieces.length;
+        return present() == pieces.length;
     }
 
     /** The chunks, in order; none where one is missing. */
@@ -87,7 +61,6 @@ final class ReplicatedObject {
         }
         if (pieces[number] == null) {
             pieces[number] = piece;
-            present++;
         }
         return true;
     }
@@ -100,9 +73,8 @@ final class ReplicatedObject {
     /** Whether all chunks are there, and are those that their writer wrote. */
     boolean isSealedBy(int checksum) {
         return isWhole()
-                && SnapshotStoreCommand.checksum(Arrays.asList(pieces).stream()
-                                .map(ReplicatedObject::there)
-                                .toList())
+                && SnapshotStoreCommand.checksum(
+                                chunks().stream().map(ReplicatedObject::there).toList())
                         == checksum;
     }
 

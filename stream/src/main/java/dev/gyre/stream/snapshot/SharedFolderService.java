@@ -5,10 +5,8 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
@@ -17,13 +15,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  *
  * <p>For the node's thread.
  */
-final class SharedFolderService implements Service<SharedFolderService.NoFolderMessage, Runnable>, SnapshotStore {
+final class SharedFolderService
+        implements Service<SharedFolderService.NoFolderMessage, Runnable>, DirectorySnapshots.Loop {
     /** Between two looks: little beside what a disk takes for a part, and nothing for a node. */
     private static final Duration LOOK_EVERY = Duration.ofMillis(5);
 
     private final NodeContext<NoFolderMessage, Runnable> node;
     private final DirectorySnapshots directory;
-    private final SnapshotStore files;
     private final ConcurrentLinkedQueue<Runnable> done = new ConcurrentLinkedQueue<>();
     private int underWay;
     private boolean isLooking;
@@ -34,7 +32,10 @@ final class SharedFolderService implements Service<SharedFolderService.NoFolderM
     SharedFolderService(NodeContext<NoFolderMessage, Runnable> node, Path shared, String job) {
         this.node = node;
         this.directory = DirectorySnapshots.below(shared, job, node.nodeIds().indexOf(node.nodeId()));
-        this.files = directory.store(done::add);
+    }
+
+    SnapshotStore store() {
+        return directory.storeOn(this);
     }
 
     @Override
@@ -46,7 +47,13 @@ final class SharedFolderService implements Service<SharedFolderService.NoFolderM
         }
     }
 
-    private <T> Promise<T> asked(Promise<T> promise) {
+    @Override
+    public void execute(Runnable action) {
+        done.add(action);
+    }
+
+    @Override
+    public <T> Promise<T> awaited(Promise<T> promise) {
         underWay++;
         promise.whenDone(outcome -> underWay--);
         lookSoon();
@@ -68,62 +75,5 @@ final class SharedFolderService implements Service<SharedFolderService.NoFolderM
         if (underWay > 0) {
             lookSoon();
         }
-    }
-
-    @Override
-    public Promise<Stored> put(String name, List<ByteBuffer> content) {
-        return asked(files.put(name, content));
-    }
-
-    @Override
-    public Writing write(String name) {
-        var file = files.write(name);
-        return new Writing() {
-            @Override
-            public Promise<Integer> write(ByteBuffer bytes) {
-                return asked(file.write(bytes));
-            }
-
-            @Override
-            public Promise<Stored> finish() {
-                return asked(file.finish());
-            }
-
-            @Override
-            public void giveUp() {
-                file.giveUp();
-            }
-        };
-    }
-
-    @Override
-    public Promise<String> find(String name) {
-        return asked(files.find(name));
-    }
-
-    @Override
-    public Promise<byte[]> get(String name) {
-        return asked(files.get(name));
-    }
-
-    @Override
-    public Promise<byte[]> read(String name, long offset, int length) {
-        return asked(files.read(name, offset, length));
-    }
-
-    @Override
-    public Promise<Deleted> delete(String name) {
-        return asked(files.delete(name));
-    }
-
-    @Override
-    public Promise<List<String>> list() {
-        return asked(files.list());
-    }
-
-    /** Each job has a folder of its own in the shared one. */
-    @Override
-    public boolean isOfOneJob() {
-        return true;
     }
 }

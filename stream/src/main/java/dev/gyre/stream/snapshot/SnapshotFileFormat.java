@@ -3,8 +3,6 @@ package dev.gyre.stream.snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
@@ -46,16 +44,6 @@ final class SnapshotFileFormat {
         var crc = new CRC32C();
         crc.update(bytes);
         return crc.getValue();
-    }
-
-    static void writeAll(FileChannel channel, ByteBuffer bytes, SnapshotFileSystem files) throws IOException {
-        while (bytes.hasRemaining()) {
-            files.write(channel, bytes);
-        }
-    }
-
-    static FileChannel open(Path file) throws IOException {
-        return FileChannel.open(file, StandardOpenOption.READ);
     }
 
     /** The checksums of a file, and with them the size of its content. */

@@ -170,9 +170,7 @@ public final class SnapshotPartWriter {
      * @throws IllegalStateException when a section is open, or it was finished before
      */
     public List<ByteBuffer> finish() {
-        if (open != null || isFinished) {
-            throw new IllegalStateException(open == null ? object + " is finished" : open + " is not ended");
-        }
+        checkReady();
         isFinished = true;
         if (slice.size() > 0) {
             cut();

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The thread that waits for the disk of {@link DirectorySnapshots}, so that no worker has to: the one class of this package that has to do with threads. */
-final class SnapshotThread implements AutoCloseable {
+final class SnapshotThread {
     /** How long the thread waits for the next request. */
     private static final long IDLE_SECONDS = 10;
 
@@ -65,10 +65,5 @@ final class SnapshotThread implements AutoCloseable {
             Thread.currentThread().interrupt();
             return false;
         }
-    }
-
-    @Override
-    public void close() {
-        closeAndWait();
     }
 }
