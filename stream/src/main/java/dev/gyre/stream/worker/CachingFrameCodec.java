@@ -3,7 +3,6 @@ package dev.gyre.stream.worker;
 import dev.gyre.core.link.PayloadCodec;
 import dev.gyre.core.link.Payloads;
 import dev.gyre.stream.codec.CodecException;
-import dev.gyre.stream.exchange.Records;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -84,7 +83,7 @@ final class CachingFrameCodec implements Payloads<Frame>, PayloadCodec<Frame> {
         if (frame instanceof Frame.Piece piece) {
             return JobFrameCodec.sizeBytes(piece);
         }
-        if (canSplit(frame) && find(frame) == null) {
+        if (FrameSplitter.recordsIn(frame) > 1 && find(frame) == null) {
             try {
                 keep(frame, codec.encode(frame, maxBytes));
             } catch (CodecException tooLarge) { // or unfit: then one of its parts is too
@@ -92,12 +91,6 @@ final class CachingFrameCodec implements Payloads<Frame>, PayloadCodec<Frame> {
             }
         }
         return encode(frame).length;
-    }
-
-    private static boolean canSplit(Frame frame) {
-        return frame instanceof Frame.Channel channel
-                && channel.item() instanceof Records records
-                && records.size() > 1;
     }
 
     /** None: both ends have the same job. */
@@ -114,10 +107,11 @@ final class CachingFrameCodec implements Payloads<Frame>, PayloadCodec<Frame> {
     }
 
     private void split(Frame frame, int most, List<Frame> parts) {
-        if (!canSplit(frame) || sizeBytes(frame) <= most) {
+        int records = FrameSplitter.recordsIn(frame);
+        if (records < 2 || sizeBytes(frame) <= most) {
             parts.add(frame);
         } else {
-            OversizedBatchSplitter.halves(frame).forEach(half -> split(half, most, parts));
+            FrameSplitter.splitBatch(frame, (records + 1) / 2).forEach(half -> split(half, most, parts));
         }
     }
 }

@@ -7,18 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** See {@link TransportMode.Direct}. */
-final class DirectTransport implements FrameTransport {
+record DirectTransport(NodeContext<JobMessage, JobNode.Signal> node, int me, FrameTransport.Receiver receiver)
+        implements FrameTransport {
     private static final Logger log = LoggerFactory.getLogger(DirectTransport.class);
-
-    private final NodeContext<JobMessage, JobNode.Signal> node;
-    private final int me;
-    private final Receiver receiver;
-
-    DirectTransport(NodeContext<JobMessage, JobNode.Signal> node, int me, Receiver receiver) {
-        this.node = node;
-        this.me = me;
-        this.receiver = receiver;
-    }
 
     @Override
     public void send(int to, Frame frame) {

@@ -67,7 +67,7 @@ final class EdgeRouter implements ItemTransport {
             windowsOf(edge).remove(sender); // it joins: what it was granted in an earlier life is of no use to it
         }
         var stage = receiver(edge);
-        stage.intake().offer(edge - stage.plan().firstEdge(), sender, item);
+        stage.intake().offer(edge - stage.plan.firstEdge(), sender, item);
     }
 
     private ExchangeStage receiver(int edge) {

@@ -28,6 +28,6 @@ final class EstimatedFrameSizes implements Payloads<Frame> {
     @Override
     public List<Frame> split(Frame frame, int maxBytes) {
         int most = maxBytes / BYTES_A_RECORD;
-        return most == 0 ? List.of(frame) : OversizedBatchSplitter.split(frame, most);
+        return most == 0 ? List.of(frame) : FrameSplitter.splitBatch(frame, most);
     }
 }

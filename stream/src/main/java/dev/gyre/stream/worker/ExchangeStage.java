@@ -11,9 +11,9 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.BatchLoop;
 import dev.gyre.stream.operator.CollisionWarning;
 import dev.gyre.stream.operator.KeyedStateOperator;
-import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,18 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It takes items only while each outlet has credit and each sink is ready: who is slow stops who is before it.
  */
-final class ExchangeStage {
-    private final Plan.StagePlan plan;
-    private final int me;
+final class ExchangeStage extends Stage {
     private final Intake intake;
-    private final OperatorChain chain;
-    /** Names the operators with state, for the log. */
-    private final String keyed;
-
-    private final Operator head;
     private final BatchLoop[] feeders;
     private final Events events;
-    private final AdaptiveBatchSize pace = new AdaptiveBatchSize();
     private final InFlightLimit inFlight = new InFlightLimit();
     /** How many records are taken at once, by what comes of them. */
     private int most = Batch.CAPACITY;
@@ -43,13 +35,7 @@ final class ExchangeStage {
     private @Nullable Records begun;
 
     private int done;
-    private long version;
-    private boolean isEnded;
     private boolean leaves;
-    private boolean isGone;
-    /** Something was taken since what comes of it was handed on last. */
-    private boolean hasGathered;
-
     private long handOverNanos;
 
     /** What a stage tells its worker. */
@@ -75,35 +61,26 @@ final class ExchangeStage {
         void barrier(ExchangeStage stage, Item.Barrier barrier);
     }
 
-    ExchangeStage(Plan.StagePlan plan, int me, Intake intake, OperatorChain chain, Events events) {
-        this.plan = plan;
-        this.me = me;
-        this.intake = intake;
-        this.chain = chain;
+    /** @param workers those that send to it, unless it takes in from its own worker alone */
+    ExchangeStage(Plan.StagePlan plan, int me, List<Integer> workers, OperatorChain chain, Events events) {
+        super(plan, me, chain);
+        var inputs = plan.root().inputs();
+        var senders = plan.kind() == IntakeKind.LOCAL ? List.of(me) : workers;
+        // Credit is for what a stage has worked off, and not for what it has taken.
+        this.intake = new Intake(me, inputs.size(), senders, plan.kind(), (edge, sender, records) -> {});
         this.events = events;
-        this.keyed = chain.keyed();
-        this.head = chain.heads().getFirst();
-        this.feeders = new BatchLoop[plan.root().inputs().size()];
+        this.feeders = new BatchLoop[inputs.size()];
         for (int i = 0; i < feeders.length; i++) {
             var port = chain.heads().get(Math.min(i, chain.heads().size() - 1));
             feeders[i] = (BatchLoop) plan.loops().get(i).create(port);
+            if (Plan.isBehindExchanges(inputs.get(i))) {
+                intake.goTogether(i);
+            }
         }
-    }
-
-    Plan.StagePlan plan() {
-        return plan;
     }
 
     Intake intake() {
         return intake;
-    }
-
-    OperatorChain chain() {
-        return chain;
-    }
-
-    boolean isEnded() {
-        return isEnded;
     }
 
     /** How far time is here; where streams of this worker alone come together, that says nothing of others, and what is behind counts. */
@@ -117,7 +94,7 @@ final class ExchangeStage {
         intake.join(rescale);
     }
 
-    /** Whether all that a rescale means for this stage is done. */
+    @Override
     boolean hasRescaled(long toVersion) {
         return version >= toVersion && intake.version() >= toVersion && !intake.isRescaling();
     }
@@ -148,18 +125,15 @@ final class ExchangeStage {
         } catch (InvariantViolation e) {
             throw e;
         } catch (Exception | Error e) {
-            throw chain.failure(plan.root().name(), e);
+            throw chain.failure(name(), e);
         }
         hasGathered = true;
         return true;
     }
 
-    /** @param flushes whether what was gathered is to go on now */
+    @Override
     void endTurn(boolean flushes) {
-        if (flushes && hasGathered) {
-            hasGathered = false;
-            chain.flush();
-        }
+        super.endTurn(flushes);
         sayGoodbye();
     }
 
@@ -215,10 +189,6 @@ final class ExchangeStage {
             }
             case Item.Goodbye() -> throw new IllegalStateException("a goodbye ends in the intake");
         }
-    }
-
-    private void pass(Item.Control item) {
-        chain.outlets().forEach(outlet -> outlet.control(item));
     }
 
     private void handOver(Rescale rescale) {
@@ -282,6 +252,6 @@ final class ExchangeStage {
 
     @Override
     public String toString() {
-        return plan.root() + (chain.isReady() ? "" : " without room") + (isEnded ? " ended" : "") + " takes " + intake;
+        return super.toString() + " takes " + intake;
     }
 }

@@ -22,14 +22,8 @@ public final class ForeignEngineExchangeStage extends ForeignEngineStage {
         senders = plan.kind() == IntakeKind.LOCAL
                 ? List.of(site.worker())
                 : site.assignment().workers();
-        var inputs = plan.root().inputs();
-        intake = new Intake(site.worker(), inputs.size(), senders, plan.kind(), (edge, from, records) -> {});
-        for (int i = 0; i < inputs.size(); i++) {
-            if (Plan.isBehindExchanges(inputs.get(i))) {
-                intake.goTogether(i);
-            }
-        }
-        stage = new ExchangeStage(plan, site.worker(), intake, chain(), new NoEvents());
+        stage = new ExchangeStage(plan, site.worker(), senders, chain(), new NoEvents());
+        intake = stage.intake();
     }
 
     /** What a stage tells its worker is the host's own affair. */

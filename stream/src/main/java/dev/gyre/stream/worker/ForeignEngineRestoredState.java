@@ -13,19 +13,7 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /** What a committed snapshot has of a job, for another engine that goes on with the job. One of several readers has the key groups that are its own, and all that belongs to no key. */
-public final class ForeignEngineRestoredState {
-    private final Plan plan;
-    private final Types types;
-    private final Share share;
-    private final RestoredState restored;
-
-    private ForeignEngineRestoredState(Plan plan, Types types, Share share, RestoredState restored) {
-        this.plan = plan;
-        this.types = types;
-        this.share = share;
-        this.restored = restored;
-    }
-
+public record ForeignEngineRestoredState(Plan plan, Types types, Share share, RestoredState restored) {
     /**
      * What is to be read, by whom.
      *

@@ -20,11 +20,10 @@ public final class ForeignEngineSourceStage extends ForeignEngineStage {
     private final AdaptiveBatchSize pace = new AdaptiveBatchSize();
 
     /** The operators of a stage that begins with a source. */
-    @SuppressWarnings("unchecked") // it is made to take anything
     public ForeignEngineSourceStage(Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender) {
         super(whole, plan, types, site, sender);
         this.head = chain().heads().getFirst();
-        this.output = (Output<Object>) plan.loops().getFirst().create(head);
+        this.output = chain().sourceOutput(plan);
     }
 
     /** A partition is, or will be, read here: its time is waited for. */
@@ -90,11 +89,7 @@ public final class ForeignEngineSourceStage extends ForeignEngineStage {
 
     /** When operators are to hear of the time again though nothing is read; {@link Long#MAX_VALUE}: never. */
     public long wakeAt() {
-        long earliest = Long.MAX_VALUE;
-        for (var teller : chain().tellers()) {
-            earliest = Math.min(earliest, teller.wakeAt());
-        }
-        return earliest;
+        return chain().wakeAt();
     }
 
     /** All partitions are read, and there will be no others. */

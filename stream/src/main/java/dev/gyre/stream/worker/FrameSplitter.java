@@ -2,6 +2,7 @@ package dev.gyre.stream.worker;
 
 import dev.gyre.core.host.StdioHost;
 import dev.gyre.core.link.LinkSettings;
+import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Records;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -57,5 +58,27 @@ final class FrameSplitter {
         return frame instanceof Frame.Piece piece
                 ? piece.isData()
                 : frame instanceof Frame.Channel channel && channel.item() instanceof Records;
+    }
+
+    /** How many records a frame has; 0 when it is no batch. */
+    static int recordsIn(Frame frame) {
+        return frame instanceof Frame.Channel channel && channel.item() instanceof Records records ? records.size() : 0;
+    }
+
+    /** The frame as several of at most so many records each, order kept; itself, when it has no more or no records. */
+    static List<Frame> splitBatch(Frame frame, int records) {
+        if (!(frame instanceof Frame.Channel(var generation, var edge, Records all)) || all.size() <= records) {
+            return List.of(frame);
+        }
+        var batch = all.asObjects();
+        List<Frame> parts = new ArrayList<>();
+        for (int from = 0; from < batch.size(); from += records) {
+            var part = new Batch(Math.min(records, batch.size() - from));
+            for (int i = from; i < batch.size() && i < from + records; i++) {
+                part.add(batch.keys[i], batch.hashes[i], batch.values[i], batch.times[i]);
+            }
+            parts.add(new Frame.Channel(generation, edge, part));
+        }
+        return parts;
     }
 }

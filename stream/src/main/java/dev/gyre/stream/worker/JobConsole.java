@@ -5,7 +5,6 @@ import dev.gyre.core.Event;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
-import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.stream.control.Answer;
@@ -64,13 +63,7 @@ public final class JobConsole implements Service<JobControl, Void> {
 
     /** @param done what to answer when it is done */
     private void ask(Request request, JobControl done, Message<JobControl> message) {
-        job.ask(request).whenDone(outcome -> {
-            switch (outcome) {
-                case Outcome.Ok<Answer>(var answer) -> tell(answer, done, message);
-                case Outcome.Failed<Answer>(var error) -> node.network().reply(message, error.code(), error.text());
-                case Outcome.Unknown<Answer>(var error) -> node.network().reply(message, error.code(), error.text());
-            }
-        });
+        Outcomes.reply(node.network(), message, job.ask(request), answer -> tell(answer, done, message));
     }
 
     private void tell(Answer answer, JobControl done, Message<JobControl> message) {

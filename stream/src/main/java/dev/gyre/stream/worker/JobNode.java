@@ -237,13 +237,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             coordinate(new ControlInput.Requested(request));
             return;
         }
-        ask(request).whenDone(outcome -> {
-            switch (outcome) {
-                case Outcome.Ok<Answer>(var answer) -> node.network().reply(message, new JobMessage.Answered(answer));
-                case Outcome.Failed<Answer>(var error) -> node.network().reply(message, error.code(), error.text());
-                case Outcome.Unknown<Answer>(var error) -> node.network().reply(message, error.code(), error.text());
-            }
-        });
+        var network = node.network();
+        Outcomes.reply(
+                network, message, ask(request), answer -> network.reply(message, new JobMessage.Answered(answer)));
     }
 
     /** Whoever leads commits no snapshot that it cannot find. */

@@ -326,12 +326,9 @@ final class LinkTransport implements FrameTransport {
         };
     }
 
+    /** Has the timer fire no later than the links want. It may be too early: then nothing comes of it. */
     private void arm(Links<Frame> here) {
-        fireAt(here.nextDeadlineNanos());
-    }
-
-    /** Has the timer fire no later than that. It may be too early: then nothing comes of it. */
-    private void fireAt(long nanos) {
+        long nanos = here.nextDeadlineNanos();
         if (nanos < timerNanos) {
             timerNanos = nanos;
             timer.reset(Duration.ofNanos(Math.max(0, nanos - node.nowNanos())));

@@ -63,16 +63,8 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     }
 
     private void answer(Message<MembershipAdminMessage> message, Promise<MembershipAdminMessage> promise) {
-        promise.whenDone(outcome -> {
-            switch (outcome) {
-                case Outcome.Ok<MembershipAdminMessage>(var answer) ->
-                    node.network().reply(message, answer);
-                case Outcome.Failed<MembershipAdminMessage>(var error) ->
-                    node.network().reply(message, error.code(), error.text());
-                case Outcome.Unknown<MembershipAdminMessage>(var error) ->
-                    node.network().reply(message, error.code(), error.text());
-            }
-        });
+        Outcomes.reply(
+                node.network(), message, promise, answer -> node.network().reply(message, answer));
     }
 
     /** See {@link MembershipAdminMessage.ListNodes}. */
@@ -114,18 +106,8 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
 
     /** One outcome of those of all groups: certain only when it is the same for all. */
     private static Outcome<MembershipAdminMessage> joined(String who, List<Outcome<MembershipAdminMessage>> outcomes) {
-        var errors = new ArrayList<RpcError>();
-        boolean isOpen = false;
-        for (var outcome : outcomes) {
-            switch (outcome) {
-                case Outcome.Ok<MembershipAdminMessage> ok -> isOpen = true;
-                case Outcome.Failed<MembershipAdminMessage>(var error) -> errors.add(error);
-                case Outcome.Unknown<MembershipAdminMessage>(var error) -> {
-                    isOpen = true;
-                    errors.add(error);
-                }
-            }
-        }
+        var errors = Outcomes.errors(outcomes);
+        boolean isOpen = !outcomes.stream().allMatch(outcome -> outcome instanceof Outcome.Failed);
         if (errors.isEmpty()) {
             return new Outcome.Ok<>(new MembershipAdminMessage.NodesOk());
         }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Rescale;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.stream.IntStream;
  * its own, and one waits for the states of its own portion alone.
  *
  * <p>To the stages each portion is a rescale like any other. The first one admits the workers that join, the last one dismisses those that leave. A function of the decision: all workers
- * make the same of it.
+ * make the same of it. Each has one of these, which knows how far the portions are.
  */
 final class MigrationPortions {
     /** The versions that stages see have the number of the portion in their last bits; a portion has a group at least, and there are no more groups. */
@@ -23,10 +24,16 @@ final class MigrationPortions {
     /** Those that move: first one for each worker that joins, last one of each that leaves. */
     private final List<Integer> order;
 
-    private final int first;
     private final int beforeLast;
+    private Rescale portion;
+    private int number;
+    private int moved;
 
-    /** @param areMany whether there is more than one portion, where the order allows it */
+    /**
+     * A rescale whose first portion begins, as it does with the decision.
+     *
+     * @param areMany whether there is more than one portion, where the order allows it
+     */
     MigrationPortions(Rescale whole, boolean areMany) {
         this.whole = whole;
         var from = whole.from();
@@ -49,7 +56,7 @@ final class MigrationPortions {
         order.addAll(ends);
         boolean canDivide = areMany && leavers.isEmpty() && order.size() > 1;
         beforeLast = canDivide ? Math.min(order.size() - ends.size(), order.size() - 1) : 0;
-        first = canDivide ? Math.max(1, begins.size()) : order.size();
+        portion = advanceTo(after(Math.max(1, begins.size())));
     }
 
     /** One of each owner, then another of each: so they have their share of the work with every portion. */
@@ -68,33 +75,42 @@ final class MigrationPortions {
         return order.size();
     }
 
-    /** How many groups move with the first portion, which begins with the decision. */
-    int first() {
-        return first <= beforeLast ? first : order.size();
+    /** The portion that was begun last, as the stages see it. */
+    Rescale portion() {
+        return portion;
     }
 
-    /** How many have moved after another portion, of about so many groups. */
-    int after(int moved, int portion) {
-        long next = (long) moved + portion;
+    /** Whether nothing moves after this portion. */
+    boolean isLast() {
+        return moved == order.size();
+    }
+
+    /** How many groups have moved with the portion after this one, if that has about so many. */
+    int after(int groups) {
+        long next = (long) moved + groups;
         return next <= beforeLast ? (int) next : order.size();
     }
 
-    /**
-     * A portion as the stages see it.
-     *
-     * @param number from 0
-     * @param moved how many groups have moved before it
-     * @param until how many have moved after it
-     */
-    Rescale portion(int number, int moved, int until) {
-        long version = (whole.version() << NUMBER_BITS) + number;
-        return new Rescale(after(moved, version), after(until, version));
+    /** Another portion begins. */
+    void goOn(long ofVersion, int until) {
+        if (ofVersion != whole.version() || until <= moved || until != after(until - moved)) {
+            throw new InvariantViolation(
+                    "no portion of version " + ofVersion + " up to group " + until + " comes after " + this);
+        }
+        number++;
+        portion = advanceTo(until);
     }
 
-    private Assignment after(int moved, long version) {
-        if (moved == order.size()) {
-            return withVersion(whole.to(), version);
-        }
+    /** Returns the portion after which so many groups have moved. */
+    private Rescale advanceTo(int until) {
+        long version = (whole.version() << NUMBER_BITS) + number;
+        var before = assignment(version);
+        moved = until;
+        return new Rescale(before, assignment(version));
+    }
+
+    /** Who has which group, with those that have moved by now. */
+    private Assignment assignment(long version) {
         var owners = new ArrayList<>(IntStream.range(0, whole.from().groups())
                 .mapToObj(whole.from()::owner)
                 .toList());
@@ -102,11 +118,8 @@ final class MigrationPortions {
         return Assignment.of(version, owners);
     }
 
-    private static Assignment withVersion(Assignment assignment, long version) {
-        return Assignment.of(
-                version,
-                IntStream.range(0, assignment.groups())
-                        .mapToObj(assignment::owner)
-                        .toList());
+    @Override
+    public String toString() {
+        return moved + " of " + order.size() + " groups of version " + whole.version();
     }
 }

@@ -2,10 +2,7 @@ package dev.gyre.stream.worker;
 
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.exchange.Assignment;
-import dev.gyre.stream.exchange.IntakeKind;
-import dev.gyre.stream.graph.Plan;
 import java.util.Collection;
-import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -16,102 +13,80 @@ import org.jspecify.annotations.Nullable;
 final class OngoingRescale {
     private final int me;
     private final long generation;
-    private final boolean hasKeyedState;
+    private final RescalePlan plan;
+    private final MigrationPortions portions;
     private final Stages stages;
     private final WorkerOutput port;
-    private @Nullable RescalePlan latest;
-    private @Nullable MigrationProgress migration;
     /** Where this worker leads. */
-    private @Nullable MigrationPace pace;
+    private final @Nullable MigrationPace pace;
+    /** Whether it was told that this worker is through with the portion. */
+    private boolean isTold;
 
-    OngoingRescale(int me, long generation, Plan plan, Stages stages, WorkerOutput port) {
+    /** @param hasKeyedState whether there is anything to move but partitions */
+    OngoingRescale(int me, long generation, RescalePlan plan, boolean hasKeyedState, Stages stages, WorkerOutput port) {
         this.me = me;
         this.generation = generation;
-        this.hasKeyedState = plan.stages().stream().anyMatch(stage -> stage.kind() != IntakeKind.LOCAL);
+        this.plan = plan;
+        this.portions = new MigrationPortions(plan.rescale(), hasKeyedState);
         this.stages = stages;
         this.port = port;
+        this.pace = leader() == me && !portions.isLast() ? new MigrationPace(portions.size()) : null;
     }
 
-    /** This worker joins. Returns the assignment with which its stages begin. */
-    Assignment join(RescalePlan joining) {
-        latest = joining;
-        migration = new MigrationProgress(joining.rescale(), hasKeyedState);
-        return migration.portion().to();
+    RescalePlan plan() {
+        return plan;
+    }
+
+    private int leader() {
+        return plan.rescale().from().workers().getFirst();
+    }
+
+    /** The assignment of the present portion: the stages of a worker that joins begin with it. */
+    Assignment assignment() {
+        return portions.portion().to();
     }
 
     /** The stages of a worker that joins are made. */
     void joined() {
-        var joining = latest;
-        if (joining == null) {
-            return;
-        }
-        var under = underWay();
-        var portion = under.portion();
+        var portion = portions.portion();
         stages.others.forEach(stage -> stage.join(portion));
-        stages.others.forEach(stage -> stage.chain().mark(portion));
+        stages.others.forEach(stage -> stage.chain.mark(portion));
         stages.sources.forEach(source -> source.join(portion));
-        if (under.isLast()) {
-            stages.sources.forEach(source -> source.await(joining.ownersOf(source)));
+        if (portions.isLast()) {
+            stages.sources.forEach(source -> source.await(plan.ownersOf(source)));
         }
     }
 
-    /** A rescale has begun, and this worker was a part of the job before. */
-    void begin(RescalePlan begun) {
-        latest = begun;
-        var under = new MigrationProgress(begun.rescale(), hasKeyedState);
-        migration = under;
-        boolean leads = leader(begun) == me && !under.isLast();
-        pace = leads ? new MigrationPace(under.size()) : null;
-        move(begun, under);
-    }
-
-    private static int leader(RescalePlan joining) {
-        return joining.rescale().from().workers().getFirst();
-    }
-
-    private MigrationProgress underWay() {
-        if (migration == null) {
-            throw new InvariantViolation("worker " + me + " is told of a rescale, and none is under way");
-        }
-        return migration;
-    }
-
-    private void move(RescalePlan joining, MigrationProgress under) {
-        var portion = under.portion();
-        if (under.isLast()) {
+    /** Has the stages move the present portion. */
+    void move() {
+        var portion = portions.portion();
+        if (portions.isLast()) {
             stages.sources.forEach(source ->
-                    source.rescale(portion, joining.ownersOf(source), moved -> send(source, portion.version(), moved)));
+                    source.rescale(portion, plan.ownersOf(source), moved -> send(source, portion.version(), moved)));
         } else {
             stages.sources.forEach(source -> source.migrate(portion));
             if (pace != null) {
-                pace.begin(participants(under));
+                pace.begin(participants());
             }
         }
     }
 
     private void send(SourceStage source, long version, SourceStage.Moved moved) {
-        int stage = source.plan().index();
+        int stage = source.plan.index();
         port.send(moved.owner(), new Frame.Partition(generation, stage, version, moved.name(), moved.position()));
     }
 
-    private static Collection<Integer> participants(MigrationProgress under) {
-        var all = new TreeSet<>(under.portion().from().workers());
-        all.addAll(under.portion().to().workers());
+    private Collection<Integer> participants() {
+        var all = new TreeSet<>(portions.portion().from().workers());
+        all.addAll(portions.portion().to().workers());
         return all;
     }
 
     /** The next portion begins. */
     void migrate(Frame.Migrate next) {
-        goOn(next.version(), next.until());
-    }
-
-    private void goOn(long version, int until) {
-        var joining = latest;
-        var under = underWay();
-        under.goOn(version, until);
-        if (joining != null) {
-            move(joining, under);
-        }
+        portions.goOn(next.version(), next.until());
+        isTold = false;
+        move();
     }
 
     /** A worker is through with a portion. */
@@ -125,53 +100,32 @@ final class OngoingRescale {
 
     /** Tells the leader when this worker is through with a portion; where it leads, has the next one begin when all are. */
     void advance() {
-        var joining = latest;
-        var under = migration;
-        if (joining == null || under == null || under.isLast()) {
+        if (portions.isLast()) {
             return;
         }
-        if (!under.isTold() && stages.haveRescaled(under.portion().version())) {
-            under.told();
+        long version = plan.rescale().version();
+        if (!isTold && stages.haveRescaled(portions.portion().version())) {
+            isTold = true;
             long workNanos = stages.takeHandOverNanos();
             if (pace != null) {
                 pace.migrated(me, workNanos);
             } else {
-                port.send(
-                        leader(joining),
-                        new Frame.Migrated(generation, joining.rescale().version(), workNanos));
+                port.send(leader(), new Frame.Migrated(generation, version, workNanos));
             }
         }
         if (pace != null && pace.isThrough()) {
-            long version = joining.rescale().version();
-            int until = under.after(pace.next());
-            for (int worker : participants(under)) {
+            var next = new Frame.Migrate(generation, version, portions.after(pace.next()));
+            for (int worker : participants()) {
                 if (worker != me) {
-                    port.send(worker, new Frame.Migrate(generation, version, until));
+                    port.send(worker, next);
                 }
             }
-            goOn(version, until);
+            migrate(next);
         }
     }
 
     /** Whether all groups and partitions are where they belong, as far as this worker can tell. */
     boolean isDone() {
-        return migration == null
-                || (migration.isLast()
-                        && stages.haveRescaled(migration.portion().version()));
-    }
-
-    /** To whom those who leave give what they have to show. */
-    int heir() {
-        return latest == null ? me : latest.heir();
-    }
-
-    /** Who leaves. */
-    List<Integer> leavers() {
-        return latest == null ? List.of() : latest.leavers();
-    }
-
-    /** The least id that the next snapshot may have. */
-    long nextSnapshot() {
-        return latest == null ? 0 : latest.nextSnapshot();
+        return portions.isLast() && stages.haveRescaled(portions.portion().version());
     }
 }

@@ -1,7 +1,6 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.stream.codec.BytesOut;
-import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.KeyGroupStateWriter;
@@ -24,15 +23,13 @@ import java.util.function.BooleanSupplier;
 final class OngoingSnapshot implements KeyGroupStateWriter {
     private final long snapshot;
     private final String object;
-    private final int portionBytes;
+    private final Worker.Snapshots how;
     private final SnapshotPartWriter writer;
     private final ValueWriter values;
-    private final Types types;
     private final TreeMap<String, Object> frontiers = new TreeMap<>();
     private final ArrayDeque<KeyedStateOperator<?>> untaken = new ArrayDeque<>();
     private final List<KeyedStateOperator<?>> taken = new ArrayList<>();
     private final WorkerOutput port;
-    private final Optional<PartStream> stream;
     private final ReusableKeyGroups references;
     private final SortedSet<String> usable;
     private int missingStages;
@@ -45,15 +42,13 @@ final class OngoingSnapshot implements KeyGroupStateWriter {
     OngoingSnapshot(long snapshot, Worker.Snapshots how, int stages, ReusableKeyGroups references, WorkerOutput port) {
         this.snapshot = snapshot;
         this.object = how.objects().apply(snapshot);
-        this.portionBytes = how.portionBytes();
+        this.how = how;
         this.writer = new SnapshotPartWriter(object);
-        this.types = how.types();
         this.values = new ValueWriter(how.types(), new BytesOut(), "snapshot " + snapshot);
         this.missingStages = stages;
         this.references = references;
         this.usable = references.usable();
         this.port = port;
-        this.stream = port.partStream();
     }
 
     long snapshot() {
@@ -95,7 +90,7 @@ final class OngoingSnapshot implements KeyGroupStateWriter {
     /** The next version of the program is told what it goes on from. */
     private void writeTypes() {
         for (var operator : taken) {
-            var kept = operator.types(types);
+            var kept = operator.types(how.types());
             if (!kept.isEmpty()) {
                 write(new Section(operator.name(), Section.NO_GROUP), kept.toMap());
             }
@@ -151,18 +146,11 @@ final class OngoingSnapshot implements KeyGroupStateWriter {
     }
 
     private void takeSome() {
-        long enough = writer.size() + portionBytes;
+        long enough = writer.size() + how.portionBytes();
         for (var operator = untaken.peek(); operator != null && writer.size() < enough; operator = untaken.peek()) {
             if (!operator.takeSome(1)) {
                 untaken.poll();
             }
-        }
-    }
-
-    /** What is written leaves the memory, if the store is ready for it. */
-    private void handOn() {
-        if (stream.isPresent() && writer.hasFull()) {
-            stream.get().write(snapshot, writer.takeFull());
         }
     }
 
@@ -179,11 +167,11 @@ final class OngoingSnapshot implements KeyGroupStateWriter {
     boolean advance(BooleanSupplier haveShown) {
         isFresh = false;
         if (!untaken.isEmpty()) {
-            if (stream.isPresent() && stream.get().isBehind()) {
+            if (port.isStoreBehind()) {
                 return false;
             }
             takeSome();
-            handOn();
+            port.takeFull(snapshot, writer);
             return true;
         }
         if (missingStages == 0 && !isDone && haveShown.getAsBoolean()) {

@@ -2,6 +2,7 @@ package dev.gyre.stream.worker;
 
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.api.OperatorFailure;
+import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.exchange.Assignment;
@@ -132,6 +133,21 @@ record OperatorChain(
         return false;
     }
 
+    /** When those that tell time are to hear of it again though nothing is read; {@link Long#MAX_VALUE}: never. */
+    long wakeAt() {
+        long earliest = Long.MAX_VALUE;
+        for (var teller : tellers) {
+            earliest = Math.min(earliest, teller.wakeAt());
+        }
+        return earliest;
+    }
+
+    /** What the partitions of its source emit to. */
+    @SuppressWarnings("unchecked") // it is made to take anything
+    Output<Object> sourceOutput(Plan.StagePlan stage) {
+        return (Output<Object>) stage.loops().getFirst().create(heads.getFirst());
+    }
+
     /** Hands on what was gathered. */
     void flush() {
         for (var outlet : outlets) {
@@ -226,24 +242,21 @@ record OperatorChain(
                     note(operator, vertex, chain);
                     yield operator;
                 }
-                case Vertex.Part.Writes(var sink) -> {
-                    var end = new SinkOperator(vertex.name(), made(vertex, () -> opener.open(vertex.name(), sink)));
-                    chain.sinks.add(end);
-                    chain.names.put(end, vertex.name());
-                    yield end;
-                }
-                case Vertex.Part.WritesNumbers(var sink) -> {
-                    var end = new SinkOperator(vertex.name(), made(vertex, () -> opener.open(vertex.name(), sink)));
-                    chain.sinks.add(end);
-                    chain.names.put(end, vertex.name());
-                    yield new NumberSinkOperator(end);
-                }
+                case Vertex.Part.Writes(var sink) -> open(vertex, sink, chain);
+                case Vertex.Part.WritesNumbers(var sink) -> new NumberSinkOperator(open(vertex, sink, chain));
                 case Vertex.Part.Exchanges exchange -> exchange(consumer, chain);
                 case Vertex.Part.Unites union ->
                     outlet(ExchangeOutlet.local(site.worker(), plan.edge(consumer), transport), chain);
                 case Vertex.Part.Reads reads ->
                     throw new IllegalStateException(vertex + " is a source, and has no input");
             };
+        }
+
+        private SinkOperator open(Vertex vertex, Sink<?> sink, OperatorChain chain) {
+            var end = new SinkOperator(vertex.name(), made(vertex, () -> opener.open(vertex.name(), sink)));
+            chain.sinks.add(end);
+            chain.names.put(end, vertex.name());
+            return end;
         }
 
         /** What is made by a user's code, which may throw: a sink whose folder is not there, say. */

@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -54,75 +56,67 @@ public final class OperatorNotices {
     }
 
     private void log() {
-        logWaiting();
+        latest.forEach(told -> told.notice().slowest().ifPresent(mine -> logWaiting(told.operator(), mine)));
         for (var told : latest) {
-            boolean isNew = !told.notice().text().isEmpty() && logged.add(told.operator() + " " + kind(told));
-            if (isNew) {
-                log.warn(
-                        "{}: {}",
-                        node,
-                        text(
-                                told.operator(),
-                                told.notice().count(),
-                                told.notice().text()));
+            if (!told.notice().text().isEmpty() && logged.add(kind(told))) {
+                log.warn("{}: {}", node, text(told, told.notice().count()));
             }
         }
     }
 
     /** Tells of a partition for which event time waits, if it is read here. */
-    private void logWaiting() {
-        for (var told : latest) {
-            told.notice().slowest().ifPresent(mine -> {
-                var all = new ArrayList<WatermarkOperator.Slowest>();
-                watcher.noticed(me, latest)
-                        .forEach(worker -> worker.stream()
-                                .filter(other -> other.operator().equals(told.operator()))
-                                .forEach(other -> other.notice().slowest().ifPresent(all::add)));
-                var texts = new ArrayList<String>();
-                waiting(told.operator(), all, texts);
-                boolean isMine = all.stream().allMatch(other -> other.time() >= mine.time());
-                if (isMine && !texts.isEmpty() && logged.add(told.operator() + " waits for " + mine.partition())) {
-                    log.warn("{}: {}", node, texts.getFirst());
-                }
-            });
+    private void logWaiting(String source, WatermarkOperator.Slowest mine) {
+        var all = slowest(watcher.noticed(me, latest)).getOrDefault(source, List.of());
+        var text = waiting(source, all);
+        boolean isMine = all.stream().allMatch(other -> other.time() >= mine.time());
+        if (isMine && text.isPresent() && logged.add(source + " waits for " + mine.partition())) {
+            log.warn("{}: {}", node, text.get());
         }
     }
 
     /** Notices of a kind differ in what they tell of the last record alone. */
     private static String kind(Told told) {
-        return told.notice().text().split("[,:]", 2)[0];
+        return told.operator() + " " + told.notice().text().split("[,:]", 2)[0];
     }
 
-    private static String text(String operator, long count, String text) {
-        return count == 0 ? "\"" + operator + "\" " + text : count + " records of \"" + operator + "\" " + text;
+    private static String text(Told told, long count) {
+        return (count == 0 ? "" : count + " records of ") + "\"" + told.operator() + "\" "
+                + told.notice().text();
     }
 
     /** What several workers tell, for people: their counts as one. */
     private static List<String> texts(Collection<List<Told>> workers) {
         var counts = new TreeMap<String, Long>();
         var lasts = new TreeMap<String, Told>();
-        var times = new TreeMap<String, List<WatermarkOperator.Slowest>>();
         for (var worker : workers) {
             for (var told : worker) {
                 if (!told.notice().text().isEmpty()) {
-                    var key = told.operator() + " " + kind(told);
-                    counts.merge(key, told.notice().count(), Long::sum);
-                    lasts.put(key, told);
+                    counts.merge(kind(told), told.notice().count(), Long::sum);
+                    lasts.put(kind(told), told);
                 }
-                told.notice()
-                        .slowest()
-                        .ifPresent(slowest -> times.computeIfAbsent(told.operator(), absent -> new ArrayList<>())
-                                .add(slowest));
             }
         }
         var texts = new ArrayList<String>();
-        lasts.forEach((key, told) -> texts.add(text(
-                told.operator(), counts.getOrDefault(key, 0L), told.notice().text())));
-        times.forEach((source, all) -> waiting(source, all, texts));
+        lasts.forEach((kind, told) -> texts.add(text(told, counts.getOrDefault(kind, 0L))));
+        slowest(workers).forEach((source, all) -> waiting(source, all).ifPresent(texts::add));
         return texts;
     }
 
-    private static void waiting(String source, List<WatermarkOperator.Slowest> all, List<String> texts) {
+    /** By source, the slowest partition of each worker. */
+    private static Map<String, List<WatermarkOperator.Slowest>> slowest(Collection<List<Told>> workers) {
+        var bySource = new TreeMap<String, List<WatermarkOperator.Slowest>>();
+        for (var worker : workers) {
+            for (var told : worker) {
+                told.notice()
+                        .slowest()
+                        .ifPresent(slowest -> bySource.computeIfAbsent(told.operator(), absent -> new ArrayList<>())
+                                .add(slowest));
+            }
+        }
+        return bySource;
+    }
+
+    private static Optional<String> waiting(String source, List<WatermarkOperator.Slowest> all) {
         var slowest = all.stream()
                 .min((one, other) -> Long.compare(one.time(), other.time()))
                 .orElseThrow();
@@ -132,11 +126,13 @@ public final class OperatorNotices {
                 .orElse(slowest.time());
         if (farthest > slowest.time() && slowest.quietNanos() >= LONG.toNanos()) {
             var at = slowest.time() == Long.MIN_VALUE ? "its beginning" : EventTime.instant(slowest.time());
-            texts.add("event time waits at " + at + " for partition \"" + slowest.partition() + "\" of \"" + source
-                    + "\", which has had nothing for "
-                    + Duration.ofNanos(slowest.quietNanos()).toSeconds()
-                    + " s, while others are at " + EventTime.instant(farthest)
-                    + ": idleAfter(…) does not wait for such partitions");
+            return Optional.of(
+                    "event time waits at " + at + " for partition \"" + slowest.partition() + "\" of \"" + source
+                            + "\", which has had nothing for "
+                            + Duration.ofNanos(slowest.quietNanos()).toSeconds()
+                            + " s, while others are at " + EventTime.instant(farthest)
+                            + ": idleAfter(…) does not wait for such partitions");
         }
+        return Optional.empty();
     }
 }

@@ -91,20 +91,12 @@ final class ReportSender {
 
     /** A part of a snapshot is written, or could not be. */
     void stored(long generation, long snapshot, List<String> older, Outcome<Stored> outcome) {
-        var failed = error(outcome).<Report>map(why -> new Report.SnapshotFailed(generation, snapshot, why));
+        var failed =
+                Outcomes.error(outcome).<Report>map(why -> new Report.SnapshotFailed(generation, snapshot, why.text()));
         add("taken " + snapshot, failed.orElseGet(() -> {
             var stored = outcome.orThrow();
             return new Report.SnapshotTaken(
                     generation, snapshot, new SnapshotPart(me, stored.name(), stored.size(), 0, older));
         }));
-    }
-
-    /** Why something was not done, or may not have been. */
-    static Optional<String> error(Outcome<?> outcome) {
-        return switch (outcome) {
-            case Outcome.Ok<?> ok -> Optional.empty();
-            case Outcome.Failed<?>(var error) -> Optional.of(error.text());
-            case Outcome.Unknown<?>(var error) -> Optional.of(error.text());
-        };
     }
 }

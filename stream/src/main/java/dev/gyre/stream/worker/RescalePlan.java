@@ -27,7 +27,7 @@ public record RescalePlan(Rescale rescale, Map<String, Map<String, Integer>> own
     }
 
     Map<String, Integer> ownersOf(SourceStage source) {
-        return owners.getOrDefault(source.plan().root().name(), Map.of());
+        return owners.getOrDefault(source.name(), Map.of());
     }
 
     /** What a decision means to the workers. */

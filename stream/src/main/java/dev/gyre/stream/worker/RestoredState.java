@@ -1,5 +1,6 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.CodecException;
@@ -169,7 +170,7 @@ public final class RestoredState {
 
     /** What was thrown, or what is behind it: a function that casts a state of another version of the program. */
     RuntimeException explained(RuntimeException failure) {
-        return failure instanceof ClassCastException cast
+        return failure instanceof OperatorFailure && failure.getCause() instanceof ClassCastException cast
                 ? expecting.stream()
                         .flatMap(operator -> operator.explain(cast).stream())
                         .<RuntimeException>map(known -> known)

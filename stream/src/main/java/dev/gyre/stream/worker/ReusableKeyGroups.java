@@ -108,20 +108,26 @@ final class ReusableKeyGroups {
         used.clear();
         spared.clear();
         used.put(object, 0L);
-        for (int from = 0; from < sections.size(); ) {
-            int to = from + 1;
-            while (to < sections.size()
-                    && sections.get(to).section().equals(sections.get(from).section())) {
-                to++;
-            }
-            use(sections.subList(from, to));
-            from = to;
-        }
+        chains(sections).forEach(this::use);
         sizes.put(object, bytesOf(object, sections));
         sizes.keySet().retainAll(used.keySet());
         var older = new TreeSet<>(used.keySet());
         older.remove(object);
         return List.copyOf(older);
+    }
+
+    /** Sections, each with those behind it that have what has changed since. */
+    static List<List<SectionRef>> chains(List<SectionRef> sections) {
+        var chains = new ArrayList<List<SectionRef>>();
+        int from = 0;
+        for (int to = 1; to <= sections.size(); to++) {
+            if (to == sections.size()
+                    || !sections.get(to).section().equals(sections.get(from).section())) {
+                chains.add(sections.subList(from, to));
+                from = to;
+            }
+        }
+        return chains;
     }
 
     private static long bytesOf(String object, List<SectionRef> sections) {

@@ -155,13 +155,7 @@ final class SavepointWriter {
         }
 
         <T> void after(Promise<T> step, Consumer<T> next) {
-            step.whenDone(outcome -> {
-                switch (outcome) {
-                    case Outcome.Ok<T>(var value) -> next.accept(value);
-                    case Outcome.Failed<T>(var error) -> fail(error);
-                    case Outcome.Unknown<T>(var error) -> fail(error);
-                }
-            });
+            Outcomes.whenDone(step, next, this::fail);
         }
 
         private void fail(RpcError error) {

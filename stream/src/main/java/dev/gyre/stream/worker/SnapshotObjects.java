@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -71,35 +70,27 @@ final class SnapshotObjects {
     }
 
     /**
-     * Where parts go that are not complete.
+     * Stores the next bytes of a part that is not complete.
      *
-     * @param objects names the one of a snapshot
      * @param onRoom is run when some of what was under way is not any more
      */
-    PartStream stream(LongFunction<String> objects, Runnable onRoom) {
-        return new PartStream() {
-            @Override
-            public void write(long snapshot, List<ByteBuffer> bytes) {
-                var mine = own.computeIfAbsent(snapshot, begun -> new Own(objects.apply(begun)));
-                var writing = mine.writing == null ? store.write(mine.object) : mine.writing;
-                mine.writing = writing;
-                bytes.forEach(slice -> SnapshotObjects.this.write(writing, slice, onRoom));
-            }
-
-            @Override
-            public boolean isBehind() {
-                return underWay >= UNDER_WAY_MAX;
-            }
-        };
+    void write(long snapshot, String object, List<ByteBuffer> slices, Runnable onRoom) {
+        var mine = own.computeIfAbsent(snapshot, begun -> new Own(object));
+        var writing = mine.writing == null ? store.write(mine.object) : mine.writing;
+        mine.writing = writing;
+        for (var slice : slices) {
+            int length = slice.remaining();
+            underWay += length;
+            writing.write(slice).whenDone(written -> {
+                underWay -= length;
+                onRoom.run();
+            });
+        }
     }
 
-    private void write(Writing writing, ByteBuffer slice, Runnable onRoom) {
-        int length = slice.remaining();
-        underWay += length;
-        writing.write(slice).whenDone(written -> {
-            underWay -= length;
-            onRoom.run();
-        });
+    /** See {@link WorkerOutput#isStoreBehind}. */
+    boolean isBehind() {
+        return underWay >= UNDER_WAY_MAX;
     }
 
     /** Stores the last bytes of a part, which are all of a small one. */
@@ -154,10 +145,9 @@ final class SnapshotObjects {
             return;
         }
         Promise.all(part.objects().stream().map(store::find).toList())
-                .whenDone(found -> onKnown.accept(found.orThrow().stream()
-                        .flatMap(one -> ReportSender.error(one).stream())
+                .whenDone(found -> onKnown.accept(Outcomes.errors(found.orThrow()).stream()
                         .findFirst()
-                        .<Report>map(why -> new Report.SnapshotFailed(generation, snapshot, why))
+                        .<Report>map(why -> new Report.SnapshotFailed(generation, snapshot, why.text()))
                         .orElse(report)));
     }
 

@@ -3,21 +3,18 @@ package dev.gyre.stream.worker;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.operator.KeyedStateOperator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a worker does for snapshots: takes down its part, and shows what was prepared once it is committed. */
 final class SnapshotParticipant {
     private final long generation;
     private final Worker.Snapshots how;
-    private final List<SourceStage> sources;
-    private final List<ExchangeStage> stages;
+    private final Stages stages;
     private final InheritedCommits legacy;
     private final WorkerOutput port;
     /** What sources had read, by snapshot: until it is committed or given up. */
@@ -32,21 +29,13 @@ final class SnapshotParticipant {
     private long yieldsUntilNanos = Long.MIN_VALUE;
 
     SnapshotParticipant(
-            long generation,
-            Worker.Snapshots how,
-            List<SourceStage> sources,
-            List<ExchangeStage> stages,
-            InheritedCommits legacy,
-            WorkerOutput port) {
+            long generation, Worker.Snapshots how, Stages stages, InheritedCommits legacy, WorkerOutput port) {
         this.generation = generation;
         this.how = how;
-        this.sources = sources;
         this.stages = stages;
         this.legacy = legacy;
         this.port = port;
-        this.firstStates = new SnapshotableCheck(how.types(), how.areRegular());
-        sources.forEach(source -> firstStates.add(source.chain()));
-        stages.forEach(stage -> firstStates.add(stage.chain()));
+        this.firstStates = new SnapshotableCheck(stages.grouped(), how.types(), how.areRegular());
     }
 
     /** The generation begins with groups that need not be written again until they change. */
@@ -56,13 +45,13 @@ final class SnapshotParticipant {
 
     void begin(long snapshot, boolean stops) {
         var read = new TreeMap<String, Map<String, Object>>();
-        for (var source : sources) {
-            var name = source.plan().root().name();
+        for (var source : stages.sources) {
+            var name = source.name();
             var own = source.partitions().positions();
             read.put(name, own);
             taking(snapshot).ifPresent(begun -> {
                 begun.positions(name, own);
-                begun.take(source.chain(), legacy);
+                begun.take(source.chain, legacy);
             });
             source.hold(stops);
             source.pass(new Item.Barrier(generation, snapshot));
@@ -75,21 +64,21 @@ final class SnapshotParticipant {
         var now = taking;
         if (now == null || now.snapshot() < snapshot) {
             stopTaking();
-            now = new OngoingSnapshot(snapshot, how, stages.size() + sources.size(), references, port);
+            now = new OngoingSnapshot(snapshot, how, stages.all.size(), references, port);
             taking = now;
         }
         return now.snapshot() == snapshot ? Optional.of(now) : Optional.empty();
     }
 
     private void stopTaking() {
-        stages.forEach(stage -> stage.chain().grouped().forEach(KeyedStateOperator::stopTaking));
+        stages.others.forEach(stage -> stage.chain.grouped().forEach(KeyedStateOperator::stopTaking));
     }
 
     /** A barrier has passed a stage: what the stage knows now belongs to the snapshot. */
     void barrier(ExchangeStage stage, long snapshot) {
         taking(snapshot).ifPresent(begun -> {
-            begun.frontier(stage.plan(), stage.intake().frontierBeforeEnd());
-            begun.take(stage.chain(), legacy);
+            begun.frontier(stage.plan, stage.intake().frontierBeforeEnd());
+            begun.take(stage.chain, legacy);
         });
     }
 
@@ -127,7 +116,7 @@ final class SnapshotParticipant {
 
     private boolean advance(OngoingSnapshot ongoing) {
         try {
-            return ongoing.advance(this::haveShown);
+            return ongoing.advance(stages::haveShown);
         } catch (IllegalArgumentException e) {
             throw new PermanentFailure(
                     whose(String.valueOf(e.getMessage())), "has what no snapshot can keep: " + e.getMessage(), e);
@@ -136,11 +125,7 @@ final class SnapshotParticipant {
 
     /** The operator with state that has a type which a message names, as far as that can be told. */
     private String whose(String message) {
-        var all = Stream.concat(
-                        sources.stream().map(SourceStage::chain),
-                        stages.stream().map(ExchangeStage::chain))
-                .flatMap(chain -> chain.grouped().stream())
-                .toList();
+        var all = stages.grouped();
         return all.stream()
                 .filter(operator -> operator.types(how.types()).areIn(message))
                 .findFirst()
@@ -151,7 +136,7 @@ final class SnapshotParticipant {
     void aborted(long snapshot) {
         references.distrust();
         positions.remove(snapshot);
-        sources.forEach(source -> source.hold(false));
+        stages.sources.forEach(source -> source.hold(false));
         if (taking != null && taking.snapshot() == snapshot) {
             stopTaking();
             taking.giveUp();
@@ -162,10 +147,10 @@ final class SnapshotParticipant {
         references.committed(snapshot);
         var read = positions.getOrDefault(snapshot, Map.of());
         positions.headMap(snapshot, true).clear();
-        for (var source : sources) {
-            source.partitions().committed(read.getOrDefault(source.plan().root().name(), Map.of()));
+        for (var source : stages.sources) {
+            source.partitions().committed(read.getOrDefault(source.name(), Map.of()));
         }
-        sinks().forEach(sink -> {
+        stages.sinks().forEach(sink -> {
             sink.writer().committed(snapshot);
             legacy.committed(snapshot, sink.name()).forEach(sink.writer()::commit);
         });
@@ -174,41 +159,25 @@ final class SnapshotParticipant {
     }
 
     private void tellShown() {
-        if (unshown > 0 && haveShown()) {
+        if (unshown > 0 && stages.haveShown()) {
             port.shown(unshown);
             unshown = 0;
         }
     }
 
-    /** Whether every sink shows what it is to show by now. Without a stream, as an idle worker asks at each turn. */
-    boolean haveShown() {
-        for (var source : sources) {
-            if (!source.chain().hasShown()) {
-                return false;
-            }
-        }
-        for (var stage : stages) {
-            if (!stage.chain().hasShown()) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     /** Whether something goes on as soon as sinks show what they are to show. */
     boolean awaitsSinks() {
-        return unshown > 0 || !haveShown() || (taking != null && taking.isWritten());
+        return unshown > 0 || !stages.haveShown() || (taking != null && taking.isWritten());
     }
 
     /** What a worker that leaves has to leave to others, by the names of sinks and sources: what was written since the last snapshot, to be shown, and where partitions ended. */
     Map<String, Object> leave(long nextSnapshot) {
         var kept = new TreeMap<String, Object>();
-        sinks().forEach(sink -> sink.writer().prepare(nextSnapshot).ifPresent(own -> kept.put(sink.name(), own)));
-        for (var source : sources) {
+        stages.sinks()
+                .forEach(sink -> sink.writer().prepare(nextSnapshot).ifPresent(own -> kept.put(sink.name(), own)));
+        for (var source : stages.sources) {
             if (!source.partitions().ended().isEmpty()) {
-                kept.put(
-                        source.plan().root().name(),
-                        new TreeMap<>(source.partitions().ended()));
+                kept.put(source.name(), new TreeMap<>(source.partitions().ended()));
             }
         }
         return kept;
@@ -217,34 +186,11 @@ final class SnapshotParticipant {
     /** Takes what a worker that has left has {@linkplain #leave left}. */
     void inherit(long version, int from, Map<String, Object> kept) {
         var prepared = new TreeMap<>(kept);
-        for (var source : sources) {
-            if (prepared.remove(source.plan().root().name()) instanceof Map<?, ?> ended) {
+        for (var source : stages.sources) {
+            if (prepared.remove(source.name()) instanceof Map<?, ?> ended) {
                 source.partitions().keepAll(ended);
             }
         }
         legacy.left(version, from, prepared);
-    }
-
-    /** Whether there is a sink that takes nothing at the moment. */
-    boolean isSinkFull() {
-        for (var source : sources) {
-            if (source.chain().isSinkFull()) {
-                return true;
-            }
-        }
-        for (var stage : stages) {
-            if (stage.chain().isSinkFull()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Where records leave the job. */
-    Stream<SinkOperator> sinks() {
-        return Stream.concat(
-                        sources.stream().map(SourceStage::chain),
-                        stages.stream().map(ExchangeStage::chain))
-                .flatMap(chain -> chain.sinks().stream());
     }
 }

@@ -21,19 +21,16 @@ final class SnapshotableCheck implements KeyGroupStateWriter {
 
     private final Types types;
     private final boolean areRegular;
-    private final List<KeyedStateOperator<?>> untried = new ArrayList<>();
+    private final List<KeyedStateOperator<?>> untried;
     private final BytesOut bytes = new BytesOut();
     private long turns;
     private boolean hasWritten;
 
     /** @param areRegular whether there will be snapshots for sure: what cannot be kept ends the job then, and is only told of else */
-    SnapshotableCheck(Types types, boolean areRegular) {
+    SnapshotableCheck(List<KeyedStateOperator<?>> operators, Types types, boolean areRegular) {
+        this.untried = new ArrayList<>(operators);
         this.types = types;
         this.areRegular = areRegular;
-    }
-
-    void add(OperatorChain chain) {
-        untried.addAll(chain.grouped());
     }
 
     /** The worker has had a turn, and takes nothing down for a snapshot. */

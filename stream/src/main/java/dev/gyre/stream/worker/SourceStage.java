@@ -6,7 +6,6 @@ import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.CollisionWarning;
 import dev.gyre.stream.operator.ExchangeOutlet;
-import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import java.util.Map;
 import java.util.Optional;
@@ -20,16 +19,8 @@ import java.util.function.Predicate;
  * A stage at one worker that reads partitions. What concerns the stream as a whole enters the graph here, between two batches, when the worker learns that it is
  * decided.
  */
-final class SourceStage {
-    private final Plan.StagePlan plan;
-    private final int me;
-    private final OperatorChain chain;
-    /** Names the operators with state, for the log. */
-    private final String keyed;
-
-    private final Operator head;
+final class SourceStage extends Stage {
     private final PartitionReaders partitions;
-    private final AdaptiveBatchSize pace = new AdaptiveBatchSize();
     /** How many records are read at once, by what comes of them. */
     private int most = ExchangeOutlet.FIRST_WINDOW;
 
@@ -37,9 +28,7 @@ final class SourceStage {
     private final TreeMap<String, Frame.Partition> coming = new TreeMap<>();
 
     private final TreeSet<String> awaited = new TreeSet<>();
-    private long version;
     private boolean isHeld;
-    private boolean isEnded;
     /** Whether it has promised that nothing more comes from here, unless a rescale brings a partition. */
     private boolean toldEnd;
 
@@ -48,34 +37,15 @@ final class SourceStage {
     private boolean mayComeLater;
 
     private boolean toldNone;
-    private boolean isGone;
     private boolean hadNoRoom;
-    /** Something was read, or time has gone on, since what comes of it was handed on last. */
-    private boolean hasGathered;
 
     SourceStage(Plan.StagePlan plan, int me, OperatorChain chain, PartitionReaders partitions) {
-        this.plan = plan;
-        this.me = me;
-        this.chain = chain;
-        this.keyed = chain.keyed();
-        this.head = chain.heads().getFirst();
+        super(plan, me, chain);
         this.partitions = partitions;
-    }
-
-    Plan.StagePlan plan() {
-        return plan;
-    }
-
-    OperatorChain chain() {
-        return chain;
     }
 
     PartitionReaders partitions() {
         return partitions;
-    }
-
-    boolean isEnded() {
-        return isEnded;
     }
 
     void open(String name, Optional<Object> position) {
@@ -83,7 +53,7 @@ final class SourceStage {
         try {
             partitions.open(name, position);
         } catch (Exception | Error e) {
-            throw chain.sourceFailure(plan.root().name(), e);
+            throw chain.sourceFailure(name(), e);
         }
     }
 
@@ -92,7 +62,7 @@ final class SourceStage {
         try {
             return read(nowNanos, clock);
         } catch (Exception | Error e) {
-            throw chain.sourceFailure(plan.root().name(), e);
+            throw chain.sourceFailure(name(), e);
         }
     }
 
@@ -124,14 +94,6 @@ final class SourceStage {
         return hasRead && !isQuiet;
     }
 
-    /** @param flushes whether what was gathered is to go on now */
-    void endTurn(boolean flushes) {
-        if (flushes && hasGathered) {
-            hasGathered = false;
-            chain.flush();
-        }
-    }
-
     /** See {@link Worker#partitionsAssigned}. */
     void assigned(boolean are, boolean areSoFar) {
         isAssigned = are;
@@ -159,24 +121,12 @@ final class SourceStage {
 
     /** When this stage is to be stepped again though nothing comes from outside. {@link Long#MAX_VALUE}: never; it may be that it has no room. */
     long wakeAt() {
-        if (!chain.isReady() || isHeld) {
-            return Long.MAX_VALUE;
-        }
-        long earliest = partitions.wakeAt();
-        for (var teller : chain.tellers()) {
-            earliest = Math.min(earliest, teller.wakeAt());
-        }
-        return earliest;
+        return !chain.isReady() || isHeld ? Long.MAX_VALUE : Math.min(partitions.wakeAt(), chain.wakeAt());
     }
 
     /** Whether nothing is read for now: behind the barrier of a snapshot with which the job is to stop. */
     void hold(boolean held) {
         isHeld = held;
-    }
-
-    /** Sends a control item behind all that was read. */
-    void pass(Item.Control item) {
-        chain.outlets().forEach(outlet -> outlet.control(item));
     }
 
     /** Makes this a stage of a worker that joins. */
@@ -239,7 +189,7 @@ final class SourceStage {
         coming.put(partition.name(), partition);
     }
 
-    /** Whether all that a rescale means for this stage is done. */
+    @Override
     boolean hasRescaled(long toVersion) {
         return version >= toVersion && awaited.isEmpty();
     }
@@ -270,9 +220,6 @@ final class SourceStage {
 
     @Override
     public String toString() {
-        return plan.root()
-                + (chain.isReady() ? "" : " without room")
-                + (isEnded ? " ended" : "")
-                + (coming.isEmpty() ? "" : " awaits " + coming.keySet());
+        return super.toString() + (coming.isEmpty() ? "" : " awaits " + coming.keySet());
     }
 }

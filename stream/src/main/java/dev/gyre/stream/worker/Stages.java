@@ -1,27 +1,31 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.core.InvariantViolation;
+import dev.gyre.stream.operator.KeyedStateOperator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** All stages of a worker, in the order of the graph: those that read partitions, and those that take in what others send. */
 final class Stages {
     final List<SourceStage> sources = new ArrayList<>();
     final List<ExchangeStage> others = new ArrayList<>();
+    /** The sources, then the others. What is asked in each turn loops over them: a stream would cost more than all else of an idle one. */
+    final List<Stage> all = new ArrayList<>();
 
     ExchangeStage other(int index) {
-        return one(others, stage -> stage.plan().index() == index, "stage " + index);
+        return one(others, stage -> stage.plan.index() == index, "stage " + index);
     }
 
     SourceStage source(int index) {
-        return one(sources, source -> source.plan().index() == index, "source " + index);
+        return one(sources, source -> source.plan.index() == index, "source " + index);
     }
 
     SourceStage source(String name) {
-        return one(sources, source -> source.plan().root().name().equals(name), "source \"" + name + "\"");
+        return one(sources, source -> source.name().equals(name), "source \"" + name + "\"");
     }
 
     private static <T> T one(List<T> all, Predicate<T> isMeant, String what) {
@@ -60,20 +64,26 @@ final class Stages {
     }
 
     boolean haveRescaled(long version) {
-        return others.stream().allMatch(stage -> stage.hasRescaled(version))
-                && sources.stream().allMatch(source -> source.hasRescaled(version));
+        return all.stream().allMatch(stage -> stage.hasRescaled(version));
     }
 
     /** Whether all that sinks were given has arrived where they write. */
     boolean haveArrived() {
-        boolean have = true; // without a stream, as below
-        for (int i = 0; i < sources.size(); i++) {
-            have &= sources.get(i).chain().hasArrived();
-        }
-        for (int i = 0; i < others.size(); i++) {
-            have &= others.get(i).chain().hasArrived();
+        boolean have = true;
+        for (int i = 0; i < all.size(); i++) {
+            have &= all.get(i).chain.hasArrived();
         }
         return have;
+    }
+
+    /** Whether every sink shows what it is to show by now. */
+    boolean haveShown() {
+        return holdsForAll(stage -> stage.chain.hasShown());
+    }
+
+    /** Whether there is a sink that takes nothing at the moment. */
+    boolean isSinkFull() {
+        return !holdsForAll(stage -> !stage.chain.isSinkFull());
     }
 
     /** How long stages have worked at handing over state since this was asked last. */
@@ -83,31 +93,39 @@ final class Stages {
 
     /** Whether every stage has ended. */
     boolean haveEnded() {
-        boolean areEnded = true; // asked in each step: a stream would cost more than all else of an idle one
-        for (int i = 0; areEnded && i < sources.size(); i++) {
-            areEnded = sources.get(i).isEnded();
+        return holdsForAll(stage -> stage.isEnded);
+    }
+
+    private boolean holdsForAll(Predicate<Stage> condition) {
+        for (int i = 0; i < all.size(); i++) {
+            if (!condition.test(all.get(i))) {
+                return false;
+            }
         }
-        for (int i = 0; areEnded && i < others.size(); i++) {
-            areEnded = others.get(i).isEnded();
-        }
-        return areEnded;
+        return true;
+    }
+
+    /** Where records leave the job. */
+    Stream<SinkOperator> sinks() {
+        return all.stream().flatMap(stage -> stage.chain.sinks().stream());
+    }
+
+    /** The operators with state. */
+    List<KeyedStateOperator<?>> grouped() {
+        return all.stream().flatMap(stage -> stage.chain.grouped().stream()).toList();
     }
 
     /** What operators have to tell: those that tell time under the names of their sources. */
     List<OperatorNotices.Told> notices() {
         var told = new ArrayList<OperatorNotices.Told>();
-        sources.forEach(source -> source.chain().notices(source.plan().root().name(), told));
-        others.forEach(stage -> stage.chain().notices(stage.plan().root().name(), told));
+        all.forEach(stage -> stage.chain.notices(stage.name(), told));
         return told;
     }
 
     /** Lets go of sources and sinks. */
     void close() {
         sources.forEach(source -> source.partitions().close());
-        sources.forEach(
-                source -> source.chain().sinks().forEach(sink -> sink.writer().close()));
-        others.forEach(
-                stage -> stage.chain().sinks().forEach(sink -> sink.writer().close()));
+        sinks().forEach(sink -> sink.writer().close());
     }
 
     @Override

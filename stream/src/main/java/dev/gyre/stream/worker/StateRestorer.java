@@ -29,17 +29,7 @@ final class StateRestorer {
     /** Operators of which a group is looked at that is not this worker's: see {@link RestoredState#example}. */
     private final Set<String> examples = new TreeSet<>();
 
-    private Optional<PermanentFailure> impossible = Optional.empty();
-
-    /** As below, of a job that runs here. */
-    StateRestorer(
-            JobSettings settings,
-            SnapshotStore store,
-            int me,
-            Decision.GenerationStarted started,
-            boolean isOfAnotherLife) {
-        this(settings.plan(), settings.types(), store, me, started, isOfAnotherLife);
-    }
+    private Optional<RuntimeException> impossible = Optional.empty();
 
     /** @param isOfAnotherLife whether the snapshot was written before this process ran the job */
     StateRestorer(
@@ -62,33 +52,35 @@ final class StateRestorer {
 
     /** Begins to read. Exactly one of the two is told how it ends. */
     void run(Consumer<RestoredState> onDone, Consumer<RuntimeException> onFailed) {
-        var parts = started.snapshot().orElseThrow().parts();
+        var snapshot = started.snapshot().orElseThrow();
+        var parts = snapshot.parts();
         var reads = new ArrayList<Promise<Boolean>>();
         var workers = started.assignment().workers();
         for (int i = 0; i < parts.size(); i++) {
             boolean isMine = workers.get(i % workers.size()) == me;
             var stored =
                     new SnapshotStore.Stored(parts.get(i).object(), parts.get(i).bytes());
-            reads.add(SnapshotPart.open(store, stored).then(opened -> switch (opened) {
-                case Outcome.Ok<SnapshotPart>(var part) -> read(part, isMine);
-                case Outcome.Failed<SnapshotPart>(var error) -> Promise.of(new Outcome.Failed<>(error));
-                case Outcome.Unknown<SnapshotPart>(var error) -> Promise.of(new Outcome.Unknown<>(error));
-            }));
+            reads.add(SnapshotPart.open(store, stored)
+                    .then(opened -> opened instanceof Outcome.Ok<SnapshotPart>(var part)
+                            ? read(part, isMine)
+                            : Promise.of(opened.map(never -> true))));
         }
-        finish(
-                reads,
-                done -> onDone.accept(restored),
-                reason -> onFailed.accept(impossible
-                        .<RuntimeException>map(failure -> failure)
-                        .orElseGet(() -> new UnreadableSnapshot(
-                                started.snapshot().orElseThrow().snapshot(), reason))));
+        Promise.all(reads).whenDone(all -> {
+            var errors = Outcomes.errors(all.orThrow());
+            if (errors.isEmpty()) {
+                onDone.accept(restored);
+            } else {
+                onFailed.accept(
+                        impossible.orElseGet(() -> new UnreadableSnapshot(snapshot.snapshot(), errors.getFirst())));
+            }
+        });
     }
 
     private Promise<Boolean> read(SnapshotPart part, boolean isMine) {
         restored.found(part.sections());
         var known = names();
         var reads = new ThrottledReads();
-        for (var chain : chains(part.sections())) {
+        for (var chain : ReusableKeyGroups.chains(part.sections())) {
             var ref = chain.getFirst();
             var name = ref.section().operator();
             if (plan.dropped().contains(name)) {
@@ -127,18 +119,6 @@ final class StateRestorer {
         return names;
     }
 
-    /** Sections with those behind them that have what has changed since. */
-    private static List<List<SectionRef>> chains(List<SectionRef> sections) {
-        var chains = new ArrayList<List<SectionRef>>();
-        for (var ref : sections) {
-            if (chains.isEmpty() || !chains.getLast().getFirst().section().equals(ref.section())) {
-                chains.add(new ArrayList<>());
-            }
-            chains.getLast().add(ref);
-        }
-        return chains;
-    }
-
     /** Reads one section after the other: they are added in order, and changes are small. */
     private Promise<Boolean> read(SnapshotPart part, List<SectionRef> chain, boolean isMine) {
         var ref = chain.getFirst();
@@ -150,25 +130,6 @@ final class StateRestorer {
             return chain.size() == 1
                     ? Promise.of(new Outcome.Ok<>(true))
                     : read(part, chain.subList(1, chain.size()), isMine);
-        });
-    }
-
-    private static void finish(List<Promise<Boolean>> reads, Consumer<Boolean> onDone, Consumer<RpcError> onFailed) {
-        Promise.all(reads).whenDone(outcome -> {
-            for (var one : outcome.orThrow()) {
-                switch (one) {
-                    case Outcome.Ok<Boolean> ok -> {}
-                    case Outcome.Failed<Boolean>(var error) -> {
-                        onFailed.accept(error);
-                        return;
-                    }
-                    case Outcome.Unknown<Boolean>(var error) -> {
-                        onFailed.accept(error);
-                        return;
-                    }
-                }
-            }
-            onDone.accept(true);
         });
     }
 }

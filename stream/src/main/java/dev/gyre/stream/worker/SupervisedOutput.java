@@ -1,9 +1,9 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.stream.control.Report;
+import dev.gyre.stream.snapshot.SnapshotPartWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongFunction;
 
 /**
@@ -49,8 +49,15 @@ record SupervisedOutput(
     }
 
     @Override
-    public Optional<PartStream> partStream() {
-        return Optional.of(parts.stream(objects, onRoom));
+    public void takeFull(long snapshot, SnapshotPartWriter part) {
+        if (part.hasFull()) {
+            parts.write(snapshot, objects.apply(snapshot), part.takeFull(), onRoom);
+        }
+    }
+
+    @Override
+    public boolean isStoreBehind() {
+        return parts.isBehind();
     }
 
     @Override

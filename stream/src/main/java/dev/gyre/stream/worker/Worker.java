@@ -1,9 +1,9 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.core.InvariantViolation;
-import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A worker: every stage of the graph, for its share of the keys, in one generation of the job. A pure step: frames and decisions go in, frames and reports come
@@ -44,7 +45,10 @@ public final class Worker {
     private long reportedVersion;
     private long version;
     private final InheritedCommits legacy = new InheritedCommits();
-    private final OngoingRescale rescaling;
+    private final boolean hasKeyedState;
+    /** The latest rescale, also when it is done. */
+    private @Nullable OngoingRescale rescaling;
+
     private boolean isReady;
     private boolean leaves;
     private long endedVersion;
@@ -96,14 +100,27 @@ public final class Worker {
         this.generation = setup.generation;
         this.port = port;
         this.edges = new EdgeRouter(me, generation, port);
-        this.rescaling = new OngoingRescale(me, generation, plan, stages, port);
-        var assignment = setup.joining.map(rescaling::join).orElse(setup.assignment);
+        this.hasKeyedState = plan.stages().stream().anyMatch(stage -> stage.kind() != IntakeKind.LOCAL);
+        var joining = setup.joining.map(this::begin);
+        var assignment = joining.map(OngoingRescale::assignment).orElse(setup.assignment);
         new StageBuilder(setup, edges, port, new StageEvents()).build(plan, assignment, stages);
-        snapshots = new SnapshotParticipant(generation, setup.snapshots, stages.sources, stages.others, legacy, port);
+        snapshots = new SnapshotParticipant(generation, setup.snapshots, stages, legacy, port);
         restoredBytesATurn = (long) ROUNDS_A_TURN * setup.snapshots.portionBytes;
         restored.openSome(restoredBytesATurn);
         isReady = setup.joining.isPresent();
-        rescaling.joined();
+        joining.ifPresent(OngoingRescale::joined);
+    }
+
+    private OngoingRescale begin(RescalePlan begun) {
+        rescaling = new OngoingRescale(me, generation, begun, hasKeyedState, stages, port);
+        return rescaling;
+    }
+
+    private OngoingRescale underWay() {
+        if (rescaling == null) {
+            throw new InvariantViolation("worker " + me + " is told of a rescale, and none is under way");
+        }
+        return rescaling;
     }
 
     /** Takes a frame of another worker, of this generation. */
@@ -113,8 +130,8 @@ public final class Worker {
             case Frame.Credit(var g, var edge, var records) -> edges.granted(edge, from, records);
             case Frame.HandOver handOver -> stages.other(handOver.stage()).adopt(handOver);
             case Frame.HandOverDone done -> stages.other(done.stage()).handedOver(from, done);
-            case Frame.Migrate next -> rescaling.migrate(next);
-            case Frame.Migrated migrated -> rescaling.migrated(from, migrated.workNanos());
+            case Frame.Migrate next -> underWay().migrate(next);
+            case Frame.Migrated migrated -> underWay().migrated(from, migrated.workNanos());
             case Frame.Partition partition -> stages.source(partition.stage()).coming(partition);
             case Frame.Left(var g, var of, var kept) -> snapshots.inherit(of, from, kept);
             case Frame.Carried part -> throw new InvariantViolation("worker " + from + " sent no frame: " + part);
@@ -145,7 +162,7 @@ public final class Worker {
         boolean goesOn = true;
         boolean isLate = false;
         edges.beginTurn();
-        isSinkFull = snapshots.isSinkFull(); // as stages see it: asked behind them, it may be ready again
+        isSinkFull = stages.isSinkFull(); // as stages see it: asked behind them, it may be ready again
         // Where functions are slow a turn has one round: then one of so many turns reads.
         boolean reads = turns % ROUNDS_A_READ == 0;
         for (int round = 1; goesOn && !isLate && round <= ROUNDS_A_TURN && !snapshots.isFresh(); round++) {
@@ -161,7 +178,9 @@ public final class Worker {
         boolean flushes = !goesOn || isLate || turns % TURNS_A_FLUSH == 0;
         NonInlinedCall.run(() -> stages.endTurn(flushes));
         any |= snapshots.advance(goesOn, isLate ? TURN_NANOS : 0, clock);
-        rescaling.advance();
+        if (rescaling != null) {
+            rescaling.advance();
+        }
         hasArrived = stages.haveArrived();
         isSinkFull |= !hasArrived; // both are asked again soon
         report();
@@ -210,8 +229,8 @@ public final class Worker {
         if (reportedVersion < version && hasRescaled()) {
             reportedVersion = version;
             if (leaves) {
-                var kept = snapshots.leave(rescaling.nextSnapshot());
-                port.send(rescaling.heir(), new Frame.Left(generation, version, kept));
+                var plan = underWay().plan();
+                port.send(plan.heir(), new Frame.Left(generation, version, snapshots.leave(plan.nextSnapshot())));
             }
             port.rescaled(version);
         }
@@ -222,9 +241,10 @@ public final class Worker {
     }
 
     private boolean hasRescaled() {
-        boolean hasLegacy = rescaling.heir() != me || legacy.hasAll(version, rescaling.leavers());
-        boolean mayLeave = !leaves || (hasArrived && snapshots.haveShown()); // nobody else would ever show it
-        return hasLegacy && rescaling.isDone() && mayLeave;
+        var plan = underWay().plan();
+        boolean hasLegacy = plan.heir() != me || legacy.hasAll(version, plan.leavers());
+        boolean mayLeave = !leaves || (hasArrived && stages.haveShown()); // nobody else would ever show it
+        return hasLegacy && underWay().isDone() && mayLeave;
     }
 
     /**
@@ -243,15 +263,6 @@ public final class Worker {
     /** What its operators have to tell to whoever asks how the job stands. */
     List<OperatorNotices.Told> notices() {
         return stages.notices();
-    }
-
-    /** What was thrown here; or what is behind it, if a function casts a state of another version of the program. */
-    public RuntimeException explained(RuntimeException failure) {
-        if (failure instanceof OperatorFailure known && known.getCause() instanceof ClassCastException cast) {
-            var explained = restored.explained(cast);
-            return explained instanceof ClassCastException ? failure : explained;
-        }
-        return failure;
     }
 
     /** Whether every stage has ended. */
@@ -287,7 +298,7 @@ public final class Worker {
     public void rescale(RescalePlan begun) {
         version = begun.rescale().version();
         leaves = !begun.rescale().to().workers().contains(me);
-        rescaling.begin(begun);
+        begin(begun).move();
     }
 
     /**
@@ -297,8 +308,7 @@ public final class Worker {
      */
     public void rescaleCommitted(BiPredicate<String, String> isFinished) {
         for (var source : stages.sources) {
-            var name = source.plan().root().name();
-            source.committed(partition -> isFinished.test(name, partition));
+            source.committed(partition -> isFinished.test(source.name(), partition));
         }
     }
 

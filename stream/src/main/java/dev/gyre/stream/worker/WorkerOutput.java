@@ -1,9 +1,9 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.stream.operator.ExchangeOutlet;
+import dev.gyre.stream.snapshot.SnapshotPartWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Optional;
 
 /** What a worker needs of the outside. */
 public interface WorkerOutput {
@@ -24,16 +24,19 @@ public interface WorkerOutput {
     /** Everything that a rescale means for this worker is done. */
     void rescaled(long version);
 
-    /** Where parts of snapshots go while they are written. Absent: each comes as a whole with {@link #taken}. */
-    default Optional<PartStream> partStream() {
-        return Optional.empty();
+    /** Takes the full slices of a part while it is written, so that it need not be in memory as a whole. By default they stay, and come with {@link #taken}. */
+    default void takeFull(long snapshot, SnapshotPartWriter part) {}
+
+    /** Whether so much waits to be stored that the worker should write no more now. It is stepped again when there is room. */
+    default boolean isStoreBehind() {
+        return false;
     }
 
     /**
      * What this worker knows at a snapshot is written, and to be made durable.
      *
      * @param older the objects that it refers to
-     * @param part its bytes, in order, without those that were {@linkplain #partStream taken before}
+     * @param part its bytes, in order, without those that were {@linkplain #takeFull taken before}
      */
     void taken(long snapshot, List<String> older, List<ByteBuffer> part);
 

@@ -6,6 +6,7 @@ import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.control.Report;
+import dev.gyre.stream.exchange.Assignment;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -140,7 +141,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     @Override
     public void failed(long in, RuntimeException failure) {
         if (in == generation && !reports.hasFailed()) {
-            failures.thrown(worker == null ? failure : worker.explained(failure));
+            failures.thrown(worker == null ? failure : worker.restored().explained(failure));
             leaveIfFailed();
         }
     }
@@ -310,11 +311,12 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             };
             boolean isOfAnotherLife = started.snapshot().get().generation() < firstGeneration;
             var store = parts.storeToRestoreFrom(state, node);
-            new StateRestorer(settings, store, me, started, isOfAnotherLife).run(begin, failure -> {
-                if (attempt == wanted) {
-                    failures.thrown(failure);
-                }
-            });
+            new StateRestorer(settings.plan(), settings.types(), store, me, started, isOfAnotherLife)
+                    .run(begin, failure -> {
+                        if (attempt == wanted) {
+                            failures.thrown(failure);
+                        }
+                    });
         }
     }
 
@@ -333,9 +335,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
 
     private void begin(Decision.GenerationStarted started, RestoredState restored, List<PartitionId> ended) {
         guarded(() -> {
-            var setup = new Worker.Setup(me, generation, started.assignment(), Optional.empty(), restored, snapshots());
-            var here = new Worker(settings.plan(), setup, port());
-            worker = here;
+            var here = create(started.assignment(), Optional.empty(), restored);
             // Not what was decided when the generation began: restoring takes time, and more may be known by now.
             listing.begin(here, ended);
             state.finishedSources().forEach(here::sourceFinished);
@@ -360,10 +360,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             enter(in);
             firstGeneration = Math.min(firstGeneration, in);
             guarded(() -> {
-                var setup = new Worker.Setup(
-                        me, in, rescale.to(), Optional.of(joining), new RestoredState(settings.types()), snapshots());
-                var here = new Worker(settings.plan(), setup, port());
-                worker = here;
+                var here = create(rescale.to(), Optional.of(joining), new RestoredState(settings.types()));
                 listing.open(here, List.of());
                 state.finishedSources().forEach(here::sourceFinished);
                 early.dropCredit();
@@ -372,13 +369,13 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
     }
 
-    private WorkerOutput port() {
-        return new SupervisedOutput(generation, carrier, reports, parts, this::object, this::goOn);
-    }
-
-    private Worker.Snapshots snapshots() {
+    private Worker create(Assignment assignment, Optional<RescalePlan> joining, RestoredState restored) {
         boolean areRegular = settings.control().snapshotInterval().isPresent();
-        return new Worker.Snapshots(settings.types(), this::object, settings.portionBytes(), areRegular);
+        var snapshots = new Worker.Snapshots(settings.types(), this::object, settings.portionBytes(), areRegular);
+        var setup = new Worker.Setup(me, generation, assignment, joining, restored, snapshots);
+        var port = new SupervisedOutput(generation, carrier, reports, parts, this::object, this::goOn);
+        worker = new Worker(settings.plan(), setup, port);
+        return worker;
     }
 
     private String object(long snapshot) {

@@ -22,7 +22,7 @@ class MigrationPortionsTest {
             var random = new Random(seed);
             var from = Assignment.of(1, GROUPS, workers(random)).rescaled(2, workers(random));
             var rescale = new Rescale(from, from.rescaled(3, workers(random)));
-            var migration = new MigrationProgress(rescale, true);
+            var migration = new MigrationPortions(rescale, true);
             var moved = new int[GROUPS];
             var owners = owners(from);
             long version = 0;
@@ -56,14 +56,14 @@ class MigrationPortionsTest {
     @Test
     void onlyPartitionsMoveAtOnce() {
         var from = Assignment.of(1, GROUPS, List.of(0));
-        assertThat(new MigrationProgress(new Rescale(from, from.rescaled(2, List.of(0, 1))), false).isLast())
+        assertThat(new MigrationPortions(new Rescale(from, from.rescaled(2, List.of(0, 1))), false).isLast())
                 .isTrue();
     }
 
     @Test
     void aPortionOfAnotherRescaleIsRefused() {
         var from = Assignment.of(1, GROUPS, List.of(0));
-        var migration = new MigrationProgress(new Rescale(from, from.rescaled(2, List.of(0, 1))), true);
+        var migration = new MigrationPortions(new Rescale(from, from.rescaled(2, List.of(0, 1))), true);
         int next = migration.after(2);
         assertThatThrownBy(() -> migration.goOn(3, next)).isInstanceOf(InvariantViolation.class);
         assertThatThrownBy(() -> migration.goOn(2, 1)).isInstanceOf(InvariantViolation.class);

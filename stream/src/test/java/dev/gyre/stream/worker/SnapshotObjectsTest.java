@@ -116,15 +116,14 @@ class SnapshotObjectsTest {
     @Test
     void workerWaitsWhileMuchIsOnItsWay() {
         var woken = new ArrayList<String>();
-        var stream = parts.stream(this::object, () -> woken.add("room"));
         int written = 0;
-        while (!stream.isBehind()) {
-            stream.write(1, List.of(ByteBuffer.allocate(MIB)));
+        while (!parts.isBehind()) {
+            parts.write(1, object(1), List.of(ByteBuffer.allocate(MIB)), () -> woken.add("room"));
             written++;
         }
         assertThat(written).isEqualTo(16);
         disk.remove().run();
-        assertThat(stream.isBehind()).isFalse();
+        assertThat(parts.isBehind()).isFalse();
         assertThat(woken).hasSize(1);
         var stored = parts.finish(1, object(1), List.of(ByteBuffer.allocate(5)));
         settle();
@@ -137,7 +136,7 @@ class SnapshotObjectsTest {
         parts.finish(1, object(1), List.of(ByteBuffer.allocate(5)));
         decide(new Decision.SnapshotAborted(1, 1, "another worker has failed"));
         assertThat(objects()).isEmpty();
-        parts.stream(this::object, () -> {}).write(2, List.of(ByteBuffer.allocate(5)));
+        parts.write(2, object(2), List.of(ByteBuffer.allocate(5)), () -> {});
         decide(new Decision.SnapshotAborted(1, 2, "it took too long"));
         assertThat(store.isGivenUp).isTrue();
     }
