@@ -47,7 +47,19 @@ public record RaftOptions<E>(
         return Math.min(codec.maxBytes(), settings.limits().maxEntryBytes());
     }
 
-    /** Options of a group that takes nobody back who has lost his log, and whose files are read through at the usual rate. */
+    /** Options of a group whose files are read through at the usual rate. */
+    public RaftOptions(
+            String group,
+            EntryCodec<E> codec,
+            Optional<Membership> members,
+            RaftSettings settings,
+            Proposing proposals,
+            Durability durability,
+            boolean isAdmitting) {
+        this(group, codec, members, settings, proposals, durability, isAdmitting, INSPECTED_BYTES_PER_SECOND);
+    }
+
+    /** Options of a group that does not take back a node that has lost its log. */
     public RaftOptions(
             String group,
             EntryCodec<E> codec,
@@ -55,7 +67,7 @@ public record RaftOptions<E>(
             RaftSettings settings,
             Proposing proposals,
             Durability durability) {
-        this(group, codec, members, settings, proposals, durability, false, INSPECTED_BYTES_PER_SECOND);
+        this(group, codec, members, settings, proposals, durability, false);
     }
 
     /**
