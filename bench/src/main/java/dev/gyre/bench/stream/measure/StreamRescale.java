@@ -14,6 +14,9 @@ import picocli.CommandLine.Option;
         description =
                 "Rescales a keyed sum at full load between one and two workers, and measures the longest time without output.")
 public final class StreamRescale extends BenchCommand {
+    /** With fewer, some of the 1,024 key groups may get no key, and a run waits for their output until it times out. */
+    private static final int MIN_KEYS = 10_000;
+
     @Option(
             names = "--keys",
             split = ",",
@@ -49,6 +52,9 @@ public final class StreamRescale extends BenchCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (keys.stream().anyMatch(count -> count < MIN_KEYS)) {
+            throw usageError("--keys is " + MIN_KEYS + " or more, so that each key group has output, not " + keys);
+        }
         if (jvm.isHere()) {
             var stretch = Duration.ofMillis(stretchMillis);
             return RescaleRun.run(keys.getFirst(), rescales, Duration.ofSeconds(warmUpSeconds), stretch, isRehearsed)
