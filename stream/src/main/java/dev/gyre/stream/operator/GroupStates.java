@@ -43,10 +43,9 @@ public final class GroupStates {
     /**
      * Writes a state that an operator has {@linkplain KeyedStateOperator#release released}, as a snapshot has it.
      *
-     * @param operator the same one, in any worker
      * @throws IllegalArgumentException when something in it is not among the types: names its class, and says what to do
      */
-    public static void write(KeyedStateOperator<?> operator, Object state, ValueWriter out) {
+    public static void write(Object state, ValueWriter out) {
         ((GroupState) state).write(out);
     }
 

@@ -22,7 +22,7 @@ record DirectTransport(NodeContext<JobMessage, JobNode.Signal> node, int me, Fra
             receiver.receive(from, frame);
         } else {
             log.warn(
-                    "{}: {} speaks over links, and this node does not: all need the same carriage", node.nodeId(), src);
+                    "{}: {} uses links, and this node sends frames directly: configure the same transport on all nodes", node.nodeId(), src);
         }
     }
 

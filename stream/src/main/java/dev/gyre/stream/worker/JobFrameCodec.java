@@ -236,7 +236,7 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
             out.writeByte(state.isPresent() ? 1 : 0);
             if (state.isPresent()) {
                 var where = "\"" + operator.name() + "\", key group " + handOver.group();
-                GroupStates.write(operator, state.get(), new ValueWriter(types, out, where));
+                GroupStates.write(state.get(), new ValueWriter(types, out, where));
             }
         }
     }

@@ -230,12 +230,12 @@ final class LinkTransport implements FrameTransport {
     @Override
     public void receive(String src, JobMessage message) {
         if (!(message instanceof JobMessage.Linked(var link))) {
-            log.warn("{}: {} speaks over no link, and this node does: all need the same carriage", node.nodeId(), src);
+            log.warn("{}: {} sends frames directly, and this node uses links: configure the same transport on all nodes", node.nodeId(), src);
         } else if (node.nodeIds().contains(src)) { // who is not known yet is tried again
             try {
                 receive(src, link.read(codec));
             } catch (MalformedFrame malformed) {
-                log.warn("{}: from {} came what is no frame: {}", node.nodeId(), src, malformed.getMessage());
+                log.warn("{}: dropped an invalid frame from {}: {}", node.nodeId(), src, malformed.getMessage());
             }
         }
     }
