@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.analyze;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.RpcError;
 import dev.gyre.maelstrom.engine.HistoryEvent;
+import dev.gyre.maelstrom.store.UnreadableFile;
 
 /**
  * A line of a history by a client.
@@ -24,4 +25,9 @@ record HistoryLine<V>(
         long atNanos,
         RpcError error,
         V value,
-        ObjectNode details) {}
+        ObjectNode details) {
+    /** The exception for a problem in this line. */
+    UnreadableFile wrong(String problem) {
+        return new UnreadableFile(where + ": " + problem);
+    }
+}

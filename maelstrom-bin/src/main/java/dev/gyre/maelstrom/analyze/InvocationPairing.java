@@ -59,7 +59,7 @@ final class InvocationPairing<I, O, V> {
     private void invoke(HistoryLine<V> line) throws UnreadableFile {
         var other = open.get(line.process());
         if (other != null) {
-            throw new UnreadableFile(line.where() + ": process " + line.process() + " invokes " + line.function()
+            throw line.wrong("process " + line.process() + " invokes " + line.function()
                     + ", but its " + other.line.function() + " of " + other.line.where()
                     + " is not completed; a process does one thing at a time");
         }
@@ -69,12 +69,12 @@ final class InvocationPairing<I, O, V> {
     private void complete(HistoryLine<V> line) throws UnreadableFile {
         var invocation = open.remove(line.process());
         if (invocation == null) {
-            throw new UnreadableFile(line.where() + ": process " + line.process() + " completes " + line.function()
+            throw line.wrong("process " + line.process() + " completes " + line.function()
                     + ", which it has not invoked; is the beginning of the history missing?");
         }
         if (!invocation.line.function().equals(line.function())) {
-            throw new UnreadableFile(line.where() + ": process " + line.process() + " completes " + line.function()
-                    + ", but it invoked " + invocation.line.function() + " in " + invocation.line.where());
+            throw line.wrong("process " + line.process() + " completes " + line.function() + ", but it invoked "
+                    + invocation.line.function() + " in " + invocation.line.where());
         }
         add(
                 invocation,

@@ -1,10 +1,8 @@
 package dev.gyre.maelstrom.analyze;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.checker.elle.ListAppendChecker;
 import dev.gyre.core.checker.elle.RwRegisterChecker;
-import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.edn.EdnJson;
 import dev.gyre.maelstrom.edn.EdnValue;
 import dev.gyre.maelstrom.result.Results;
@@ -13,11 +11,8 @@ import dev.gyre.maelstrom.workload.Topology;
 import dev.gyre.maelstrom.workload.Workload;
 import dev.gyre.maelstrom.workload.Workloads;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 
 /** Judges a history in a file, of Jepsen's or of a run here. */
@@ -62,7 +57,7 @@ public final class JepsenHistory {
                 case "read" -> {} // most models have it
                 default -> {
                     return JepsenModel.having(line.function())
-                            .orElseThrow(() -> new UnreadableFile(line.where() + ": :f :" + line.function()
+                            .orElseThrow(() -> line.wrong(":f :" + line.function()
                                     + " belongs to none of the models; there are: "
                                     + String.join(", ", JepsenModel.labels())));
                 }
@@ -106,15 +101,15 @@ public final class JepsenHistory {
             case CAS_REGISTER -> {
                 var reader = RegisterOperationParser.of(lines);
                 var history = InvocationPairing.operations(lines, reader);
-                yield Results.of(RegisterOperationParser.check(history, reader.keyed()), counts(history));
+                yield Results.of(RegisterOperationParser.check(history, reader.keyed()), history);
             }
             case LIST_APPEND -> {
                 var history = InvocationPairing.operations(lines, new TransactionParser.OfLists());
-                yield Results.of(new ListAppendChecker(models).check(history), counts(history));
+                yield Results.of(new ListAppendChecker(models).check(history), history);
             }
             case RW_REGISTER -> {
                 var history = InvocationPairing.operations(lines, new TransactionParser.OfRegisters());
-                yield Results.of(new RwRegisterChecker(models).check(history), counts(history));
+                yield Results.of(new RwRegisterChecker(models).check(history), history);
             }
             default -> {
                 var settings = new Workloads.Settings(List.of("n1"), Topology.GRID);
@@ -124,30 +119,7 @@ public final class JepsenHistory {
     }
 
     private <I, O> Results judge(Workload<I, O> workload) throws UnreadableFile {
-        var converted = new ArrayList<HistoryLine<JsonNode>>(lines.size());
-        for (var line : lines) {
-            converted.add(new HistoryLine<>(
-                    line.where(),
-                    line.type(),
-                    line.process(),
-                    line.function(),
-                    line.atNanos(),
-                    line.error(),
-                    EdnJson.json(line.value()),
-                    line.details()));
-        }
-        var history = InvocationPairing.operations(converted, new WorkloadOperationParser<>(workload));
-        return Results.of(workload.check(history), counts(history));
-    }
-
-    private static <I, O> SequencedMap<String, Object> counts(List<Operation<I, O>> history) {
-        long ok = history.stream().filter(Operation::isOk).count();
-        long unknown = history.stream().filter(Operation::isUnknown).count();
-        var map = new LinkedHashMap<String, Object>();
-        map.put("count", history.size());
-        map.put("ok-count", ok);
-        map.put("fail-count", history.size() - ok - unknown);
-        map.put("info-count", unknown);
-        return map;
+        var history = InvocationPairing.operations(lines, new WorkloadOperationParser<>(workload, EdnJson::json));
+        return Results.of(workload.check(history), history);
     }
 }

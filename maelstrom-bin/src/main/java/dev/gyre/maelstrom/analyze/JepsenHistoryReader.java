@@ -14,6 +14,7 @@ import dev.gyre.maelstrom.edn.EdnValue.Text;
 import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.store.CharsetDetectingFileOpener;
+import dev.gyre.maelstrom.store.HistoryFile;
 import dev.gyre.maelstrom.store.UnreadableFile;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** Reads a history in a file, as Jepsen writes them and as runs here do: a map an operation, one after another or in an array. */
 final class JepsenHistoryReader {
@@ -31,9 +31,6 @@ final class JepsenHistoryReader {
 
     /** Where places take the place of times: sentences then read as if each line came a second after the one before. */
     private static final long NANOS_PER_LINE = 1_000_000_000L;
-
-    /** Fields that every operation has; only others are details. */
-    private static final List<String> FIELDS = List.of("index", "time", "type", "process", "f", "value", "error");
 
     private static final ObjectNode NO_DETAILS = Json.object();
 
@@ -72,7 +69,8 @@ final class JepsenHistoryReader {
     private void readAll(EdnOrJsonFileReader source) throws IOException, EdnException, UnreadableFile {
         for (var next = source.next(); next.isPresent(); next = source.next()) {
             if (!(next.get() instanceof MapOf operation)) {
-                throw new UnreadableFile(source.where() + ": an operation is a map, not " + ValueText.of(next.get()));
+                throw new UnreadableFile(source.where() + ": an operation is a map, not "
+                        + next.get().abridged());
             }
             add(source.where(), operation);
             if (lines.size() > LINES_MAX) {
@@ -92,11 +90,11 @@ final class JepsenHistoryReader {
         }
         if (!(process instanceof Int(var number)) || number.bitLength() >= Integer.SIZE) {
             throw new UnreadableFile(
-                    where + ": :process is an integer of 32 bits, or :nemesis, not " + ValueText.of(process));
+                    where + ": :process is an integer of 32 bits, or :nemesis, not " + process.abridged());
         }
         if (!isName(operation.get("f"))) {
-            throw new UnreadableFile(
-                    where + ": :f is a keyword, such as :read, not " + ValueText.of(operation.get("f")));
+            throw new UnreadableFile(where + ": :f is a keyword, such as :read, not "
+                    + operation.get("f").abridged());
         }
         String function = word(EdnJson.name(operation.get("f")));
         if (function.equals(HistoryEvent.CRASH)) { // a client that broke down between two operations
@@ -135,7 +133,7 @@ final class JepsenHistoryReader {
         var details = NO_DETAILS;
         for (var entry : operation.entries().entrySet()) {
             String name = EdnJson.name(entry.getKey());
-            if (!FIELDS.contains(name)) {
+            if (!HistoryFile.FIELDS.contains(name)) {
                 details = details.isEmpty() ? Json.object() : details;
                 details.set(name, EdnJson.json(entry.getValue()));
             }
@@ -144,13 +142,9 @@ final class JepsenHistoryReader {
     }
 
     private static HistoryEvent.Type type(String where, EdnValue type) throws UnreadableFile {
-        for (var known : HistoryEvent.Type.values()) {
-            if (isName(type) && known.name().toLowerCase(Locale.ROOT).equals(word(EdnJson.name(type)))) {
-                return known;
-            }
-        }
-        throw new UnreadableFile(
-                where + ": unknown :type " + ValueText.of(type) + "; there are :invoke, :ok, :fail, :info");
+        return HistoryEvent.Type.labelled(isName(type) ? word(EdnJson.name(type)) : "")
+                .orElseThrow(() -> new UnreadableFile(
+                        where + ": unknown :type " + type.abridged() + "; there are :invoke, :ok, :fail, :info"));
     }
 
     private static RpcError error(HistoryEvent.Type type, MapOf operation) {

@@ -65,14 +65,13 @@ record RegisterOperationParser(boolean keyed)
             case "cas" -> {
                 var pair = elements(value);
                 if (pair.size() != 2) {
-                    throw new UnreadableFile(
-                            line.where() + ": the :value of :cas is [from to], not " + ValueText.of(value));
+                    throw line.wrong("the :value of :cas is [from to], not " + value.abridged());
                 }
                 yield new Cas<>(pair.get(0).toString(), pair.get(1).toString());
             }
             default ->
-                throw new UnreadableFile(line.where() + ": cas-register has :read, :write and :cas, not :"
-                        + line.function() + "; say what the history is about with --model");
+                throw line.wrong("cas-register has :read, :write and :cas, not :" + line.function()
+                        + "; say what the history is about with --model");
         };
         return new Keyed<>(keyed ? elements(line.value()).get(0).toString() : "", input);
     }

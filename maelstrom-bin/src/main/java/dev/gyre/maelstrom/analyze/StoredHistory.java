@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** The history of a run in our store. */
@@ -34,8 +35,7 @@ public final class StoredHistory {
         int number = 0;
         for (var event : HistoryFile.read(file)) {
             number++;
-            if (!event.process().equals(HistoryEvent.NEMESIS)
-                    && !event.function().equals(HistoryEvent.CRASH)) {
+            if (!event.isNemesis() && !event.function().equals(HistoryEvent.CRASH)) {
                 lines.add(new HistoryLine<>(
                         file + ":" + number,
                         event.type(),
@@ -47,7 +47,7 @@ public final class StoredHistory {
                         event.details()));
             }
         }
-        return InvocationPairing.operations(lines, new WorkloadOperationParser<>(workload));
+        return InvocationPairing.operations(lines, new WorkloadOperationParser<>(workload, Function.identity()));
     }
 
     private static RpcError error(Optional<String> text) {

@@ -27,15 +27,14 @@ abstract class TransactionParser<M> implements InvocationPairing.Values<List<M>,
                     if (!(value instanceof Nil
                             || value instanceof EdnValue.Vector
                             || value instanceof EdnValue.Listing)) {
-                        throw wrong(
-                                line, "what :r has read is nil or a vector of integers, not " + ValueText.of(value));
+                        throw line.wrong("what :r has read is nil or a vector of integers, not " + value.abridged());
                     }
                     for (var element : RegisterOperationParser.elements(value)) {
                         elements.add(integer(line, element));
                     }
                     yield new ListOp.Read(key, elements);
                 }
-                default -> throw wrong(line, "list-append has :append and :r, not :" + function);
+                default -> throw line.wrong("list-append has :append and :r, not :" + function);
             };
         }
     }
@@ -47,7 +46,7 @@ abstract class TransactionParser<M> implements InvocationPairing.Values<List<M>,
             return switch (function) {
                 case "w" -> RegisterOp.write(key, integer(line, value));
                 case "r" -> value instanceof Nil ? RegisterOp.read(key) : RegisterOp.read(key, integer(line, value));
-                default -> throw wrong(line, "rw-register has :w and :r, not :" + function);
+                default -> throw line.wrong("rw-register has :w and :r, not :" + function);
             };
         }
     }
@@ -66,16 +65,17 @@ abstract class TransactionParser<M> implements InvocationPairing.Values<List<M>,
 
     private List<M> parts(HistoryLine<EdnValue> line) throws UnreadableFile {
         if (!line.function().equals("txn")) {
-            throw wrong(line, "transactions are :txn, not :" + line.function());
+            throw line.wrong("transactions are :txn, not :" + line.function());
         }
         var parts = new ArrayList<M>();
         if (!(line.value() instanceof EdnValue.Vector || line.value() instanceof EdnValue.Listing)) {
-            throw wrong(line, "the :value of :txn is a vector of [f key value], not " + ValueText.of(line.value()));
+            throw line.wrong("the :value of :txn is a vector of [f key value], not "
+                    + line.value().abridged());
         }
         for (var part : RegisterOperationParser.elements(line.value())) {
             var three = RegisterOperationParser.elements(part);
             if (three.size() != 3) {
-                throw wrong(line, "an operation in a transaction is [f key value], not " + ValueText.of(part));
+                throw line.wrong("an operation in a transaction is [f key value], not " + part.abridged());
             }
             parts.add(part(
                     line,
@@ -90,10 +90,6 @@ abstract class TransactionParser<M> implements InvocationPairing.Values<List<M>,
         if (value instanceof Int(var number) && number.bitLength() < Long.SIZE) {
             return number.longValue();
         }
-        throw wrong(line, "values in transactions are integers of 64 bits, not " + ValueText.of(value));
-    }
-
-    static UnreadableFile wrong(HistoryLine<EdnValue> line, String problem) {
-        return new UnreadableFile(line.where() + ": " + problem);
+        throw line.wrong("values in transactions are integers of 64 bits, not " + value.abridged());
     }
 }

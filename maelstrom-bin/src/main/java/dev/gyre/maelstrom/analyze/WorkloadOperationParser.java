@@ -5,28 +5,34 @@ import dev.gyre.maelstrom.store.UnreadableFile;
 import dev.gyre.maelstrom.workload.MalformedReply;
 import dev.gyre.maelstrom.workload.StoredHistoryEvent;
 import dev.gyre.maelstrom.workload.Workload;
+import java.util.function.Function;
 
-/** Reads operations as a workload has written them. */
-record WorkloadOperationParser<I, O>(Workload<I, O> workload) implements InvocationPairing.Values<I, O, JsonNode> {
+/**
+ * Reads operations as a workload has written them.
+ *
+ * @param json converts a value of the file
+ */
+record WorkloadOperationParser<I, O, V>(Workload<I, O> workload, Function<V, JsonNode> json)
+        implements InvocationPairing.Values<I, O, V> {
     @Override
-    public I input(HistoryLine<JsonNode> invocation) throws UnreadableFile {
+    public I input(HistoryLine<V> invocation) throws UnreadableFile {
         try {
             return workload.readInput(event(invocation));
         } catch (MalformedReply e) {
-            throw new UnreadableFile(invocation.where() + ": " + e.problem());
+            throw invocation.wrong(e.problem());
         }
     }
 
     @Override
-    public O output(I input, HistoryLine<JsonNode> completion) throws UnreadableFile {
+    public O output(I input, HistoryLine<V> completion) throws UnreadableFile {
         try {
             return workload.readOutput(input, event(completion));
         } catch (MalformedReply e) {
-            throw new UnreadableFile(completion.where() + ": " + e.problem());
+            throw completion.wrong(e.problem());
         }
     }
 
-    private static StoredHistoryEvent event(HistoryLine<JsonNode> line) {
-        return new StoredHistoryEvent(line.function(), line.value(), line.details());
+    private StoredHistoryEvent event(HistoryLine<V> line) {
+        return new StoredHistoryEvent(line.function(), json.apply(line.value()), line.details());
     }
 }

@@ -1,6 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.maelstrom.engine.Progress;
+import dev.gyre.maelstrom.text.Phrases;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -72,8 +73,7 @@ final class Console {
     /** Shows a line until the next, or until something is printed. */
     synchronized void progress(String line) {
         if (terminal) {
-            String shown = line.length() <= LINE_WIDTH ? line : line.substring(0, LINE_WIDTH - 1) + "…";
-            err.print("\r\u001b[K" + shown);
+            err.print("\r\u001b[K" + Phrases.fitted(line, LINE_WIDTH));
             err.flush();
             progressShown = true;
         } else {

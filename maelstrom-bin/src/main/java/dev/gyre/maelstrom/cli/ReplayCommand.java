@@ -8,10 +8,12 @@ import dev.gyre.maelstrom.store.HistoryFile;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.RunFiles;
 import dev.gyre.maelstrom.store.UnreadableFile;
+import dev.gyre.maelstrom.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -112,8 +114,8 @@ final class ReplayCommand implements Callable<Integer> {
         var at = difference.get();
         return "The history is not the same: line " + at.line() + " of " + stored + " differs. Has the node or the"
                 + " workbench changed?\n  stored: "
-                + at.first().map(ReplayCommand::shown).orElse("(the end)")
-                + "\n  now:    " + at.second().map(ReplayCommand::shown).orElse("(the end)") + "\n"
+                + shown(at.first())
+                + "\n  now:    " + shown(at.second()) + "\n"
                 + verdicts(folder, report);
     }
 
@@ -134,8 +136,8 @@ final class ReplayCommand implements Callable<Integer> {
                 : String.format(Locale.ROOT, "The verdict is not the same: valid was %s, and is %s.", before, now);
     }
 
-    private static String shown(String line) {
-        return line.length() <= SHOWN_MAX ? line : line.substring(0, SHOWN_MAX) + "…";
+    private static String shown(Optional<String> line) {
+        return Phrases.abridged(line.orElse("(the end)"), SHOWN_MAX);
     }
 
     /** A path as a shell takes it. */

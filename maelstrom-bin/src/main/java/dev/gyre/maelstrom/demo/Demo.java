@@ -12,6 +12,7 @@ import dev.gyre.maelstrom.engine.NodeHost;
 import dev.gyre.maelstrom.engine.Nodes;
 import dev.gyre.maelstrom.engine.Problems;
 import dev.gyre.maelstrom.engine.RunFailure;
+import dev.gyre.maelstrom.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +52,6 @@ public final class Demo {
 
     private static final long ANSWER_NANOS = Duration.ofSeconds(10).toNanos();
     private static final long AGAIN_NANOS = Duration.ofMillis(300).toNanos();
-    private static final double NANOS_PER_SECOND = 1e9;
 
     private final Timeline timeline;
     private final Driver driver;
@@ -184,7 +184,7 @@ public final class Demo {
                                 && !status().leader().isEmpty()
                                 && !(status().leader().equals(victim)
                                         && !nodes.live().contains(victim))));
-        tell("Lines are read again, " + seconds(timeline.nowNanos() - killedNanos) + " after the kill, by "
+        tell("Lines are read again, " + Phrases.seconds(timeline.nowNanos() - killedNanos, 1) + " after the kill, by "
                 + names(status().workers()) + "; " + status().leader() + " decides");
         await(victim + " to be up again", () -> nodes.live().contains(victim));
     }
@@ -208,7 +208,7 @@ public final class Demo {
                 "lines to be read by " + workers + " workers",
                 () -> isComplete() || (status().workers().size() == workers && watch.flowsSince(doneNanos, 0)));
         tell("Rescaled from " + before + " workers to " + workers + " while it counts, in "
-                + seconds(doneNanos - askedNanos) + ": " + names(status().workers()));
+                + Phrases.seconds(doneNanos - askedNanos, 1) + ": " + names(status().workers()));
     }
 
     /** Repeats a rescale request until it succeeds: a node may refuse while it recovers. */
@@ -326,11 +326,7 @@ public final class Demo {
     }
 
     private String now() {
-        return String.format(Locale.ROOT, "%5.1f s  ", timeline.nowNanos() / NANOS_PER_SECOND);
-    }
-
-    private static String seconds(long nanos) {
-        return String.format(Locale.ROOT, "%.1f s", nanos / NANOS_PER_SECOND);
+        return "%7s  ".formatted(Phrases.seconds(timeline.nowNanos(), 1));
     }
 
     private static String number(long number) {

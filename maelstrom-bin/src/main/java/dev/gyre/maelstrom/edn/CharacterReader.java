@@ -53,11 +53,15 @@ final class CharacterReader {
         return c;
     }
 
-    int line() {
-        return line;
+    /** A place in the text, counted from 1. */
+    record Position(int line, int column) {
+        EdnException error(String problem) {
+            return new EdnException(problem, line, column);
+        }
     }
 
-    int column() {
-        return column;
+    /** The place of the next character. */
+    Position position() {
+        return new Position(line, column);
     }
 }

@@ -1,5 +1,7 @@
 package dev.gyre.maelstrom.edn;
 
+import dev.gyre.maelstrom.edn.CharacterReader.Position;
+import dev.gyre.maelstrom.text.Phrases;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
@@ -22,11 +24,11 @@ public final class EdnReader {
     /** How many values one value may consist of: a read of a list may show all that there ever was. */
     public static final int PARTS_MAX = 1 << 20;
 
+    private static final int SHOWN_MAX = 40;
     private static final String DELIMITERS = "()[]{}\";\\";
 
     private final CharacterReader in;
-    private int line = 1;
-    private int column = 1;
+    private Position last = new Position(1, 1);
     private int depth;
     private int parts;
     private int closing = CharacterReader.END;
@@ -38,12 +40,12 @@ public final class EdnReader {
 
     /** The line on which the value that was read last begins, from 1. */
     public int line() {
-        return line;
+        return last.line();
     }
 
     /** The column at which the value that was read last begins, from 1. */
     public int column() {
-        return column;
+        return last.column();
     }
 
     /**
@@ -70,8 +72,7 @@ public final class EdnReader {
     public Optional<EdnValue> next() throws IOException, EdnException {
         parts = 0;
         skip();
-        line = in.line();
-        column = in.column();
+        last = in.position();
         int c = in.peek();
         if (closing == CharacterReader.END) {
             return c == CharacterReader.END ? Optional.empty() : Optional.of(value());
@@ -89,7 +90,7 @@ public final class EdnReader {
     }
 
     private EdnException wrong(String problem) {
-        return new EdnException(problem, in.line(), in.column());
+        return in.position().error(problem);
     }
 
     /** Skips blanks, commas, comments and discarded values. */
@@ -141,13 +142,12 @@ public final class EdnReader {
     }
 
     private List<EdnValue> elements(char close) throws IOException, EdnException {
-        int fromLine = in.line();
-        int fromColumn = in.column();
+        var start = in.position();
         char open = (char) in.take();
         var elements = new ArrayList<EdnValue>();
         for (skip(); in.peek() != close; skip()) {
             if (in.peek() == CharacterReader.END) {
-                throw new EdnException(open + " is never closed", fromLine, fromColumn);
+                throw start.error(open + " is never closed");
             }
             elements.add(value());
         }
@@ -156,16 +156,15 @@ public final class EdnReader {
     }
 
     private EdnValue map() throws IOException, EdnException {
-        int fromLine = in.line();
-        int fromColumn = in.column();
+        var start = in.position();
         var elements = elements('}');
         if (elements.size() % 2 != 0) {
-            throw new EdnException("a map has a key without a value", fromLine, fromColumn);
+            throw start.error("a map has a key without a value");
         }
         var entries = new LinkedHashMap<EdnValue, EdnValue>();
         for (int i = 0; i < elements.size(); i += 2) {
             if (entries.put(elements.get(i), elements.get(i + 1)) != null) {
-                throw new EdnException("a map has a key twice", fromLine, fromColumn);
+                throw start.error("a map has a key twice");
             }
         }
         return new EdnValue.MapOf(entries);
@@ -173,37 +172,32 @@ public final class EdnReader {
 
     /** Reads a form that begins with a hash sign and is not a discard. */
     private EdnValue dispatch() throws IOException, EdnException {
-        int fromLine = in.line();
-        int fromColumn = in.column();
+        var start = in.position();
         in.take();
         if (in.peek() == '{') {
             var elements = elements('}');
             var set = new LinkedHashSet<>(elements);
             if (set.size() < elements.size()) {
-                throw new EdnException("a set has an element twice", fromLine, fromColumn);
+                throw start.error("a set has an element twice");
             }
             return new EdnValue.SetOf(set);
         }
         if (in.peek() == '#') {
-            return EdnAtoms.symbolic("#" + token())
-                    .orElseThrow(() -> new EdnException("expected ##Inf, ##-Inf or ##NaN", fromLine, fromColumn));
+            return EdnAtoms.symbolic("#" + token()).orElseThrow(() -> start.error("expected ##Inf, ##-Inf or ##NaN"));
         }
         String tag = token();
         if (!EdnAtoms.isTag(tag)) {
-            throw new EdnException("expected a tag, a set or #_ after #", fromLine, fromColumn);
+            throw start.error("expected a tag, a set or #_ after #");
         }
         return new EdnValue.Tagged(tag, value());
     }
 
     private EdnValue atom() throws IOException, EdnException {
-        int fromLine = in.line();
-        int fromColumn = in.column();
+        var start = in.position();
         String token = token();
         return EdnAtoms.of(token)
-                .orElseThrow(() -> new EdnException(
-                        "\"" + EdnStringEscapes.abridged(token) + "\" is no number, keyword or symbol",
-                        fromLine,
-                        fromColumn));
+                .orElseThrow(() ->
+                        start.error("\"" + Phrases.abridged(token, SHOWN_MAX) + "\" is no number, keyword or symbol"));
     }
 
     /** All up to a blank or a bracket. */
@@ -223,23 +217,20 @@ public final class EdnReader {
     }
 
     private EdnValue character() throws IOException, EdnException {
-        int fromLine = in.line();
-        int fromColumn = in.column();
+        var start = in.position();
         in.take();
         if (in.peek() == CharacterReader.END || Character.isWhitespace(in.peek())) {
-            throw new EdnException("a backslash without a character", fromLine, fromColumn);
+            throw start.error("a backslash without a character");
         }
         // The first one may be a bracket.
         String name = (char) in.take() + token();
         return EdnStringEscapes.named(name)
                 .map(EdnValue.Char::new)
-                .orElseThrow(() -> new EdnException(
-                        "\"\\" + EdnStringEscapes.abridged(name) + "\" is no character", fromLine, fromColumn));
+                .orElseThrow(() -> start.error("\"\\" + Phrases.abridged(name, SHOWN_MAX) + "\" is no character"));
     }
 
     private String string() throws IOException, EdnException {
-        int fromLine = in.line();
-        int fromColumn = in.column();
+        var start = in.position();
         in.take();
         var text = new StringBuilder();
         while (true) {
@@ -248,7 +239,7 @@ public final class EdnReader {
                 return text.toString();
             }
             if (c == CharacterReader.END) {
-                throw new EdnException("a string is never closed", fromLine, fromColumn);
+                throw start.error("a string is never closed");
             }
             append(text, c == '\\' ? escape() : (char) c);
         }

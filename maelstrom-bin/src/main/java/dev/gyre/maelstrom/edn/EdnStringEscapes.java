@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 final class EdnStringEscapes {
     private static final SequencedMap<String, Character> NAMES = new TreeMap<>();
     private static final SequencedMap<Character, Character> ESCAPES = new TreeMap<>();
-    private static final int SHOWN_MAX = 40;
     private static final int FIRST_PLAIN = 0x20;
 
     static {
@@ -81,11 +80,6 @@ final class EdnStringEscapes {
 
     private static String unicode(char c) {
         return String.format("u%04x", (int) c);
-    }
-
-    /** The beginning of a text, for messages. */
-    static String abridged(String text) {
-        return text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…";
     }
 
     static String joined(String open, Collection<?> elements, String close) {

@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.edn;
 
+import dev.gyre.maelstrom.text.Phrases;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Collections;
@@ -13,6 +14,14 @@ import java.util.stream.Collectors;
 
 /** A value in EDN. Its text, by {@code toString}, is EDN again, in one line. */
 public sealed interface EdnValue {
+    /** The most characters of a value in a message. */
+    int SHOWN_MAX = 60;
+
+    /** The value's text, or its beginning, for messages. */
+    default String abridged() {
+        return Phrases.abridged(toString(), SHOWN_MAX);
+    }
+
     /** {@code nil}. */
     record Nil() implements EdnValue {
         @Override

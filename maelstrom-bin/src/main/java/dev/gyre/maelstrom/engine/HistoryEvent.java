@@ -3,6 +3,8 @@ package dev.gyre.maelstrom.engine;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.maelstrom.json.Json;
+import java.util.Arrays;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -36,6 +38,21 @@ public record HistoryEvent(
     /** The function of events that say that a client broke down between two operations. */
     public static final String CRASH = "crash";
 
+    /** Whether this is a step of a fault. */
+    public boolean isNemesis() {
+        return process.equals(NEMESIS);
+    }
+
+    /** Whether this step of a fault starts it; otherwise it stops it. */
+    public boolean startsFault() {
+        return function.startsWith("start-");
+    }
+
+    /** The kind of fault of which this is a step, such as {@code partition}. */
+    public String fault() {
+        return function.substring(function.indexOf('-') + 1);
+    }
+
     /** The type of an event, as in Jepsen. */
     public enum Type {
         /** The operation starts. */
@@ -45,6 +62,18 @@ public record HistoryEvent(
         /** It failed: it did not happen and never will. */
         FAIL,
         /** Unknown outcome, or a step of a fault. */
-        INFO
+        INFO;
+
+        /** Its name in histories, such as {@code invoke}. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        /** The type with this name in histories; nothing when there is none. */
+        public static Optional<Type> labelled(String label) {
+            return Arrays.stream(values())
+                    .filter(type -> type.label().equals(label))
+                    .findFirst();
+        }
     }
 }

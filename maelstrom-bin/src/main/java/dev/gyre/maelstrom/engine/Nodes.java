@@ -4,16 +4,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.engine.NodeEvent.Line;
+import dev.gyre.maelstrom.text.Phrases;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The nodes of a run or of a script, on their network. Protocol violations of a node are reported at once, with the node and the line. For one thread. */
 public final class Nodes {
     private static final int SHOWN_MAX = 2_000;
-    private static final double NANOS_PER_SECOND = 1e9;
 
     private final Timeline timeline;
     private final NodeHost host;
@@ -126,13 +125,11 @@ public final class Nodes {
     }
 
     private void fail(String node, String sentence, Optional<Line> line) {
-        var shown = line.map(it -> it.text().length() <= SHOWN_MAX
-                ? it
-                : new Line(it.number(), it.text().substring(0, SHOWN_MAX) + "…"));
+        var shown = line.map(it -> new Line(it.number(), Phrases.abridged(it.text(), SHOWN_MAX)));
         whenBroken.accept(new RunFailure(node, sentence, shown, host.logTail(node)));
     }
 
     private String at() {
-        return String.format(Locale.ROOT, " (%.3f s into the run)", timeline.nowNanos() / NANOS_PER_SECOND);
+        return " (" + Phrases.seconds(timeline.nowNanos(), 3) + " into the run)";
     }
 }

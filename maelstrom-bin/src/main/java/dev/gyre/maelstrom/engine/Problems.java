@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.engine;
 
+import dev.gyre.maelstrom.text.Phrases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +31,7 @@ public final class Problems {
         count++;
         var kept = first.computeIfAbsent(node, absent -> new ArrayList<>());
         if (kept.size() < KEPT_MAX) {
-            String sentence = node + " " + problem;
-            sentence = sentence.length() <= SENTENCE_MAX ? sentence : sentence.substring(0, SENTENCE_MAX) + "…";
+            String sentence = Phrases.abridged(node + " " + problem, SENTENCE_MAX);
             kept.add(sentence);
             observer.accept(sentence);
         }

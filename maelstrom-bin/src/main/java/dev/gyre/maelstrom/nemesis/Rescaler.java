@@ -5,6 +5,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.core.simulation.Timeline.Handle;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.text.Phrases;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -117,7 +118,7 @@ public final class Rescaler {
         var nodes = target.live().isEmpty() ? target.nodes() : target.live(); // when none is up, nobody will answer
         var node = nodes.get(random.nextInt(nodes.size()));
         lastWorkers = otherThanLast(target.nodes().size());
-        var description = "by " + node + " to " + lastWorkers + (lastWorkers == 1 ? " worker" : " workers");
+        var description = "by " + node + " to " + Phrases.count(lastWorkers, "worker");
         active = Optional.of(description);
         observer.accept(new Nemesis.Step(NAME, true, description, Optional.empty()));
         var request = Json.body(NAME).put("workers", lastWorkers);

@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.report;
 
+import dev.gyre.maelstrom.text.Phrases;
 import java.util.Locale;
 import java.util.function.IntToDoubleFunction;
 
@@ -99,7 +100,7 @@ final class ArrowPainter {
         if (arrow.fate() == MessageArrow.Fate.DROPPED) {
             SvgSegment cut = way(arrow).shorter(BEFORE_DEST);
             svg.open("g", "class", "message reason", "color", Palette.RED);
-            String reason = TextSanitizer.ellipsis(arrow.event().reason(), REASON_MAX_CHARS);
+            String reason = Phrases.fitted(arrow.event().reason(), REASON_MAX_CHARS);
             drawText(reason, cut.toX(), cut.toY() + 11, !cut.rightwards());
             svg.close();
         }
@@ -177,7 +178,7 @@ final class ArrowPainter {
     }
 
     private static String shortName(String id) {
-        return TextSanitizer.ellipsis(id, 12);
+        return Phrases.fitted(id, 12);
     }
 
     /** Text beside a place, to its right or to its left. */

@@ -5,6 +5,7 @@ import dev.gyre.maelstrom.journal.JournalEntry;
 import dev.gyre.maelstrom.journal.JournalEntry.Dropped;
 import dev.gyre.maelstrom.journal.JournalEntry.Received;
 import dev.gyre.maelstrom.journal.JournalEntry.Sent;
+import dev.gyre.maelstrom.text.Phrases;
 
 /**
  * What a diagram keeps of a journal entry: a bounded text in place of a body of any size.
@@ -44,7 +45,7 @@ record DiagramEvent(What what, long atNanos, long messageId, Route route, Words 
             String type = body.path("type").asText("(no type)");
             boolean error = type.equals("error");
             String label = error ? "error " + body.path("code").asText("?") : type;
-            return new Words(TextSanitizer.ellipsis(label, LABEL_MAX_CHARS), TextSanitizer.cut(body.toString()), error);
+            return new Words(Phrases.fitted(label, LABEL_MAX_CHARS), TextSanitizer.cut(body.toString()), error);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.report;
 
+import dev.gyre.maelstrom.text.Phrases;
 import java.util.List;
 import java.util.function.LongToDoubleFunction;
 
@@ -32,7 +33,7 @@ final class FaultBands {
     }
 
     private void drawName(FaultWindow fault, double x, double top, double[] rowEnds) {
-        String name = TextSanitizer.ellipsis(fault.name(), LABEL_MAX_CHARS);
+        String name = Phrases.fitted(fault.name(), LABEL_MAX_CHARS);
         double end = x + name.length() * CHAR_WIDTH;
         for (int row = 0; row < LABEL_ROWS && end < TimePlot.WIDTH; row++) {
             if (rowEnds[row] < x) {

@@ -1,6 +1,7 @@
 package dev.gyre.maelstrom.report;
 
 import dev.gyre.maelstrom.report.DiagramColumns.Column;
+import dev.gyre.maelstrom.text.Phrases;
 import java.util.List;
 
 /** Draws a Lamport diagram. */
@@ -92,7 +93,7 @@ final class MessageDiagramSvg {
         svg.open("g").element("title", fault.details());
         svg.leaf("rect", "y", top, "width", width, "height", height, "fill", Palette.FAULT_FILL);
         for (int row = first; row < end; row = (row / ROWS_BETWEEN_NAMES + 1) * ROWS_BETWEEN_NAMES) {
-            String name = TextSanitizer.ellipsis(fault.name(), FAULT_MAX_CHARS);
+            String name = Phrases.fitted(fault.name(), FAULT_MAX_CHARS);
             svg.element("text", name, "class", "fault", "x", columns.end(), "y", y(row) + 4);
         }
         svg.close();
@@ -143,7 +144,7 @@ final class MessageDiagramSvg {
         }
         for (int row = 0; row == 0 || row < events.size(); row += ROWS_BETWEEN_NAMES) {
             for (Column column : columns.all()) {
-                String name = TextSanitizer.ellipsis(column.name(), 12);
+                String name = Phrases.fitted(column.name(), 12);
                 svg.element("text", name, "class", "name middle halo", "x", column.x(), "y", y(row) - 18);
             }
         }

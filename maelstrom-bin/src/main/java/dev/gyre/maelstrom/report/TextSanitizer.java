@@ -25,11 +25,6 @@ final class TextSanitizer {
                 : text.substring(0, maxChars) + "… (" + NumberFormats.count(text.length()) + " characters)";
     }
 
-    /** The text, or its beginning and an ellipsis: for labels, which have no room to say more. */
-    static String ellipsis(String text, int maxChars) {
-        return text.length() <= maxChars ? text : text.substring(0, maxChars - 1) + "…";
-    }
-
     /** The text as character data, or as the value of an attribute in double quotes. */
     static String escape(String text) {
         var out = new StringBuilder(text.length() + 16);

@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.report;
 
+import dev.gyre.maelstrom.text.Phrases;
 import java.util.List;
 
 /**
@@ -68,7 +69,7 @@ final class TimePlot {
         double top = panelTop(index);
         svg.open("text", "x", LEFT, "y", top - 10);
         svg.open("tspan", "class", "panel")
-                .text(TextSanitizer.ellipsis(panel.name(), 40))
+                .text(Phrases.fitted(panel.name(), 40))
                 .close();
         svg.element("tspan", panel.note(), "class", "muted", "dx", 10).close();
         for (AxisScale.Tick tick : panel.scale().ticks()) {

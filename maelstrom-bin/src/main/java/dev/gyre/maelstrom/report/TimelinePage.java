@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.report;
 import dev.gyre.maelstrom.report.OperationView.Kind;
 import dev.gyre.maelstrom.report.TimelineLayout.Box;
 import dev.gyre.maelstrom.report.TimelineLayout.Moment;
+import dev.gyre.maelstrom.text.Phrases;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -120,8 +121,7 @@ public final class TimelinePage {
             double height = Math.max(2, layout.y(fault.toNanos()) - top);
             String style = "width:" + width + px("px;top:", top) + px("px;height:", height) + "px";
             html.open("div", "class", "fault", "title", fault.details(), "style", style);
-            html.element("span", TextSanitizer.ellipsis(fault.name(), LABEL_MAX_CHARS))
-                    .close();
+            html.element("span", Phrases.fitted(fault.name(), LABEL_MAX_CHARS)).close();
         }
     }
 
@@ -156,7 +156,7 @@ public final class TimelinePage {
         String result = operation.result().text().isEmpty()
                 ? ""
                 : " → " + operation.result().text();
-        return TextSanitizer.ellipsis(input + result, LABEL_MAX_CHARS);
+        return Phrases.fitted(input + result, LABEL_MAX_CHARS);
     }
 
     private static int left(int column) {

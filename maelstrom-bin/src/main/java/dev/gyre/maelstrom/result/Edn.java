@@ -1,10 +1,13 @@
 package dev.gyre.maelstrom.result;
 
+import dev.gyre.maelstrom.edn.EdnValue;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * Writes values as Clojure data, laid out as people know it from Maelstrom: what fits in a line stands in one, a longer map has
@@ -100,74 +103,49 @@ public final class Edn {
 
     private String flat(Object value) {
         return switch (value) {
-            case Map<?, ?> map -> flatMap(map);
-            case List<?> list -> flatList(list);
+            case Map<?, ?> map ->
+                "{" + joined(map.entrySet(), entry -> key(entry.getKey()) + " " + flat(value(entry)), ", ") + "}";
+            case List<?> list -> "(" + joined(list, this::flat, " ") + ")";
             case String text -> quote(text);
             case Number number -> number.toString();
             case Boolean bool -> bool.toString();
-            case Word word -> word.toString();
-            case Words words -> words.toString();
+            case EdnValue edn -> edn.toString();
             default -> throw new IllegalArgumentException("no EDN for " + value.getClass());
         };
     }
 
-    private String flatMap(Map<?, ?> map) {
+    private <T> String joined(Collection<T> elements, Function<T, String> text, String between) {
         var parts = new ArrayList<String>();
-        for (var entry : map.entrySet()) {
+        for (var element : elements) {
             if (parts.size() == elementsMax) {
-                parts.add(more(map.size() - elementsMax));
+                parts.add(more(elements.size() - elementsMax));
                 break;
             }
-            parts.add(key(entry.getKey()) + " " + flat(value(entry)));
+            parts.add(text.apply(element));
         }
-        return "{" + String.join(", ", parts) + "}";
-    }
-
-    private String flatList(List<?> list) {
-        var parts = new ArrayList<String>();
-        for (var element : list) {
-            if (parts.size() == elementsMax) {
-                parts.add(more(list.size() - elementsMax));
-                break;
-            }
-            parts.add(flat(element));
-        }
-        return "(" + String.join(" ", parts) + ")";
+        return String.join(between, parts);
     }
 
     /** Names that Maelstrom's results have are words and not texts: a verdict that is neither true nor false, anomalies, models. */
     private static Object value(Map.Entry<?, ?> entry) {
         var value = entry.getValue();
         if (entry.getKey().equals("valid?") && value instanceof String name) {
-            return new Word(name);
+            return new EdnValue.Keyword(name);
         }
         if (!(entry.getKey() instanceof String key) || !(value instanceof List<?> list)) {
             return value;
         }
         return switch (key) {
             case "anomaly-types", "also-anomalies", "consistency-models" -> words(list);
-            case "not", "also-not" -> new Words(words(list));
+            case "not", "also-not" -> new EdnValue.SetOf(new LinkedHashSet<>(words(list)));
             default -> value;
         };
     }
 
-    private static List<Word> words(List<?> names) {
-        return names.stream().map(name -> new Word(String.valueOf(name))).toList();
-    }
-
-    private record Word(String name) {
-        @Override
-        public String toString() {
-            return ":" + name;
-        }
-    }
-
-    /** A set. */
-    private record Words(List<Word> words) {
-        @Override
-        public String toString() {
-            return words.stream().map(Word::toString).collect(Collectors.joining(" ", "#{", "}"));
-        }
+    private static List<EdnValue> words(List<?> names) {
+        return names.stream()
+                .<EdnValue>map(name -> new EdnValue.Keyword(String.valueOf(name)))
+                .toList();
     }
 
     private static String more(int count) {

@@ -26,8 +26,8 @@ public record FaultFreeStats(int ok, int refused, int failed, int unknown) {
     /** Of nothing. */
     public static final FaultFreeStats NONE = new FaultFreeStats(0, 0, 0, 0);
 
-    private static final String BEGINS = "start-";
-    private static final Set<ErrorCode> REFUSALS =
+    /** Answers that say what is stored: nothing has gone wrong. */
+    static final Set<ErrorCode> REFUSALS =
             Set.of(ErrorCode.KEY_DOES_NOT_EXIST, ErrorCode.KEY_ALREADY_EXISTS, ErrorCode.PRECONDITION_FAILED);
 
     /** The calm of a run. */
@@ -58,15 +58,13 @@ public record FaultFreeStats(int ok, int refused, int failed, int unknown) {
         ends.put(0L, Long.MAX_VALUE);
         var faults = new HashSet<String>();
         for (var event : events) {
-            if (event.process().equals(HistoryEvent.NEMESIS)) {
-                var function = event.function();
-                var fault = function.substring(function.indexOf('-') + 1);
-                if (function.startsWith(BEGINS)) {
+            if (event.isNemesis()) {
+                if (event.startsFault()) {
                     if (faults.isEmpty()) {
                         ends.put(ends.lastKey(), event.atNanos());
                     }
-                    faults.add(fault);
-                } else if (faults.remove(fault) && faults.isEmpty()) {
+                    faults.add(event.fault());
+                } else if (faults.remove(event.fault()) && faults.isEmpty()) {
                     ends.put(event.atNanos(), Long.MAX_VALUE);
                 }
             }

@@ -1,60 +1,53 @@
 package dev.gyre.maelstrom.result;
 
-import dev.gyre.core.checker.Validity;
 import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.workload.Workload;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 
-/** Counts how operations ended, in all and by kind. Every kind must have been served at least once. */
-final class OperationStats {
-    private final Tally all = new Tally();
-    private final SequencedMap<String, Tally> byFunction = new TreeMap<>();
-
-    private static final class Tally {
-        private int ok;
-        private int failed;
-        private int unknown;
-
-        int count() {
-            return ok + failed + unknown;
+/**
+ * Counts how operations ended, in all and by kind. Every kind must have been served at least once.
+ *
+ * @param byFunction in order of names
+ */
+record OperationStats(Tally all, SequencedMap<String, Tally> byFunction) {
+    /** How many operations there were, and how many of them were served or have an unknown outcome. */
+    record Tally(int count, int ok, int unknown) {
+        static Tally of(List<? extends Operation<?, ?>> operations) {
+            long ok = operations.stream().filter(Operation::isOk).count();
+            long unknown = operations.stream().filter(Operation::isUnknown).count();
+            return new Tally(operations.size(), (int) ok, (int) unknown);
         }
 
-        void add(Operation<?, ?> operation) {
-            if (operation.isOk()) {
-                ok++;
-            } else if (operation.isUnknown()) {
-                unknown++;
-            } else {
-                failed++;
-            }
-        }
-
-        SequencedMap<String, Object> toMap(Validity validity) {
+        SequencedMap<String, Object> toMap() {
             var map = new LinkedHashMap<String, Object>();
-            map.put("valid?", Verdicts.value(validity));
-            map.put("count", count());
+            map.put("count", count);
             map.put("ok-count", ok);
-            map.put("fail-count", failed);
+            map.put("fail-count", count - ok - unknown);
             map.put("info-count", unknown);
+            return map;
+        }
+
+        SequencedMap<String, Object> toMap(boolean isValid) {
+            var map = toMap();
+            map.putFirst("valid?", isValid);
             return map;
         }
     }
 
-    private OperationStats() {}
-
     static <I, O> OperationStats of(Workload<I, O> workload, List<Operation<I, O>> history) {
-        var stats = new OperationStats();
+        var groups = new TreeMap<String, List<Operation<I, O>>>();
         for (var operation : history) {
-            stats.all.add(operation);
-            stats.byFunction
-                    .computeIfAbsent(workload.function(operation.input()), absent -> new Tally())
+            groups.computeIfAbsent(workload.function(operation.input()), absent -> new ArrayList<>())
                     .add(operation);
         }
-        return stats;
+        var byFunction = new TreeMap<String, Tally>();
+        groups.forEach((function, group) -> byFunction.put(function, Tally.of(group)));
+        return new OperationStats(Tally.of(history), byFunction);
     }
 
     /** Kinds of which no operation was served, in order. */
@@ -65,23 +58,15 @@ final class OperationStats {
                 .toList();
     }
 
-    Validity validity() {
-        return Verdicts.of(neverServed().isEmpty());
-    }
-
-    int count() {
-        return all.count();
-    }
-
     /** The fraction of operations that were served; 1 when there were none. */
     double okFraction() {
-        return all.count() == 0 ? 1 : (double) all.ok / all.count();
+        return all.count == 0 ? 1 : (double) all.ok / all.count;
     }
 
     SequencedMap<String, Object> toMap() {
-        var map = all.toMap(validity());
+        var map = all.toMap(neverServed().isEmpty());
         var kinds = new LinkedHashMap<String, Object>();
-        byFunction.forEach((function, tally) -> kinds.put(function, tally.toMap(Verdicts.of(tally.ok > 0))));
+        byFunction.forEach((function, tally) -> kinds.put(function, tally.toMap(tally.ok > 0)));
         map.put("by-f", kinds);
         return map;
     }

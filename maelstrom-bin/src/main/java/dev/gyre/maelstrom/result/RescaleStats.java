@@ -18,12 +18,14 @@ final class RescaleStats {
     /** Figures from a history; empty without operations. */
     static SequencedMap<String, Object> of(List<HistoryEvent> events) {
         var map = new LinkedHashMap<String, Object>();
-        int asked = named("start-", events).size();
-        if (asked == 0) {
+        var asked = FaultSpan.of(events).stream()
+                .filter(span -> span.start().fault().equals(Rescaler.NAME))
+                .toList();
+        if (asked.isEmpty()) {
             return map;
         }
-        var ended = named("stop-", events);
-        map.put("count", asked);
+        var ended = asked.stream().flatMap(span -> span.stop().stream()).toList();
+        map.put("count", asked.size());
         for (var ending : Ending.values()) {
             map.put(ending.label() + "-count", (int) ended.stream()
                     .filter(event -> event.value().asText().equals(ending.label()))
@@ -35,12 +37,5 @@ final class RescaleStats {
             map.put("errors", errors.stream().limit(ERRORS_MAX).toList());
         }
         return map;
-    }
-
-    private static List<HistoryEvent> named(String step, List<HistoryEvent> events) {
-        return events.stream()
-                .filter(event -> event.process().equals(HistoryEvent.NEMESIS)
-                        && event.function().equals(step + Rescaler.NAME))
-                .toList();
     }
 }

@@ -3,7 +3,6 @@ package dev.gyre.maelstrom.result;
 import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.history.Operation;
-import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.engine.NetworkCounts;
 import dev.gyre.maelstrom.engine.NetworkCounts.Tally;
 import dev.gyre.maelstrom.engine.RunFailure;
@@ -57,7 +56,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
             addNeverServed(stats, run.hadMajority(), wrong);
         }
         var available = availability(stats, required, wrong);
-        if (run.events().stream().anyMatch(event -> event.process().equals(HistoryEvent.NEMESIS))) {
+        if (run.events().stream().anyMatch(event -> event.isNemesis())) {
             available.put(OUTSIDE_FAULTS, FaultFreeStats.of(run).toMap());
         }
 
@@ -75,7 +74,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         map.put("exceptions", exceptions(run));
         map.put("stats", stats.toMap());
         map.put("availability", available);
-        map.put("net", net(run.counts(), stats.count()));
+        map.put("net", net(run.counts(), stats.all().count()));
         if (!errors.isEmpty()) {
             map.put("errors", errors);
         }
@@ -146,13 +145,13 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
 
     /** That something was never served is no fault of nodes that never had a majority. */
     private static Validity served(OperationStats stats, boolean hadMajority) {
-        return hadMajority || stats.neverServed().isEmpty() ? stats.validity() : Validity.UNKNOWN;
+        return stats.neverServed().isEmpty() ? Validity.VALID : hadMajority ? Validity.INVALID : Validity.UNKNOWN;
     }
 
     /** The verdict on a history without any other files of its run. */
-    public static Results of(CheckResult check, SequencedMap<String, Object> counts) {
+    public static Results of(CheckResult check, List<? extends Operation<?, ?>> history) {
         var map = figures();
-        map.put("stats", counts);
+        map.put("stats", OperationStats.Tally.of(history).toMap());
         map.put("workload", workload(check));
         map.put("valid?", Verdicts.value(check.validity()));
         return new Results(check.validity(), List.of(check.sentence()), map);

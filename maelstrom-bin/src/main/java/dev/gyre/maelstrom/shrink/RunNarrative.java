@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.shrink;
 
 import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.shrink.Shrinker.Shrunk;
+import dev.gyre.maelstrom.text.Phrases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -55,20 +56,16 @@ public final class RunNarrative {
 
     /** How much is in a script, in words. */
     public static String size(Script script) {
-        return count(script.nodes().size(), "node") + ", "
-                + count(script.schedule().faults().size(), "fault") + " and "
-                + count(script.schedule().requests().size(), "operation");
-    }
-
-    private static String count(int count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
+        return Phrases.count(script.nodes().size(), "node") + ", "
+                + Phrases.count(script.schedule().faults().size(), "fault") + " and "
+                + Phrases.count(script.schedule().requests().size(), "operation");
     }
 
     private void tell() {
         int operations = 0;
         var open = new TreeMap<String, Integer>();
         for (var event : events) {
-            if (event.process().equals(HistoryEvent.NEMESIS)) {
+            if (event.isNemesis()) {
                 lines.add(new Line(event.atNanos(), -1, fault(event)));
             } else if (event.type() != HistoryEvent.Type.INVOKE) {
                 answer(event, open);
@@ -80,9 +77,9 @@ public final class RunNarrative {
     }
 
     private static String fault(HistoryEvent event) {
-        boolean begins = event.function().startsWith("start-");
-        var kind = event.function().substring(event.function().indexOf('-') + 1);
-        return begins ? "fault: " + kind + " " + event.value().asText() : "repaired: " + kind;
+        return event.startsFault()
+                ? "fault: " + event.fault() + " " + event.value().asText()
+                : "repaired: " + event.fault();
     }
 
     private String asked(HistoryEvent event) {
@@ -111,7 +108,7 @@ public final class RunNarrative {
     }
 
     private static String shown(String text) {
-        return text.length() <= VALUE_MAX ? text : text.substring(0, VALUE_MAX - 1) + "…";
+        return Phrases.fitted(text, VALUE_MAX);
     }
 
     /** If there are too many lines, those that the verdict does not name are left out first. */

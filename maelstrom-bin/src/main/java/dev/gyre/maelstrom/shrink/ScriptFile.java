@@ -7,6 +7,7 @@ import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
 import dev.gyre.maelstrom.engine.FaultAndRequestSchedule.Request;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.nemesis.Strike;
+import dev.gyre.maelstrom.text.Phrases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -136,7 +137,6 @@ public final class ScriptFile {
     }
 
     private static String shown(JsonNode value) {
-        var text = value.isMissingNode() ? "missing" : Json.write(value);
-        return text.length() <= SHOWN_MAX ? text : text.substring(0, SHOWN_MAX) + "…";
+        return Phrases.abridged(value.isMissingNode() ? "missing" : Json.write(value), SHOWN_MAX);
     }
 }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.Charset;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,12 +20,8 @@ public final class CharsetDetectingFileOpener {
     public static BufferedReader open(Path file) throws IOException {
         var in = new BufferedInputStream(Files.newInputStream(file));
         try {
-            var charset = charset(in);
-            // The decoder rejects what is no text; the usual one would put question marks there.
-            var decoder = charset.newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT);
-            return new BufferedReader(new InputStreamReader(in, decoder));
+            // A new decoder rejects what is no text; a reader's own would put question marks there.
+            return new BufferedReader(new InputStreamReader(in, charset(in).newDecoder()));
         } catch (IOException e) {
             in.close();
             throw e;

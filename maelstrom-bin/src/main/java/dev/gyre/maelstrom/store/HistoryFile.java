@@ -12,9 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** The history on disk: an event a line, as JSON with Jepsen's field names. */
@@ -22,7 +20,8 @@ public final class HistoryFile {
     /** Its name in the folder of a run. */
     public static final String NAME = "history.jsonl";
 
-    private static final List<String> FIELDS = List.of("index", "time", "type", "process", "f", "value", "error");
+    /** Fields that every event has; only others are details. */
+    public static final List<String> FIELDS = List.of("index", "time", "type", "process", "f", "value", "error");
 
     private HistoryFile() {}
 
@@ -34,8 +33,8 @@ public final class HistoryFile {
                 var line = Json.object()
                         .put("index", index++)
                         .put("time", event.atNanos())
-                        .put("type", event.type().name().toLowerCase(Locale.ROOT));
-                if (event.process().equals(HistoryEvent.NEMESIS)) {
+                        .put("type", event.type().label());
+                if (event.isNemesis()) {
                     line.put("process", event.process());
                 } else {
                     line.put("process", Integer.parseInt(event.process()));
@@ -84,11 +83,7 @@ public final class HistoryFile {
             throw new UnreadableFile(
                     where + ": an event has time, type, process, f and value; was it changed by hand?");
         }
-        var type = Arrays.stream(HistoryEvent.Type.values())
-                .filter(it -> it.name()
-                        .toLowerCase(Locale.ROOT)
-                        .equals(line.path("type").asText()))
-                .findFirst()
+        var type = HistoryEvent.Type.labelled(line.path("type").asText())
                 .orElseThrow(() -> new UnreadableFile(
                         where + ": type " + line.path("type") + " is none of invoke, ok, fail, info"));
         var error = line.path("error");

@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -61,13 +60,11 @@ public final class JepsenFiles {
     }
 
     private static EdnValue type(HistoryEvent event) {
-        return new Keyword(event.type().name().toLowerCase(Locale.ROOT));
+        return new Keyword(event.type().label());
     }
 
     private static EdnValue process(HistoryEvent event) {
-        return event.process().equals(HistoryEvent.NEMESIS)
-                ? new Keyword(event.process())
-                : new EdnValue.Int(new BigInteger(event.process()));
+        return event.isNemesis() ? new Keyword(event.process()) : new EdnValue.Int(new BigInteger(event.process()));
     }
 
     private static EdnValue value(HistoryEvent event) {

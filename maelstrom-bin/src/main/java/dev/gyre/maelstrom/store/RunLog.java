@@ -40,9 +40,9 @@ final class RunLog implements AutoCloseable {
     /** Writes a line of the history. */
     synchronized void event(HistoryEvent event) {
         lastNanos = event.atNanos();
-        boolean isNemesis = event.process().equals(HistoryEvent.NEMESIS);
+
         write(
-                isNemesis ? "jepsen nemesis" : "jepsen worker " + event.process(),
+                event.isNemesis() ? "jepsen nemesis" : "jepsen worker " + event.process(),
                 "jepsen.util",
                 JepsenFiles.line(event));
     }

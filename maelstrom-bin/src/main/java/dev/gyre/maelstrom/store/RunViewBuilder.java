@@ -9,16 +9,12 @@ import dev.gyre.maelstrom.engine.RunResult;
 import dev.gyre.maelstrom.report.FaultWindow;
 import dev.gyre.maelstrom.report.OperationView;
 import dev.gyre.maelstrom.report.OperationView.Kind;
+import dev.gyre.maelstrom.result.FaultSpan;
 import dev.gyre.maelstrom.workload.Workload;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
 
 /** A run as its pictures show it. */
 final class RunViewBuilder {
-    private static final String BEGINS = "start-";
-    private static final String ENDS = "stop-";
 
     private RunViewBuilder() {}
 
@@ -46,36 +42,19 @@ final class RunViewBuilder {
 
     /** Faults from their first to their last moment; one that was never repaired has no end. */
     static List<FaultWindow> faults(List<HistoryEvent> events) {
-        var open = new LinkedHashMap<String, HistoryEvent>();
-        var windows = new ArrayList<FaultWindow>();
-        for (var event : events) {
-            if (event.process().equals(HistoryEvent.NEMESIS)) {
-                String function = event.function();
-                if (function.startsWith(BEGINS)) {
-                    open.put(function.substring(BEGINS.length()), event);
-                } else {
-                    String fault = function.substring(ENDS.length());
-                    var begin = open.remove(fault);
-                    if (begin != null) {
-                        windows.add(window(fault, begin, Optional.of(event)));
-                    }
-                }
-            }
-        }
-        open.forEach((fault, begin) -> windows.add(window(fault, begin, Optional.empty())));
-        return windows;
+        return FaultSpan.of(events).stream()
+                .map(span -> new FaultWindow(
+                        span.name() + span.stop().map(RunViewBuilder::outcome).orElse(""),
+                        span.start().atNanos(),
+                        span.untilNanos()))
+                .toList();
     }
 
-    private static FaultWindow window(String fault, HistoryEvent begin, Optional<HistoryEvent> end) {
-        var name = new StringBuilder(fault).append(' ').append(text(begin.value()));
-        // What came of it, of a fault that has an outcome.
-        end.map(event -> text(event.value()))
-                .filter(text -> !text.isEmpty())
-                .ifPresent(text -> name.append(": ").append(text));
-        end.flatMap(HistoryEvent::error)
-                .ifPresent(error -> name.append(" (").append(error).append(')'));
-        return new FaultWindow(
-                name.toString(), begin.atNanos(), end.map(HistoryEvent::atNanos).orElse(Long.MAX_VALUE));
+    /** What came of it, of a fault that has an outcome. */
+    private static String outcome(HistoryEvent stop) {
+        String text = text(stop.value());
+        return (text.isEmpty() ? "" : ": " + text)
+                + stop.error().map(error -> " (" + error + ")").orElse("");
     }
 
     private static String text(JsonNode value) {
@@ -83,6 +62,6 @@ final class RunViewBuilder {
     }
 
     private static String text(RpcError error) {
-        return error.text().isEmpty() ? error.code().toString() : error.code() + ": " + error.text();
+        return String.valueOf(error.getMessage());
     }
 }

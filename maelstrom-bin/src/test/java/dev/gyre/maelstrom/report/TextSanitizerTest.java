@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.maelstrom.text.Phrases;
 import org.junit.jupiter.api.Test;
 
 class TextSanitizerTest {
@@ -41,6 +42,6 @@ class TextSanitizerTest {
     void longTextIsCutAndSaysHowLongItWas() {
         assertThat(TextSanitizer.cut("x".repeat(5_000), 3)).isEqualTo("xxx… (5,000 characters)");
         assertThat(TextSanitizer.cut("xxx", 3)).isEqualTo("xxx");
-        assertThat(TextSanitizer.ellipsis("abcdef", 4)).isEqualTo("abc…");
+        assertThat(Phrases.fitted("abcdef", 4)).isEqualTo("abc…");
     }
 }
