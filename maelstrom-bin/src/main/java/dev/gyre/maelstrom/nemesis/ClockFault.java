@@ -13,8 +13,6 @@ final class ClockFault implements Fault {
     private static final int JUMP_MAX_MILLIS = 5_000;
     private static final double DRIFT_MAX = 0.05;
 
-    private String victim = "";
-
     @Override
     public String name() {
         return "clock";
@@ -35,7 +33,7 @@ final class ClockFault implements Fault {
             throw new IllegalArgumentException("the fault clock strikes one clock, such as n0:1200:1.03, not " + what);
         }
         RandomFaultChoices.checkNodes(name(), List.of(parts[0]), target.nodes());
-        victim = parts[0];
+        var victim = parts[0];
         var jump = Duration.ofMillis((long) RandomFaultChoices.number(name(), parts[1]));
         double rate = RandomFaultChoices.number(name(), parts[2]);
         target.simulated(victim).ifPresent(node -> node.skew(jump, rate));
@@ -43,9 +41,9 @@ final class ClockFault implements Fault {
     }
 
     @Override
-    public void end(FaultTarget target) {
-        if (!victim.isEmpty()) {
-            target.simulated(victim).ifPresent(node -> node.skew(Duration.ZERO, 1));
+    public void end(FaultTarget target, List<String> what) {
+        for (var clock : what) {
+            target.simulated(clock.split(SEPARATOR, -1)[0]).ifPresent(node -> node.skew(Duration.ZERO, 1));
         }
     }
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A kind of fault. It can be started and ended any number of times. It acts on a target, and has no state but its own. What it strikes is
+ * A kind of fault. It can be started and ended any number of times. It acts on a target, and has no state. What it strikes is
  * drawn first, as a list of texts, and then struck: so a run can be repeated with the same list, or with a shorter one.
  */
 public interface Fault {
@@ -27,11 +27,10 @@ public interface Fault {
      */
     String strike(FaultTarget target, List<String> what);
 
-    /** Draws what to strike, and strikes it. Returns a description. */
-    default String begin(FaultTarget target, RandomGenerator random) {
-        return strike(target, draw(target.nodes(), random));
-    }
-
-    /** Repairs all faults that are active. */
-    void end(FaultTarget target);
+    /**
+     * Repairs what was struck.
+     *
+     * @param what as it was given to {@link #strike}
+     */
+    void end(FaultTarget target, List<String> what);
 }

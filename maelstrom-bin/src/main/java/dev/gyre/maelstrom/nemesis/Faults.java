@@ -4,10 +4,9 @@ import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.SimulatedNode;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
-import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The faults that the command line knows, by name. */
 public final class Faults {
@@ -21,65 +20,47 @@ public final class Faults {
     /** What befalls single messages: a stream of bytes has none. */
     private static final List<String> OF_MESSAGES = List.of("duplicate", "loss");
 
-    private static final SequencedMap<String, Supplier<Fault>> ANYWHERE = new TreeMap<>();
-    private static final SequencedMap<String, Supplier<Fault>> IN_SIMULATION = new TreeMap<>();
+    private static final List<Fault> ANYWHERE = List.of(
+            new PartitionFault(),
+            new LinkFault(
+                    "one-way",
+                    (net, src, dest) -> net.cut("one-way", src, dest),
+                    (net, src, dest) -> net.mend("one-way")),
+            new LinkFault(
+                    "slow",
+                    (net, src, dest) -> net.slow(src, dest, SLOW_LINK_FACTOR),
+                    (net, src, dest) -> net.slow(src, dest, 1)),
+            new LinkFault("clog", SimulatedNetwork::clog, SimulatedNetwork::unclog),
+            new RandomMessageFault("loss", SimulatedNetwork::lose),
+            new RandomMessageFault("duplicate", SimulatedNetwork::duplicate),
+            new NodeFault("services", onServiceLinks(SimulatedNetwork::clog), onServiceLinks(SimulatedNetwork::unclog)),
+            new NodeFault("kill", FaultTarget::kill, FaultTarget::restart),
+            new NodeFault("pause", FaultTarget::pause, FaultTarget::resume));
 
-    static {
-        for (var fault : List.of(
-                of(PartitionFault::new),
-                of(() -> new LinkFault(
-                        "one-way",
-                        (net, src, dest) -> net.cut("one-way", src, dest),
-                        (net, src, dest) -> net.mend("one-way"))),
-                of(() -> new LinkFault(
-                        "slow",
-                        (net, src, dest) -> net.slow(src, dest, SLOW_LINK_FACTOR),
-                        (net, src, dest) -> net.slow(src, dest, 1))),
-                of(() -> new LinkFault("clog", SimulatedNetwork::clog, SimulatedNetwork::unclog)),
-                of(() -> new RandomMessageFault("loss", SimulatedNetwork::lose)),
-                of(() -> new RandomMessageFault("duplicate", SimulatedNetwork::duplicate)),
-                of(() -> new NodeFault("services", Faults::clogServices, Faults::unclogServices)),
-                of(() -> new NodeFault("kill", FaultTarget::kill, FaultTarget::restart)),
-                of(() -> new NodeFault("pause", FaultTarget::pause, FaultTarget::resume)))) {
-            ANYWHERE.put(fault.get().name(), fault);
-        }
-        for (var fault : List.of(
-                of(ClockFault::new),
-                disk("slow-disk", node -> node.slowDisk(SLOW_DISK_FACTOR)),
-                disk("full-disk", node -> node.fillDisk(true)),
-                disk("failed-sync", node -> node.failSyncs(true)))) {
-            IN_SIMULATION.put(fault.get().name(), fault);
-        }
-    }
+    private static final List<Fault> IN_SIMULATION = List.of(
+            new ClockFault(),
+            disk("slow-disk", node -> node.slowDisk(SLOW_DISK_FACTOR)),
+            disk("full-disk", node -> node.fillDisk(true)),
+            disk("failed-sync", node -> node.failSyncs(true)));
 
     private Faults() {}
 
-    /** Requests and replies arrive after the time-out, so the outcome of a request is unknown. */
-    private static void clogServices(FaultTarget target, String node) {
-        for (var service : SERVICES) {
-            target.network().clog(node, service);
-            target.network().clog(service, node);
-        }
-    }
-
-    private static void unclogServices(FaultTarget target, String node) {
-        for (var service : SERVICES) {
-            target.network().unclog(node, service);
-            target.network().unclog(service, node);
-        }
-    }
-
-    private static Supplier<Fault> of(Supplier<Fault> fault) {
-        return fault;
+    /** Acts on both directions between a node and each service. If they are clogged, the outcome of a request is unknown. */
+    private static BiConsumer<FaultTarget, String> onServiceLinks(LinkFault.OnLink action) {
+        return (target, node) -> {
+            for (var service : SERVICES) {
+                action.apply(target.network(), node, service);
+                action.apply(target.network(), service, node);
+            }
+        };
     }
 
     /** A fault of a disk. A node may end because of it, so it is started again when the disk is repaired. */
-    private static Supplier<Fault> disk(String name, Consumer<SimulatedNode<?, ?>> strike) {
-        return () ->
-                new NodeFault(name, (target, node) -> target.simulated(node).ifPresent(strike), (target, node) -> {
-                    target.simulated(node).ifPresent(Faults::mendDisk);
-                    target.restart(node);
-                });
+    private static Fault disk(String name, Consumer<SimulatedNode<?, ?>> strike) {
+        return new NodeFault(name, (target, node) -> target.simulated(node).ifPresent(strike), (target, node) -> {
+            target.simulated(node).ifPresent(Faults::mendDisk);
+            target.restart(node);
+        });
     }
 
     private static void mendDisk(SimulatedNode<?, ?> node) {
@@ -90,7 +71,7 @@ public final class Faults {
 
     /** The names of faults that can befall processes. */
     public static List<String> names() {
-        return List.copyOf(ANYWHERE.keySet());
+        return ANYWHERE.stream().map(Fault::name).sorted().toList();
     }
 
     /** The names of faults that can befall processes with connections among themselves. */
@@ -100,12 +81,13 @@ public final class Faults {
 
     /** The names of faults that can befall simulated nodes only, whose clocks and disks are ours. */
     public static List<String> simulatedNames() {
-        return List.copyOf(IN_SIMULATION.keySet());
+        return IN_SIMULATION.stream().map(Fault::name).sorted().toList();
     }
 
     /** A fault by its name; nothing when there is none of that name. */
     public static Optional<Fault> named(String name) {
-        var made = ANYWHERE.containsKey(name) ? ANYWHERE.get(name) : IN_SIMULATION.get(name);
-        return Optional.ofNullable(made).map(Supplier::get);
+        return Stream.concat(ANYWHERE.stream(), IN_SIMULATION.stream())
+                .filter(fault -> fault.name().equals(name))
+                .findFirst();
     }
 }

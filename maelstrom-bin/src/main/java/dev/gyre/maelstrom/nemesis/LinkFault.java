@@ -6,14 +6,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** A fault that befalls links between two nodes, each in one direction: from one of them to as many as there are nodes. */
-final class LinkFault implements Fault {
+record LinkFault(String name, LinkFault.OnLink hit, LinkFault.OnLink mend) implements Fault {
     /** Stands between the two ends of a link. */
     static final String TO = ">";
-
-    private final String name;
-    private final OnLink strike;
-    private final OnLink mend;
-    private List<Link> victims = List.of();
 
     private record Link(String src, String dest) {
         @Override
@@ -37,17 +32,6 @@ final class LinkFault implements Fault {
         void apply(SimulatedNetwork network, String src, String dest);
     }
 
-    LinkFault(String name, OnLink strike, OnLink mend) {
-        this.name = name;
-        this.strike = strike;
-        this.mend = mend;
-    }
-
-    @Override
-    public String name() {
-        return name;
-    }
-
     @Override
     public List<String> draw(List<String> nodes, RandomGenerator random) {
         if (nodes.size() < 2) {
@@ -67,15 +51,16 @@ final class LinkFault implements Fault {
         if (what.isEmpty()) {
             return RandomFaultChoices.NO_LINKS;
         }
-        victims = what.stream().map(link -> Link.of(name, link)).toList();
+        var victims = what.stream().map(link -> Link.of(name, link)).toList();
         victims.forEach(link -> RandomFaultChoices.checkNodes(name, List.of(link.src, link.dest), target.nodes()));
-        victims.forEach(link -> strike.apply(target.network(), link.src, link.dest));
+        victims.forEach(link -> hit.apply(target.network(), link.src, link.dest));
         return RandomFaultChoices.group(what);
     }
 
     @Override
-    public void end(FaultTarget target) {
-        victims.forEach(link -> mend.apply(target.network(), link.src, link.dest));
-        victims = List.of();
+    public void end(FaultTarget target, List<String> what) {
+        what.stream()
+                .map(link -> Link.of(name, link))
+                .forEach(link -> mend.apply(target.network(), link.src, link.dest));
     }
 }

@@ -204,9 +204,9 @@ public final class Nemesis {
             if (strike < 0) {
                 return;
             }
-            fault.end(target);
+            var struck = strikes.get(strike);
+            fault.end(target, struck.what());
             if (!isStopped) {
-                var struck = strikes.get(strike);
                 strikes.set(strike, struck.at(struck.fromNanos(), timeline.nowNanos() - beganNanos));
             }
             strike = -1;

@@ -5,22 +5,8 @@ import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
 /** A fault that befalls nodes, each for itself: one of them or a minority most often, now and then a majority, or all. */
-final class NodeFault implements Fault {
-    private final String name;
-    private final BiConsumer<FaultTarget, String> strike;
-    private final BiConsumer<FaultTarget, String> mend;
-    private List<String> victims = List.of();
-
-    NodeFault(String name, BiConsumer<FaultTarget, String> strike, BiConsumer<FaultTarget, String> mend) {
-        this.name = name;
-        this.strike = strike;
-        this.mend = mend;
-    }
-
-    @Override
-    public String name() {
-        return name;
-    }
+record NodeFault(String name, BiConsumer<FaultTarget, String> hit, BiConsumer<FaultTarget, String> mend)
+        implements Fault {
 
     @Override
     public List<String> draw(List<String> all, RandomGenerator random) {
@@ -38,14 +24,13 @@ final class NodeFault implements Fault {
     @Override
     public String strike(FaultTarget target, List<String> what) {
         RandomFaultChoices.checkNodes(name, what, target.nodes());
-        victims = List.copyOf(what);
-        victims.forEach(node -> strike.accept(target, node));
-        return RandomFaultChoices.group(victims);
+
+        what.forEach(node -> hit.accept(target, node));
+        return RandomFaultChoices.group(what);
     }
 
     @Override
-    public void end(FaultTarget target) {
-        victims.forEach(node -> mend.accept(target, node));
-        victims = List.of();
+    public void end(FaultTarget target, List<String> what) {
+        what.forEach(node -> mend.accept(target, node));
     }
 }

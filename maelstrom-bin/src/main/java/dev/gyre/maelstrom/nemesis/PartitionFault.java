@@ -35,7 +35,7 @@ public final class PartitionFault implements Fault {
     }
 
     @Override
-    public void end(FaultTarget target) {
+    public void end(FaultTarget target, List<String> what) {
         target.network().mend(name());
     }
 }

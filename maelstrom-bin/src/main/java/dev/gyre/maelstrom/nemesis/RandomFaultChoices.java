@@ -13,9 +13,7 @@ final class RandomFaultChoices {
 
     static List<String> shuffled(List<String> nodes, RandomGenerator random) {
         var result = new ArrayList<>(nodes);
-        for (int i = result.size() - 1; i > 0; i--) {
-            Collections.swap(result, i, random.nextInt(i + 1));
-        }
+        Collections.shuffle(result, random);
         return result;
     }
 

@@ -6,21 +6,8 @@ import java.util.function.ObjDoubleConsumer;
 import java.util.random.RandomGenerator;
 
 /** A fault that befalls a share of all messages between nodes: from none to {@value #SHARE_MAX} of them. */
-final class RandomMessageFault implements Fault {
+record RandomMessageFault(String name, ObjDoubleConsumer<SimulatedNetwork> set) implements Fault {
     private static final double SHARE_MAX = 0.3;
-
-    private final String name;
-    private final ObjDoubleConsumer<SimulatedNetwork> set;
-
-    RandomMessageFault(String name, ObjDoubleConsumer<SimulatedNetwork> set) {
-        this.name = name;
-        this.set = set;
-    }
-
-    @Override
-    public String name() {
-        return name;
-    }
 
     @Override
     public List<String> draw(List<String> nodes, RandomGenerator random) {
@@ -39,7 +26,7 @@ final class RandomMessageFault implements Fault {
     }
 
     @Override
-    public void end(FaultTarget target) {
+    public void end(FaultTarget target, List<String> what) {
         set.accept(target.network(), 0);
     }
 }

@@ -120,7 +120,7 @@ public final class Rescaler {
         lastWorkers = otherThanLast(target.nodes().size());
         var description = "by " + node + " to " + Phrases.count(lastWorkers, "worker");
         active = Optional.of(description);
-        observer.accept(new Nemesis.Step(NAME, true, description, Optional.empty()));
+        observer.accept(new Nemesis.Step(NAME, true, description));
         var request = Json.body(NAME).put("workers", lastWorkers);
         target.ask(node, request, intervalNanos, reply -> answered(node, reply));
     }

@@ -28,6 +28,7 @@ class FaultsTest implements FaultTarget, SimulatedNetwork.Observer {
             timeline, Latency.constant(Duration.ofMillis(10)), new RandomStreams(1).fork("network"), this);
     private final TreeSet<String> down = new TreeSet<>();
     private final TreeSet<String> paused = new TreeSet<>();
+    private List<String> drawn = List.of();
     private int lost;
     private int arrived;
 
@@ -80,6 +81,11 @@ class FaultsTest implements FaultTarget, SimulatedNetwork.Observer {
         return Faults.named(name).orElseThrow();
     }
 
+    private String begin(Fault fault, SplittableRandom random) {
+        drawn = fault.draw(nodes(), random);
+        return fault.strike(this, drawn);
+    }
+
     /** Each node tells each other something ten times, within ten milliseconds. */
     private void talk() {
         lost = 0;
@@ -104,11 +110,11 @@ class FaultsTest implements FaultTarget, SimulatedNetwork.Observer {
         var fault = fault(name);
         var random = new SplittableRandom(1);
         for (int i = 0; i < 400; i++) {
-            var description = fault.begin(this, random);
+            var description = begin(fault, random);
             var struck = name.equals("kill") ? down : paused;
             assertThat(description).isEqualTo("[" + String.join(" ", struck) + "]");
             sizes.merge(struck.size(), 1, Integer::sum);
-            fault.end(this);
+            fault.end(this, drawn);
             assertThat(struck).isEmpty();
         }
         assertThat(sizes.keySet()).containsExactly(1, 2, 3, 5);
@@ -122,17 +128,16 @@ class FaultsTest implements FaultTarget, SimulatedNetwork.Observer {
         var random = new SplittableRandom(3);
         var seen = new ArrayList<Boolean>();
         for (int i = 0; i < 20; i++) {
-            fault.begin(this, random);
+            begin(fault, random);
             talk();
             seen.add(lost > 0 || arrived != 200);
-            fault.end(this);
+            fault.end(this, drawn);
             timeline.advanceTo(timeline.nowNanos() + 1_000_000_000);
             talk();
             assertThat(List.of(lost, arrived)).isEqualTo(List.of(0, 200));
         }
         assertThat(seen).as("whether anything was lost, late or doubled").contains(true);
-        assertThat(fault.begin(this, new SplittableRandom(5)))
-                .isEqualTo(fault(name).begin(this, new SplittableRandom(5)));
+        assertThat(begin(fault, new SplittableRandom(5))).isEqualTo(begin(fault(name), new SplittableRandom(5)));
     }
 
     static List<String> allNames() {
@@ -145,7 +150,7 @@ class FaultsTest implements FaultTarget, SimulatedNetwork.Observer {
     @MethodSource("allNames")
     void faultIsKnownByItsNameAndEndsHarmlesslyWhenItNeverBegan(String name) {
         assertThat(fault(name).name()).isEqualTo(name);
-        fault(name).end(this);
+        fault(name).end(this, List.of());
         assertThat(down).isEmpty();
     }
 

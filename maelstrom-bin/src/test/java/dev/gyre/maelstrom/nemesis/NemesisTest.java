@@ -39,7 +39,7 @@ class NemesisTest {
         }
 
         @Override
-        public void end(FaultTarget any) {
+        public void end(FaultTarget any, List<String> what) {
             target.add("end");
         }
     }
