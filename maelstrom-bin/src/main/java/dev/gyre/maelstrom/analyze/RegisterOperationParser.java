@@ -15,7 +15,7 @@ import dev.gyre.maelstrom.edn.EdnValue;
 import dev.gyre.maelstrom.edn.EdnValue.Listing;
 import dev.gyre.maelstrom.edn.EdnValue.Vector;
 import dev.gyre.maelstrom.store.UnreadableFile;
-import java.util.ArrayList;
+import dev.gyre.maelstrom.workload.Operations;
 import java.util.List;
 
 /**
@@ -31,16 +31,9 @@ record RegisterOperationParser(boolean keyed)
         if (keyed) {
             return PerKey.check(history, ofKey -> Linearizability.check(new NilRegisterModel(), ofKey));
         }
-        var all = new ArrayList<Operation<Input<String>, Output<String>>>();
-        for (var operation : history) {
-            all.add(new Operation<>(
-                    operation.index(),
-                    operation.process(),
-                    operation.input().input(),
-                    operation.invokedNanos(),
-                    operation.outcome(),
-                    operation.completedNanos()));
-        }
+        var all = history.stream()
+                .map(operation -> Operations.with(operation, operation.input().input(), operation.outcome()))
+                .toList();
         return Linearizability.check(new NilRegisterModel(), all);
     }
 

@@ -117,11 +117,12 @@ final class DemoCommand implements Callable<Integer> {
         var latency = Latency.constant(Duration.ZERO);
         try (var network = transport.isTcp() ? new ServerNetwork(Demo.NODES, latency) : null;
                 var host = new ProcessHost(spec, Optional.ofNullable(network))) {
-            var driver = new ProcessDriver(host, timeline, console.progressEveryNanos());
+            var driver = new ProcessDriver(host.events(), timeline, console.progressEveryNanos());
             var demo = new Demo(
                     timeline,
                     host,
-                    (driven, progress) -> driver.drive(driven, () -> console.progress(progress.get())),
+                    (isDone, receiver, progress) ->
+                            driver.drive(isDone, receiver, () -> console.progress(progress.get())),
                     console::print);
             return demo.run(input, output);
         }

@@ -1,6 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.maelstrom.engine.BuiltInServices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,6 @@ final class NodeFlags {
 
     /** A node's files have its name. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,99}");
-
-    private static final List<String> SERVICES = List.of("lin-kv", "seq-kv", "lww-kv", "lin-tso");
 
     @Option(
             names = "--node-count",
@@ -102,11 +101,11 @@ final class NodeFlags {
                     "\"" + name + "\" cannot be a node's name, which is made of letters, digits, -, _ and .,"
                             + " since its files are called like it");
         }
-        if (SimulatedNetwork.isClient(name) || SERVICES.contains(name)) {
+        boolean isService =
+                BuiltInServices.ALL.stream().anyMatch(service -> service.id().equals(name));
+        if (SimulatedNetwork.isClient(name) || isService) {
             throw new UsageError("a node cannot be called " + name + ": "
-                    + (SERVICES.contains(name)
-                            ? "a service has this name"
-                            : "names with c at their beginning are clients'")
+                    + (isService ? "a service has this name" : "names with c at their beginning are clients'")
                     + "; try n1");
         }
         if (!isNew) {

@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.simulation.Timeline;
+import dev.gyre.maelstrom.engine.BuiltInServices;
 import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.engine.NodeEvent;
 import dev.gyre.maelstrom.engine.NodeHost;
@@ -122,7 +123,7 @@ final class TestRunner {
     private <I, O> RunResult<I, O> execute(
             TestSettings settings, Workload<I, O> workload, StoreFolder folder, RunObserver observer)
             throws IOException, InterruptedException {
-        Run.warmUp();
+        BuiltInServices.warmUp();
         if (placement instanceof NodeConnectionMode.Elsewhere(var places)) {
             try (var host = new ExternalNodeHost(places)) {
                 return drive(settings, workload, host, host.events(), observer);
@@ -155,8 +156,9 @@ final class TestRunner {
             throws InterruptedException {
         var timeline = new Timeline();
         var run = new Run<>(settings.plan(), workload, timeline, host, observer);
-        new ProcessDriver(events, timeline, console.progressEveryNanos())
-                .drive(run, () -> console.progress(run.progress()));
+        var driver = new ProcessDriver(events, timeline, console.progressEveryNanos());
+        run.start();
+        driver.drive(run::isDone, run::accept, () -> console.progress(run.progress()));
         return run.result();
     }
 

@@ -7,8 +7,8 @@ import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.demo.WordCountNodes.Status;
 import dev.gyre.maelstrom.engine.NodeEvent;
-import dev.gyre.maelstrom.engine.NodeEventDrivenTask;
 import dev.gyre.maelstrom.engine.NodeHost;
+import dev.gyre.maelstrom.engine.NodeLifecycle;
 import dev.gyre.maelstrom.engine.Nodes;
 import dev.gyre.maelstrom.engine.Problems;
 import dev.gyre.maelstrom.engine.RunFailure;
@@ -57,6 +57,7 @@ public final class Demo {
     private final Driver driver;
     private final Consumer<String> teller;
     private final Nodes nodes;
+    private final NodeLifecycle cluster;
     private final JobStatusPoller watch;
     private String doing = "starting";
     /** The job ended before the script. */
@@ -64,7 +65,7 @@ public final class Demo {
 
     private @Nullable RunFailure failure;
 
-    /** Advances the time and delivers node events until a task is done. */
+    /** Advances the time and delivers node events until a condition holds. */
     @FunctionalInterface
     public interface Driver {
         /**
@@ -72,7 +73,8 @@ public final class Demo {
          *
          * @param progress says what goes on, in a line, for whoever waits
          */
-        void drive(NodeEventDrivenTask driven, Supplier<String> progress) throws InterruptedException;
+        void drive(BooleanSupplier isDone, Consumer<NodeEvent> receiver, Supplier<String> progress)
+                throws InterruptedException;
     }
 
     /**
@@ -97,8 +99,9 @@ public final class Demo {
         var network = new SimulatedNetwork(
                 timeline, Latency.constant(Duration.ZERO), random.fork("latency"), new SimulatedNetwork.Observer() {});
         nodes = new Nodes(NODES, host, timeline, network, new Problems(teller), this::broken);
-        nodes.initTimeout(Duration.ofNanos(PATIENCE_NANOS));
-        watch = new JobStatusPoller(timeline, nodes);
+        cluster = nodes.cluster();
+        cluster.initTimeout(Duration.ofNanos(PATIENCE_NANOS));
+        watch = new JobStatusPoller(timeline, cluster);
     }
 
     private String progress() {
@@ -139,7 +142,7 @@ public final class Demo {
         tell(names(NODES) + " start");
         doing = "starting";
         var isUp = new AtomicReference<>(false);
-        nodes.start(() -> isUp.set(true));
+        cluster.start(() -> isUp.set(true));
         await("all nodes to answer init", isUp::get);
         watch.start();
         await("lines to be read", () -> watch.flowsSince(0, 0) || isComplete());
@@ -157,8 +160,8 @@ public final class Demo {
         }
         await(
                 "a node that is " + what,
-                () -> isComplete() || nodes.live().stream().anyMatch(chosen));
-        var candidate = nodes.live().stream().filter(chosen).findFirst();
+                () -> isComplete() || cluster.live().stream().anyMatch(chosen));
+        var candidate = cluster.live().stream().filter(chosen).findFirst();
         if (candidate.isEmpty() || isComplete()) {
             return;
         }
@@ -169,11 +172,11 @@ public final class Demo {
         var alsoWorked = worked && victim.equals(before.leader()) ? "; it worked, too" : "";
         tell(what.substring(0, 1).toUpperCase(Locale.ROOT) + what.substring(1) + ", " + victim + ", is killed (kill -9)"
                 + alsoWorked);
-        nodes.kill(victim);
+        cluster.kill(victim);
         watch.forget(victim);
         doing = victim + " is down";
         timeline.after(AWAY_NANOS, () -> {
-            nodes.restart(victim);
+            cluster.restart(victim);
             tell(victim + " is started again");
         });
         long generation = before.generation() + (worked ? 1 : 0);
@@ -183,10 +186,10 @@ public final class Demo {
                         || (watch.flowsSince(killedNanos, generation)
                                 && !status().leader().isEmpty()
                                 && !(status().leader().equals(victim)
-                                        && !nodes.live().contains(victim))));
+                                        && !cluster.live().contains(victim))));
         tell("Lines are read again, " + Phrases.seconds(timeline.nowNanos() - killedNanos, 1) + " after the kill, by "
                 + names(status().workers()) + "; " + status().leader() + " decides");
-        await(victim + " to be up again", () -> nodes.live().contains(victim));
+        await(victim + " to be up again", () -> cluster.live().contains(victim));
     }
 
     private void rescale(int workers) throws InterruptedException, DemoFailure {
@@ -221,12 +224,12 @@ public final class Demo {
         }
 
         void ask() {
-            var live = nodes.live();
+            var live = cluster.live();
             var node = live.stream()
                     .filter(it -> !it.equals(status().leader()))
                     .findFirst()
                     .orElse(NODES.getFirst());
-            nodes.ask(node, WordCountNodes.askRescale(workers), ANSWER_NANOS, this::answered);
+            cluster.ask(node, WordCountNodes.askRescale(workers), ANSWER_NANOS, this::answered);
         }
 
         private void answered(Optional<ObjectNode> reply) {
@@ -277,20 +280,8 @@ public final class Demo {
         long deadline = timeline.nowNanos() + PATIENCE_NANOS;
         timeline.at(deadline, () -> {});
         driver.drive(
-                new NodeEventDrivenTask() {
-                    @Override
-                    public void start() {}
-
-                    @Override
-                    public boolean isDone() {
-                        return condition.getAsBoolean() || failure != null || timeline.nowNanos() >= deadline;
-                    }
-
-                    @Override
-                    public void accept(NodeEvent event) {
-                        nodes.accept(event);
-                    }
-                },
+                () -> condition.getAsBoolean() || failure != null || timeline.nowNanos() >= deadline,
+                nodes::accept,
                 this::progress);
         if (failure != null) {
             throw new DemoFailure(failure.sentence(), failure.logTail());

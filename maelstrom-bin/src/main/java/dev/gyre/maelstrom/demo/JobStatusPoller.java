@@ -2,7 +2,7 @@ package dev.gyre.maelstrom.demo;
 
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.demo.WordCountNodes.Status;
-import dev.gyre.maelstrom.engine.Nodes;
+import dev.gyre.maelstrom.engine.NodeLifecycle;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,7 +18,7 @@ final class JobStatusPoller {
     private static final long TIMEOUT_NANOS = 1_000_000_000L;
 
     private final Timeline timeline;
-    private final Nodes nodes;
+    private final NodeLifecycle nodes;
     private final SortedMap<String, Said> said = new TreeMap<>();
     private final TreeSet<String> asked = new TreeSet<>();
     private final SortedMap<String, Rise> rises = new TreeMap<>();
@@ -30,7 +30,7 @@ final class JobStatusPoller {
     /** A node has read more between two answers: when the earlier came, and of which generation it was. */
     private record Rise(long sinceNanos, long generation) {}
 
-    JobStatusPoller(Timeline timeline, Nodes nodes) {
+    JobStatusPoller(Timeline timeline, NodeLifecycle nodes) {
         this.timeline = timeline;
         this.nodes = nodes;
     }

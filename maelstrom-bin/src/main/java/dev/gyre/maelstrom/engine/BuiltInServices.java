@@ -22,36 +22,36 @@ import java.util.List;
  * The services that Maelstrom offers to nodes, as participants of a run's network. They are nodes of the simulator in every
  * run, also in one whose other nodes are processes: time and messages are the run's.
  */
-final class BuiltInServices {
+public final class BuiltInServices {
     /** The first round loads classes, and the others take some milliseconds. */
     private static final int WARM_UP_ROUNDS = 20;
 
-    private final Timeline timeline;
-    private final SimulatedNetwork network;
-    private final RandomStreams random;
+    /** The services, in the order in which they start. */
+    public static final List<BuiltIn<?, ?>> ALL = List.of(
+            new BuiltIn<KvMessage, Void>("lin-kv", KvMessage.class, LinKvService::new),
+            new BuiltIn<KvMessage, Void>("seq-kv", KvMessage.class, SeqKvService::new),
+            new BuiltIn<KvMessage, Void>("lww-kv", KvMessage.class, LwwKvService::new),
+            new BuiltIn<TsoMessage, Void>("lin-tso", TsoMessage.class, LinTsoService::new));
 
-    private BuiltInServices(Timeline timeline, SimulatedNetwork network, RandomStreams random) {
-        this.timeline = timeline;
-        this.network = network;
-        this.random = random;
-    }
+    /** A service and its name on the network. */
+    public record BuiltIn<M, S>(String id, Class<M> payloads, ServiceFactory<M, S> factory) {}
+
+    private BuiltInServices() {}
 
     /** Adds {@code lin-kv}, {@code seq-kv}, {@code lww-kv} and {@code lin-tso} to a network. */
     static void attach(Timeline timeline, SimulatedNetwork network, RandomStreams random) {
-        var services = new BuiltInServices(timeline, network, random);
-        services.<KvMessage, Void>attach("lin-kv", KvMessage.class, LinKvService::new);
-        services.<KvMessage, Void>attach("seq-kv", KvMessage.class, SeqKvService::new);
-        services.<KvMessage, Void>attach("lww-kv", KvMessage.class, LwwKvService::new);
-        services.<TsoMessage, Void>attach("lin-tso", TsoMessage.class, LinTsoService::new);
+        ALL.forEach(builtIn -> attach(builtIn, timeline, network, random));
     }
 
-    private <M, S> void attach(String id, Class<M> payloads, ServiceFactory<M, S> factory) {
-        var identity = new Identity(id, List.of(id), List.of());
+    private static <M, S> void attach(
+            BuiltIn<M, S> builtIn, Timeline timeline, SimulatedNetwork network, RandomStreams random) {
+        var identity = new Identity(builtIn.id, List.of(builtIn.id), List.of());
         var door = new ServiceJsonAdapter(network::send);
-        var service = new SimulatedNode.Builder<>(identity, payloads, factory, random, BuiltInServices::failed)
+        var service = new SimulatedNode.Builder<>(
+                        identity, builtIn.payloads, builtIn.factory, random, BuiltInServices::failed)
                 .on(timeline, door::answer);
         door.open(service);
-        network.attach(id, door);
+        network.attach(builtIn.id, door);
         service.start();
     }
 
@@ -59,7 +59,7 @@ final class BuiltInServices {
      * Asks each service something, on a network of its own: a JVM needs up to a tenth of a second for what it does for the first time,
      * and nodes that are processes would wait meanwhile.
      */
-    static void warmUp() {
+    public static void warmUp() {
         var timeline = new Timeline();
         var random = new RandomStreams(0);
         var network = new SimulatedNetwork(

@@ -6,6 +6,7 @@ import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.core.simulation.Timeline.Handle;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,16 +19,7 @@ final class ClientConnection implements SimulatedNetwork.Endpoint {
     private final IdCounter messageIds = new IdCounter();
     private @Nullable Call pending;
 
-    /** The outcome of a request. */
-    sealed interface Result {
-        /** There was a reply, possibly an error. */
-        record Replied(ObjectNode body) implements Result {}
-
-        /** There was no reply in time. */
-        record TimedOut() implements Result {}
-    }
-
-    private record Call(long messageId, Handle timeout, Consumer<Result> handler) {}
+    private record Call(long messageId, Handle timeout, Consumer<Optional<ObjectNode>> handler) {}
 
     private ClientConnection(String id, SimulatedNetwork network, Timeline timeline, Problems problems) {
         this.id = id;
@@ -56,13 +48,13 @@ final class ClientConnection implements SimulatedNetwork.Endpoint {
         }
     }
 
-    /** Sends a request, after adding a {@code msg_id} to its body. The callback gets the reply or a time-out. */
-    void call(String node, ObjectNode body, long timeoutNanos, Consumer<Result> handler) {
+    /** Sends a request, after adding a {@code msg_id} to its body. The callback gets the reply, possibly an error; or nothing if there was none in time. */
+    void call(String node, ObjectNode body, long timeoutNanos, Consumer<Optional<ObjectNode>> handler) {
         if (pending != null) {
             throw new IllegalStateException(id + " has a request under way");
         }
         long messageId = messageIds.next();
-        var timeout = timeline.after(timeoutNanos, () -> finish(new Result.TimedOut()));
+        var timeout = timeline.after(timeoutNanos, () -> finish(Optional.empty()));
         pending = new Call(messageId, timeout, handler);
         network.send(Letter.ofBody(id, node, body.put("msg_id", messageId)));
     }
@@ -81,16 +73,16 @@ final class ClientConnection implements SimulatedNetwork.Endpoint {
         if (letter.inReplyTo().isEmpty()) {
             problems.add(letter.src(), "sent " + id + " a message without \"in_reply_to\": " + letter.toBody());
         } else if (pending != null && letter.inReplyTo().getAsLong() == pending.messageId) {
-            finish(new Result.Replied(letter.toBody()));
+            finish(Optional.of(letter.toBody()));
         }
     }
 
-    private void finish(Result result) {
+    private void finish(Optional<ObjectNode> reply) {
         var call = pending;
         if (call != null) {
             pending = null;
             call.timeout.cancel();
-            call.handler.accept(result);
+            call.handler.accept(reply);
         }
     }
 }

@@ -4,19 +4,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
-import dev.gyre.maelstrom.engine.ClientConnection.Result;
 import dev.gyre.maelstrom.workload.MalformedReply;
 import dev.gyre.maelstrom.workload.Session;
 import dev.gyre.maelstrom.workload.Session.Step;
 import dev.gyre.maelstrom.workload.Workload;
+import java.util.Optional;
 
 /**
  * Runs operations one at a time, always on the same node. If the outcome of one is unknown, its logical process ends, and the worker
  * continues as a new process with a new connection, as in Jepsen. A workload may also replace a client between two operations.
  */
 final class ClientWorker<I, O> {
-    /** How long most clients wait for a reply. */
-    static final long TIMEOUT_NANOS = Workload.CLIENT_TIMEOUT_NANOS;
 
     private final Staff<I, O> staff;
     private final int index;
@@ -82,35 +80,28 @@ final class ClientWorker<I, O> {
 
     private void proceed(HistoryRecorder.Open<I> operation, Step<O> step) {
         switch (step) {
-            case Step.Ask<O>(ObjectNode body) ->
-                client.call(node, body, staff.workload.clientTimeoutNanos(), result -> answered(operation, result));
+            case Step.Ask<O> ask ->
+                client.call(
+                        node,
+                        ask.body(),
+                        staff.workload.clientTimeoutNanos(),
+                        reply -> answered(operation, ask, reply));
             case Step.Done<O>(O output) -> finish(operation, new Outcome.Ok<>(output));
         }
     }
 
-    private void answered(HistoryRecorder.Open<I> operation, Result result) {
-        switch (result) {
-            case Result.TimedOut() ->
-                finish(operation, unclear(operation, new RpcError(ErrorCode.TIMEOUT, "no reply from " + node)));
-            case Result.Replied(ObjectNode body) -> {
-                if (body.path("type").asText().equals("error")) {
-                    error(operation, body);
-                } else {
-                    reply(operation, body);
-                }
+    private void answered(HistoryRecorder.Open<I> operation, Step.Ask<O> ask, Optional<ObjectNode> reply) {
+        if (reply.isEmpty()) {
+            finish(operation, unclear(operation, new RpcError(ErrorCode.TIMEOUT, "no reply from " + node)));
+        } else if (reply.get().path("type").asText().equals("error")) {
+            error(operation, reply.get());
+        } else {
+            try {
+                proceed(operation, ask.next(reply.get()));
+            } catch (MalformedReply e) {
+                malformed(operation, reply.get(), e.problem());
             }
         }
-    }
-
-    private void reply(HistoryRecorder.Open<I> operation, ObjectNode body) {
-        Step<O> step;
-        try {
-            step = session.next(body);
-        } catch (MalformedReply e) {
-            malformed(operation, body, e.problem());
-            return;
-        }
-        proceed(operation, step);
     }
 
     private void error(HistoryRecorder.Open<I> operation, ObjectNode body) {

@@ -26,21 +26,13 @@ final class HistoryRecorder<I, O> {
     private final SequencedMap<Integer, Open<I>> open = new TreeMap<>();
     private final Consumer<HistoryEvent> observer;
     private final List<HistoryEvent> events = new ArrayList<>();
-    private final Tally tally = new Tally();
     private int invoked;
+    private int ok;
+    private int failed;
+    private int unknown;
 
     /** An operation under way. */
     record Open<I>(int index, int process, I input, long invokedNanos) {}
-
-    /** The value of an event, with the error and further fields. */
-    private record Said(JsonNode value, Optional<String> error, ObjectNode details) {}
-
-    /** How many operations ended how. */
-    static final class Tally {
-        private int ok;
-        private int failed;
-        private int unknown;
-    }
 
     /** @param observer is told of each event */
     HistoryRecorder(Timeline timeline, Workload<I, O> workload, Consumer<HistoryEvent> observer) {
@@ -57,8 +49,7 @@ final class HistoryRecorder<I, O> {
     Open<I> invoke(int process, I input) {
         var operation = new Open<>(invoked++, process, input, timeline.nowNanos());
         open.put(operation.index, operation);
-        var said = new Said(workload.inputValue(input), Optional.empty(), workload.inputDetails(input));
-        event(HistoryEvent.Type.INVOKE, operation, said);
+        inputEvent(HistoryEvent.Type.INVOKE, operation, Optional.empty());
         return operation;
     }
 
@@ -73,20 +64,17 @@ final class HistoryRecorder<I, O> {
                 timeline.nowNanos()));
         switch (outcome) {
             case Outcome.Ok<O>(O output) -> {
-                tally.ok++;
+                ok++;
                 var value = workload.outputValue(operation.input, output);
-                event(
-                        HistoryEvent.Type.OK,
-                        operation,
-                        new Said(value, Optional.empty(), workload.outputDetails(output)));
+                event(HistoryEvent.Type.OK, operation, value, Optional.empty(), workload.outputDetails(output));
             }
             case Outcome.Failed<O>(RpcError error) -> {
-                tally.failed++;
-                event(HistoryEvent.Type.FAIL, operation, unserved(operation, error));
+                failed++;
+                inputEvent(HistoryEvent.Type.FAIL, operation, Optional.ofNullable(error.getMessage()));
             }
             case Outcome.Unknown<O>(RpcError error) -> {
-                tally.unknown++;
-                event(HistoryEvent.Type.INFO, operation, unserved(operation, error));
+                unknown++;
+                inputEvent(HistoryEvent.Type.INFO, operation, Optional.ofNullable(error.getMessage()));
             }
         }
     }
@@ -122,18 +110,16 @@ final class HistoryRecorder<I, O> {
                 step.error()));
     }
 
-    private static Optional<String> describe(RpcError error) {
-        return Optional.of(error.text().isEmpty() ? error.code().toString() : error.code() + ": " + error.text());
+    /** An event without an output shows what was asked. */
+    private void inputEvent(HistoryEvent.Type type, Open<I> operation, Optional<String> error) {
+        event(type, operation, workload.inputValue(operation.input), error, workload.inputDetails(operation.input));
     }
 
-    private Said unserved(Open<I> operation, RpcError error) {
-        return new Said(workload.inputValue(operation.input), describe(error), workload.inputDetails(operation.input));
-    }
-
-    private void event(HistoryEvent.Type type, Open<I> operation, Said said) {
+    private void event(
+            HistoryEvent.Type type, Open<I> operation, JsonNode value, Optional<String> error, ObjectNode details) {
         String process = Integer.toString(operation.process);
         String function = workload.function(operation.input);
-        add(new HistoryEvent(timeline.nowNanos(), type, process, function, said.value, said.error, said.details));
+        add(new HistoryEvent(timeline.nowNanos(), type, process, function, value, error, details));
     }
 
     /** All operations that have ended, in order of invocation. */
@@ -147,19 +133,7 @@ final class HistoryRecorder<I, O> {
         return events;
     }
 
-    int invoked() {
-        return invoked;
-    }
-
-    int ok() {
-        return tally.ok;
-    }
-
-    int failed() {
-        return tally.failed;
-    }
-
-    int unknown() {
-        return tally.unknown;
+    Progress.Counts counts() {
+        return new Progress.Counts(invoked, ok, failed, unknown);
     }
 }

@@ -1,6 +1,7 @@
 package dev.gyre.maelstrom.engine;
 
 import dev.gyre.core.simulation.Letter;
+import dev.gyre.maelstrom.json.Json;
 import java.util.Optional;
 
 /** An event of a node. */
@@ -13,7 +14,17 @@ public sealed interface NodeEvent {
      *
      * @param line the line of output; empty for simulated nodes
      */
-    record Sent(String node, Optional<Line> line, Letter letter) implements NodeEvent {}
+    record Sent(String node, Optional<Line> line, Letter letter) implements NodeEvent {
+        /** The answer to {@code init} in place of a node that does not need it: a server or a simulated node has its id from the start. */
+        public static Sent initOk(Letter init) {
+            var reply = Json.body("init_ok");
+            init.msgId().ifPresent(id -> reply.put("in_reply_to", id));
+            return new Sent(
+                    init.dest(),
+                    Optional.empty(),
+                    Letter.ofBody(/* src= */ init.dest(), /* dest= */ init.src(), reply));
+        }
+    }
 
     /**
      * A line that is not a message.

@@ -45,7 +45,9 @@ public interface NodeHost {
     Optional<String> refusal(String node);
 
     /** The simulated node, for faults of clock and disk; empty for a process. */
-    Optional<SimulatedNode<?, ?>> simulated(String node);
+    default Optional<SimulatedNode<?, ?>> simulated(String node) {
+        return Optional.empty();
+    }
 
     /** Says what a node has written without ending the line, which is why nobody has read it; nothing when there is no such output. */
     default Optional<String> unfinishedOutput(String node) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.SimulatedNode;
-import dev.gyre.maelstrom.engine.ClientConnection.Result;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.nemesis.FaultTarget;
 import dev.gyre.maelstrom.nemesis.Rescaler;
@@ -17,13 +16,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
  * The state of each node of a run: starting, up, or down. A node must answer {@code init} in time. At its first start, its peers may
  * already send messages to it, as under Maelstrom. A node that is restarted receives only the requests of its start until it is up.
  */
-final class NodeLifecycle implements FaultTarget, Rescaler.Target {
+public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
     /** Maelstrom gives nodes ten seconds to answer {@code init}. */
     static final long INIT_TIMEOUT_NANOS = 10_000_000_000L;
 
@@ -31,7 +31,9 @@ final class NodeLifecycle implements FaultTarget, Rescaler.Target {
     private final NodeHost host;
     private final SimulatedNetwork network;
     private final ClientConnection.Factory clients;
-    private final FailureHandler failures;
+    /** Is told the node and the reason why the run cannot continue. */
+    private final BiConsumer<String, String> failures;
+
     private final Map<String, State> states = new TreeMap<>();
     /** How often each node was started. Replies to requests of an earlier start are ignored. */
     private final Map<String, Integer> starts = new TreeMap<>();
@@ -54,13 +56,12 @@ final class NodeLifecycle implements FaultTarget, Rescaler.Target {
     /**
      * A request to a node at its start.
      *
-     * @param request the body
+     * @param request the body, which is copied each time that it is sent
      * @param reply checks the reply
      */
     record Greeting(ObjectNode request, ReplyCheck reply) {
-        /** The same request again. */
-        Greeting copy() {
-            return new Greeting(request.deepCopy(), reply);
+        String type() {
+            return request.path("type").asText();
         }
     }
 
@@ -71,18 +72,12 @@ final class NodeLifecycle implements FaultTarget, Rescaler.Target {
         void check(ObjectNode reply) throws MalformedReply;
     }
 
-    /** Receives the reason why the run cannot continue. */
-    @FunctionalInterface
-    interface FailureHandler {
-        void fail(String node, String sentence);
-    }
-
     NodeLifecycle(
             List<String> nodes,
             NodeHost host,
             SimulatedNetwork network,
             ClientConnection.Factory clients,
-            FailureHandler failures) {
+            BiConsumer<String, String> failures) {
         this.nodes = nodes;
         this.host = host;
         this.network = network;
@@ -90,13 +85,17 @@ final class NodeLifecycle implements FaultTarget, Rescaler.Target {
         this.failures = failures;
     }
 
-    /** Sets the time-out for requests at the start of a node, in place of Maelstrom's. */
-    void initTimeout(Duration timeout) {
+    /**
+     * Gives nodes another time than Maelstrom's ten seconds to answer {@code init}: where the question is what a job does and not how fast a JVM starts beside others.
+     *
+     * @param timeout counts from each start after this
+     */
+    public void initTimeout(Duration timeout) {
         initTimeoutNanos = timeout.toNanos();
     }
 
     /** Starts all nodes at once, and continues when all have answered {@code init}. */
-    void start(Runnable next) {
+    public void start(Runnable next) {
         for (var node : nodes) {
             states.put(node, State.FIRST_START);
             network.attach(node, new NodeEndpoint(node));
@@ -118,7 +117,7 @@ final class NodeLifecycle implements FaultTarget, Rescaler.Target {
     private boolean begin(String node) {
         starts.merge(node, 1, Integer::sum);
         var problem = host.start(node);
-        problem.ifPresent(text -> failures.fail(node, "Node " + node + " could not be started: " + text));
+        problem.ifPresent(text -> breakOff(node, "Node " + node + " could not be started: " + text));
         return problem.isEmpty();
     }
 
@@ -147,44 +146,28 @@ final class NodeLifecycle implements FaultTarget, Rescaler.Target {
 
     /** Sends a request that a node must answer correctly and in time. Otherwise the run is aborted. */
     void ask(ClientConnection client, String node, Greeting said, Runnable next) {
-        String type = said.request.path("type").asText();
         int start = starts.getOrDefault(node, 0);
-        client.call(node, said.request, initTimeoutNanos, result -> {
-            switch (result) {
-                case Result.TimedOut()
-                when hasEndedSince(node, start) -> {
-                    if (starts.getOrDefault(node, 0) == start) {
-                        restartIsOver(node);
-                    }
-                }
-                case Result.TimedOut() ->
-                    failures.fail(
-                            node,
-                            "Node " + node + " did not answer " + type + " within "
-                                    + TimeUnit.NANOSECONDS.toSeconds(initTimeoutNanos) + " s"
-                                    + host.unfinishedOutput(node)
-                                            .map(text -> ". " + text)
-                                            .orElse(""));
-                case Result.Replied(var body) -> {
-                    var problem = problem(said, body);
-                    if (problem.isEmpty()) {
-                        next.run();
-                    } else {
-                        failures.fail(
-                                node,
-                                "Node " + node + " answered " + type + " with " + body + ", but " + problem.get());
-                    }
-                }
+        client.call(node, said.request.deepCopy(), initTimeoutNanos, reply -> {
+            if (reply.isPresent()) {
+                check(node, said, reply.get(), next);
+            } else if (!hasEndedSince(node, start)) {
+                long seconds = TimeUnit.NANOSECONDS.toSeconds(initTimeoutNanos);
+                var output =
+                        host.unfinishedOutput(node).map(text -> ". " + text).orElse("");
+                breakOff(
+                        node, "Node " + node + " did not answer " + said.type() + " within " + seconds + " s" + output);
+            } else if (starts.getOrDefault(node, 0) == start) {
+                restartIsOver(node);
             }
         });
     }
 
-    private static Optional<String> problem(Greeting said, ObjectNode reply) {
+    private void check(String node, Greeting said, ObjectNode reply, Runnable next) {
         try {
             said.reply.check(reply);
-            return Optional.empty();
+            next.run();
         } catch (MalformedReply e) {
-            return Optional.of(e.problem());
+            breakOff(node, "Node " + node + " answered " + said.type() + " with " + reply + ", but " + e.problem());
         }
     }
 
@@ -242,15 +225,15 @@ final class NodeLifecycle implements FaultTarget, Rescaler.Target {
     @Override
     public void ask(String node, ObjectNode request, long timeoutNanos, Consumer<Optional<ObjectNode>> over) {
         var client = clients.open();
-        client.call(node, request, timeoutNanos, result -> {
+        client.call(node, request, timeoutNanos, reply -> {
             client.close();
-            over.accept(result instanceof Result.Replied(var body) ? Optional.of(body) : Optional.empty());
+            over.accept(reply);
         });
     }
 
     @Override
     public void breakOff(String node, String sentence) {
-        failures.fail(node, sentence);
+        failures.accept(node, sentence);
     }
 
     @Override
@@ -278,7 +261,7 @@ final class NodeLifecycle implements FaultTarget, Rescaler.Target {
                     states.put(node, State.UP);
                     restartIsOver(node);
                 };
-                greeting.ifPresentOrElse(said -> ask(node, said.copy(), up), up);
+                greeting.ifPresentOrElse(said -> ask(node, said, up), up);
             });
         }
     }
@@ -322,7 +305,7 @@ final class NodeLifecycle implements FaultTarget, Rescaler.Target {
 
         private boolean startsNode(Letter letter) {
             return letter.type().equals("init")
-                    || greeting.map(said -> said.request.path("type").asText())
+                    || greeting.map(Greeting::type)
                             .filter(letter.type()::equals)
                             .isPresent();
         }

@@ -1,11 +1,9 @@
 package dev.gyre.maelstrom.engine;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.engine.NodeEvent.Line;
 import dev.gyre.maelstrom.text.Phrases;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -48,46 +46,9 @@ public final class Nodes {
         return clients;
     }
 
-    NodeLifecycle cluster() {
+    /** Starts, kills and asks the nodes. */
+    public NodeLifecycle cluster() {
         return cluster;
-    }
-
-    /**
-     * Gives nodes another time than Maelstrom's ten seconds to answer {@code init}: where the question is what a job does and not how fast a JVM starts beside others.
-     *
-     * @param timeout counts from each start after this
-     */
-    public void initTimeout(Duration timeout) {
-        cluster.initTimeout(timeout);
-    }
-
-    /** Starts all at once, and continues when all have answered {@code init}. */
-    public void start(Runnable next) {
-        cluster.start(next);
-    }
-
-    /** The nodes that are up, in order. */
-    public List<String> live() {
-        return cluster.live();
-    }
-
-    /** Kills a node. */
-    public void kill(String node) {
-        cluster.kill(node);
-    }
-
-    /** Restarts a killed node with the contents of its disk. */
-    public void restart(String node) {
-        cluster.restart(node);
-    }
-
-    /**
-     * Asks one something, as a client of its own.
-     *
-     * @param over is told of the answer, or of nothing when there was none in time
-     */
-    public void ask(String node, ObjectNode request, long timeoutNanos, Consumer<Optional<ObjectNode>> over) {
-        cluster.ask(node, request, timeoutNanos, over);
     }
 
     /** Delivers an event of a node. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A driver advances the timeline and delivers node events until the run is done. For one thread.
  */
-public final class Run<I, O> implements NodeEventDrivenTask {
+public final class Run<I, O> {
     private final RunPlan plan;
     private final NodeHost host;
     private final Workload<I, O> workload;
@@ -89,26 +89,18 @@ public final class Run<I, O> implements NodeEventDrivenTask {
                         recorder.events(), load.workers(), workingFromNanos, workingFromNanos + load.timeLimitNanos()));
     }
 
-    /** Does once what a JVM does slowly the first time and nodes wait for. Before a run in real time. */
-    public static void warmUp() {
-        BuiltInServices.warmUp();
-    }
-
     /** Starts the nodes, and with them the run. */
-    @Override
     public void start() {
         BuiltInServices.attach(timeline, network, plan.random());
         cluster.start(this::greet);
     }
 
     /** Whether the run is over. */
-    @Override
     public boolean isDone() {
         return phase.name.equals("done");
     }
 
     /** Delivers an event of a node. Has no effect after the end of the run. */
-    @Override
     public void accept(NodeEvent event) {
         if (!isDone()) {
             nodes.accept(event);
@@ -121,7 +113,7 @@ public final class Run<I, O> implements NodeEventDrivenTask {
                 phase.name,
                 timeline.nowNanos() - phase.beganNanos,
                 phase.limitNanos,
-                new Progress.Counts(recorder.invoked(), recorder.ok(), recorder.failed(), recorder.unknown()),
+                recorder.counts(),
                 Stream.concat(
                                 nemesis.active().entrySet().stream()
                                         .map(entry -> entry.getKey() + ": " + entry.getValue()),
@@ -155,11 +147,11 @@ public final class Run<I, O> implements NodeEventDrivenTask {
                     staff, i, plan.nodes().get(i % plan.nodes().size())));
         }
         var ready = new NodeLifecycle.Countdown(workload.greeting().isPresent() ? workers.size() : 0, this::work);
-        workload.greeting().ifPresent(request -> {
-            var greeting = new NodeLifecycle.Greeting(request, workload::checkGreeting);
+        workload.greeting().ifPresent(given -> {
+            var greeting = new NodeLifecycle.Greeting(given.request(), given.reply()::check);
             cluster.greetWith(greeting);
             for (var worker : workers) {
-                cluster.ask(worker.client(), worker.node(), greeting.copy(), ready::countDown);
+                cluster.ask(worker.client(), worker.node(), greeting, ready::countDown);
             }
         });
     }
@@ -196,7 +188,7 @@ public final class Run<I, O> implements NodeEventDrivenTask {
 
     /** Continues when no operation is pending. That takes no longer than a client's time-out. */
     private void drain(Runnable next) {
-        enter("finishing", ClientWorker.TIMEOUT_NANOS);
+        enter("finishing", Workload.CLIENT_TIMEOUT_NANOS);
         whenFreed = () -> {
             if (workers.stream().noneMatch(ClientWorker::isBusy)) {
                 whenFreed = () -> {};
@@ -224,7 +216,7 @@ public final class Run<I, O> implements NodeEventDrivenTask {
     }
 
     private void readLast(Generator<I> generator) {
-        enter("last reads", ClientWorker.TIMEOUT_NANOS);
+        enter("last reads", Workload.CLIENT_TIMEOUT_NANOS);
         whenFreed = () -> {
             boolean idle = true;
             for (var worker : workers) {

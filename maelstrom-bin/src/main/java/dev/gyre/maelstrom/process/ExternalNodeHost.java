@@ -1,7 +1,6 @@
 package dev.gyre.maelstrom.process;
 
 import dev.gyre.core.simulation.Letter;
-import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.maelstrom.engine.LineDecoder;
 import dev.gyre.maelstrom.engine.NodeEvent;
 import dev.gyre.maelstrom.engine.NodeHost;
@@ -86,7 +85,7 @@ public final class ExternalNodeHost implements NodeHost, AutoCloseable {
     @Override
     public void deliver(String node, long number, Letter letter) {
         if (letter.type().equals("init")) {
-            events.add(new NodeEvent.Sent(node, Optional.empty(), ServerNetwork.initialised(letter)));
+            events.add(NodeEvent.Sent.initOk(letter));
         } else {
             connection(node).input.write(ProcessHost.line(number, letter));
         }
@@ -99,11 +98,6 @@ public final class ExternalNodeHost implements NodeHost, AutoCloseable {
             return Optional.of(node + " is down");
         }
         return connection.input.isFull() ? Optional.of(node + " does not read its input") : Optional.empty();
-    }
-
-    @Override
-    public Optional<SimulatedNode<?, ?>> simulated(String node) {
-        return Optional.empty();
     }
 
     @Override

@@ -84,8 +84,7 @@ final class NodeProcess {
 
     /** Answers {@code init} in place of a server, once it listens. */
     void answer(Letter init) {
-        server.orElseThrow()
-                .whenOpen(() -> put(new NodeEvent.Sent(node, Optional.empty(), ServerNetwork.initialised(init))));
+        server.orElseThrow().whenOpen(() -> put(NodeEvent.Sent.initOk(init)));
     }
 
     /** The reason why the node cannot receive a line now. */

@@ -2,9 +2,10 @@ package dev.gyre.maelstrom.process;
 
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.engine.NodeEvent;
-import dev.gyre.maelstrom.engine.NodeEventDrivenTask;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Drives a run in real time: waits until an action is due or a node event arrives, and passes it to the engine. The engine runs on the calling thread. */
@@ -21,15 +22,6 @@ public final class ProcessDriver {
     /**
      * A driver; the run's time begins now.
      *
-     * @param watchEveryNanos how often a watcher is called, above 0
-     */
-    public ProcessDriver(ProcessHost host, Timeline timeline, long watchEveryNanos) {
-        this(host.events(), timeline, watchEveryNanos);
-    }
-
-    /**
-     * A driver; the run's time begins now.
-     *
      * @param events those of all nodes
      * @param watchEveryNanos how often a watcher is called, above 0
      */
@@ -41,29 +33,29 @@ public final class ProcessDriver {
     }
 
     /**
-     * Drives a task to its end. Then it can drive another one.
+     * Lets time pass and delivers node events until a condition holds. Then it can drive on to another one.
      *
      * @param watcher called periodically meanwhile
      */
-    public void drive(NodeEventDrivenTask run, Runnable watcher) throws InterruptedException {
+    public void drive(BooleanSupplier isDone, Consumer<NodeEvent> receiver, Runnable watcher)
+            throws InterruptedException {
         timeline.advanceTo(elapsedNanos());
-        run.start();
-        while (!run.isDone()) {
+        while (!isDone.getAsBoolean()) {
             timeline.advanceTo(elapsedNanos());
             if (timeline.nowNanos() >= watchAtNanos) {
                 watcher.run();
                 watchAtNanos = timeline.nowNanos() + watchEveryNanos;
             }
             long until = Math.min(watchAtNanos, timeline.nextNanos().orElse(Long.MAX_VALUE));
-            var event = run.isDone() ? null : await(until - elapsedNanos());
+            var event = isDone.getAsBoolean() ? null : await(until - elapsedNanos());
             if (event != null) {
                 timeline.advanceTo(elapsedNanos());
                 for (int i = 0; event != null && i < BATCH; i++) {
-                    run.accept(event);
+                    receiver.accept(event);
                     event = events.poll();
                 }
                 if (event != null) {
-                    run.accept(event);
+                    receiver.accept(event);
                 }
             }
         }

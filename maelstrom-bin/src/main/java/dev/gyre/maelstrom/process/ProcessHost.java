@@ -2,7 +2,6 @@ package dev.gyre.maelstrom.process;
 
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
-import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.maelstrom.engine.NodeEvent;
 import dev.gyre.maelstrom.engine.NodeHost;
 import dev.gyre.maelstrom.json.Json;
@@ -50,11 +49,7 @@ public final class ProcessHost implements NodeHost, AutoCloseable {
     }
 
     /** @param patience how long a start waits for the end of the process before */
-    ProcessHost(ProcessSpec spec, Duration patience) {
-        this(spec, patience, Optional.empty());
-    }
-
-    private ProcessHost(ProcessSpec spec, Duration patience, Optional<ServerNetwork> network) {
+    ProcessHost(ProcessSpec spec, Duration patience, Optional<ServerNetwork> network) {
         this.spec = spec;
         this.network = network;
         this.patience = patience;
@@ -97,11 +92,6 @@ public final class ProcessHost implements NodeHost, AutoCloseable {
     @Override
     public void resume(String node) {
         process(node).signal("CONT");
-    }
-
-    @Override
-    public Optional<SimulatedNode<?, ?>> simulated(String node) {
-        return Optional.empty();
     }
 
     @Override

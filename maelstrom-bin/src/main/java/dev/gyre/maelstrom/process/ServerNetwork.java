@@ -1,17 +1,8 @@
 package dev.gyre.maelstrom.process;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.kv.KvMessage;
-import dev.gyre.core.kv.TsoMessage;
-import dev.gyre.core.kv.service.LinKvService;
-import dev.gyre.core.kv.service.LinTsoService;
-import dev.gyre.core.kv.service.LwwKvService;
-import dev.gyre.core.kv.service.SeqKvService;
 import dev.gyre.core.simulation.Latency;
-import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
-import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.engine.BuiltInServices;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
@@ -53,10 +44,9 @@ public final class ServerNetwork implements AutoCloseable {
         for (var node : nodes) {
             open(node);
         }
-        this.<KvMessage, Void>serve("lin-kv", KvMessage.class, LinKvService::new);
-        this.<KvMessage, Void>serve("seq-kv", KvMessage.class, SeqKvService::new);
-        this.<KvMessage, Void>serve("lww-kv", KvMessage.class, LwwKvService::new);
-        this.<TsoMessage, Void>serve("lin-tso", TsoMessage.class, LinTsoService::new);
+        for (var builtIn : BuiltInServices.ALL) {
+            serve(builtIn);
+        }
         relays.values().forEach(TcpProxy::begin);
     }
 
@@ -67,12 +57,13 @@ public final class ServerNetwork implements AutoCloseable {
                         participant, links, latency, caller -> relay(caller).port()));
     }
 
-    private <M, S> void serve(String name, Class<M> payloads, ServiceFactory<M, S> factory) throws IOException {
+    private <M, S> void serve(BuiltInServices.BuiltIn<M, S> builtIn) throws IOException {
+        String name = builtIn.id();
         open(name);
         var peers = new TreeMap<String, Address>();
         nodes.forEach(node -> peers.put(node, new Address(HOST, relay(node).port())));
         var settings = NetSettings.of(name).listeningAt(HOST + ":0").withPeers(peers);
-        var service = NetNode.start(settings, payloads, factory);
+        var service = NetNode.start(settings, builtIn.payloads(), builtIn.factory());
         services.add(service);
         relay(name).listensAt(service.address().port());
     }
@@ -103,13 +94,6 @@ public final class ServerNetwork implements AutoCloseable {
     /** Takes over the faults that have struck the links of a run's network. */
     void follow(SimulatedNetwork network) {
         links.follow(network, relays.keySet());
-    }
-
-    /** What a node would answer to {@code init}: a server knows from its arguments who it is. */
-    static Letter initialised(Letter init) {
-        ObjectNode reply = Json.body("init_ok");
-        init.msgId().ifPresent(id -> reply.put("in_reply_to", id));
-        return Letter.ofBody(/* src= */ init.dest(), /* dest= */ init.src(), reply);
     }
 
     @Override

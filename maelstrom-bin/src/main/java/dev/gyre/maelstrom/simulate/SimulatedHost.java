@@ -6,7 +6,6 @@ import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.engine.NodeEvent;
 import dev.gyre.maelstrom.engine.NodeHost;
-import dev.gyre.maelstrom.json.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,11 +52,7 @@ final class SimulatedHost implements NodeHost {
     private <M, S> SimulatedNode<M, S> node(String id, Program<M, S> runs) {
         var identity = new SimulatedNode.Identity(id, nodeIds, runs.arguments());
         return new SimulatedNode.Builder<>(identity, runs.payloads(), runs.factory(), streams, this::failed)
-                .on(timeline, letter -> sent(id, letter));
-    }
-
-    private void sent(String node, Letter letter) {
-        events.accept(new NodeEvent.Sent(node, Optional.empty(), letter));
+                .on(timeline, letter -> events.accept(new NodeEvent.Sent(id, Optional.empty(), letter)));
     }
 
     private void failed(String node, Throwable failure) {
@@ -82,9 +77,7 @@ final class SimulatedHost implements NodeHost {
     @Override
     public void deliver(String node, long number, Letter letter) {
         if (letter.type().equals("init")) {
-            var reply = Json.body("init_ok");
-            letter.msgId().ifPresent(id -> reply.put("in_reply_to", id));
-            sent(node, Letter.ofBody(node, letter.src(), reply));
+            events.accept(NodeEvent.Sent.initOk(letter));
         } else {
             running(node).receive(letter);
         }

@@ -10,6 +10,7 @@ import dev.gyre.core.checker.CounterInput;
 import dev.gyre.core.checker.CounterOutput;
 import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.workload.Session.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -55,16 +56,15 @@ final class CounterWorkload implements Workload<CounterInput, CounterOutput> {
 
     @Override
     public Session<CounterInput, CounterOutput> session() {
-        return new RequestReplySession<>(input -> switch (input) {
+        return input -> switch (input) {
             case CounterInput.Add(long delta) ->
-                new RequestReplySession.Call<>(
-                        Json.body("add").put("delta", delta), ADD_OK, reply -> new CounterOutput.Added());
+                Step.call(Json.body("add").put("delta", delta), ADD_OK, reply -> new CounterOutput.Added());
             case CounterInput.Read read ->
-                new RequestReplySession.Call<>(
+                Step.call(
                         Json.body("read"),
                         READ_OK,
                         reply -> new CounterOutput.Value(reply.required("value").longValue()));
-        });
+        };
     }
 
     @Override
@@ -94,16 +94,27 @@ final class CounterWorkload implements Workload<CounterInput, CounterOutput> {
     /** Final reads are marked as in Maelstrom: they alone are judged. */
     @Override
     public ObjectNode inputDetails(CounterInput input) {
-        var details = Json.object();
-        return input instanceof CounterInput.Read(boolean isFinal) && isFinal ? details.put(FINAL, true) : details;
+        return details(input);
+    }
+
+    static ObjectNode details(CounterInput input) {
+        return isFinal(input) ? Json.object().put(FINAL, true) : Json.object();
+    }
+
+    static boolean isFinal(CounterInput input) {
+        return input instanceof CounterInput.Read read && read.isFinal();
+    }
+
+    /** A read in a history, which its {@link #details} may mark as final. */
+    static CounterInput read(StoredHistoryEvent invocation) {
+        return new CounterInput.Read(invocation.details().path(FINAL).asBoolean());
     }
 
     @Override
     public CounterInput readInput(StoredHistoryEvent invocation) throws MalformedReply {
         return switch (invocation.function()) {
             case "add" -> new CounterInput.Add(invocation.number());
-            case "read" ->
-                new CounterInput.Read(invocation.details().path(FINAL).asBoolean());
+            case "read" -> read(invocation);
             default -> throw invocation.unknownFunction(name);
         };
     }

@@ -8,6 +8,7 @@ import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.EchoChecker;
 import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.workload.Session.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -30,8 +31,7 @@ final class EchoWorkload implements Workload<JsonNode, JsonNode> {
 
     @Override
     public Session<JsonNode, JsonNode> session() {
-        return new RequestReplySession<>(text -> new RequestReplySession.Call<>(
-                Json.body("echo").set("echo", text), ECHO_OK, reply -> reply.required("echo")));
+        return text -> Step.call(Json.body("echo").set("echo", text), ECHO_OK, reply -> reply.required("echo"));
     }
 
     @Override
@@ -70,13 +70,7 @@ final class EchoWorkload implements Workload<JsonNode, JsonNode> {
 
     private static Operation<JsonNode, JsonNode> due(Operation<JsonNode, JsonNode> operation) {
         return operation.outcome() instanceof Outcome.Unknown<JsonNode>(RpcError error)
-                ? new Operation<>(
-                        operation.index(),
-                        operation.process(),
-                        operation.input(),
-                        operation.invokedNanos(),
-                        new Outcome.Failed<>(error),
-                        operation.completedNanos())
+                ? Operations.with(operation, operation.input(), new Outcome.Failed<>(error))
                 : operation;
     }
 }

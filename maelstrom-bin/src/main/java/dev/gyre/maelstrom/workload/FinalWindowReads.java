@@ -1,8 +1,8 @@
 package dev.gyre.maelstrom.workload;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.checker.CounterInput;
 import dev.gyre.core.checker.Keyed;
-import dev.gyre.core.checker.WindowInput;
 import dev.gyre.core.checker.WindowOutput;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -12,7 +12,7 @@ import java.util.TreeMap;
  * The final reads of {@code windowed-totals}: one worker per node reads each key until the reply includes the last window with an
  * acknowledged add. The next read is the final one. After many incomplete replies, the next read is final anyway.
  */
-final class FinalWindowReads implements Generator<Keyed<String, WindowInput>> {
+final class FinalWindowReads implements Generator<Keyed<String, CounterInput>> {
     /** The cluster had time to recover, and a window ends a second after its start: a node that still lacks data after so many reads has lost it. */
     private static final int READS_MAX = 200;
 
@@ -39,7 +39,7 @@ final class FinalWindowReads implements Generator<Keyed<String, WindowInput>> {
     }
 
     @Override
-    public Optional<Keyed<String, WindowInput>> next(int worker) {
+    public Optional<Keyed<String, CounterInput>> next(int worker) {
         var place = places.computeIfAbsent(worker, first -> new Place());
         var rest = lastWindows.tailMap(place.next);
         if (worker >= readers || rest.isEmpty()) {
@@ -47,7 +47,7 @@ final class FinalWindowReads implements Generator<Keyed<String, WindowInput>> {
         }
         place.next = rest.firstKey();
         boolean isFinal = place.isShown || place.reads >= READS_MAX;
-        return Optional.of(new Keyed<>(Long.toString(place.next), new WindowInput.Read(isFinal)));
+        return Optional.of(new Keyed<>(Long.toString(place.next), new CounterInput.Read(isFinal)));
     }
 
     /** Called with the outcome of each read of a worker. Ignored until the final reads. */

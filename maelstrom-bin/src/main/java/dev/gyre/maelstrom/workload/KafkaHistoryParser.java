@@ -71,7 +71,8 @@ final class KafkaHistoryParser {
         return offsets;
     }
 
-    private static SortedMap<String, List<LogEntry>> entries(JsonNode logs) {
+    /** The messages of a poll, which have the same shape in a reply and in a history. */
+    static SortedMap<String, List<LogEntry>> entries(JsonNode logs) {
         var entries = new TreeMap<String, List<LogEntry>>();
         for (var log : logs.properties()) {
             var list = new ArrayList<LogEntry>();

@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.workload;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.checker.kafka.KafkaReply;
 import dev.gyre.core.checker.kafka.KafkaRequest;
@@ -8,12 +9,9 @@ import dev.gyre.core.checker.kafka.KafkaRequest.Poll;
 import dev.gyre.core.checker.kafka.KafkaRequest.Send;
 import dev.gyre.core.checker.kafka.LogEntry;
 import dev.gyre.maelstrom.json.Json;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A client of {@code kafka}. The client, and not the node, has the position in each assigned log:
@@ -35,43 +33,40 @@ final class KafkaSession implements Session<KafkaAction, KafkaRequestReply> {
             ReplySchema.of("list_committed_offsets_ok", "offsets", ReplySchema.Kind.OFFSETS);
 
     private SortedMap<String, Long> places = new TreeMap<>();
-    private @Nullable Stage stage;
-
-    /** The state of the conversation: which reply is expected. */
-    private sealed interface Stage {
-        record Sending(Send send) implements Stage {}
-
-        record Assigning(Assign assign) implements Stage {}
-
-        record Polling(Poll poll) implements Stage {}
-
-        record Committing(KafkaRequestReply poll, SortedMap<String, Long> highest) implements Stage {}
-    }
 
     @Override
     public Step<KafkaRequestReply> begin(KafkaAction action) {
         return switch (action.request()) {
-            case Send send ->
-                ask(
-                        new Stage.Sending(send),
-                        Json.body("send").put("key", send.key()).put("msg", send.message()));
-            case Assign assign -> {
-                var request = Json.body("list_committed_offsets");
-                var keys = request.putArray("keys");
-                assign.keys().forEach(keys::add);
-                yield ask(new Stage.Assigning(assign), request);
-            }
-            case Poll(var from) -> {
-                places = from.isEmpty() ? places : new TreeMap<>(from);
-                yield ask(new Stage.Polling(new Poll(places)), offsets("poll", places));
-            }
+            case Send send -> send(send);
+            case Assign assign -> assign(assign);
+            case Poll(var from) -> poll(from);
             case KafkaRequest other -> throw new IllegalArgumentException("clients do not ask for " + other);
         };
     }
 
-    private Step<KafkaRequestReply> ask(Stage next, ObjectNode request) {
-        stage = next;
-        return new Step.Ask<>(request);
+    private static Step<KafkaRequestReply> send(Send send) {
+        var request = Json.body("send").put("key", send.key()).put("msg", send.message());
+        return Step.call(
+                request,
+                SEND_OK,
+                reply -> new KafkaRequestReply(
+                        send, new KafkaReply.Sent(reply.required("offset").longValue())));
+    }
+
+    private Step<KafkaRequestReply> assign(Assign assign) {
+        var request = Json.body("list_committed_offsets");
+        assign.keys().forEach(request.putArray("keys")::add);
+        return Step.call(request, COMMITTED, reply -> {
+            places = places(assign.keys(), (ObjectNode) reply.required("offsets"));
+            return new KafkaRequestReply(assign, new KafkaReply.Done());
+        });
+    }
+
+    private Step<KafkaRequestReply> poll(SortedMap<String, Long> from) {
+        places = from.isEmpty() ? places : new TreeMap<>(from);
+        var poll = new Poll(places);
+        return new Step.Ask<>(
+                offsets("poll", places), POLL_OK, reply -> commit(poll, entries(poll, reply.required("msgs"))));
     }
 
     private static ObjectNode offsets(String type, SortedMap<String, Long> offsets) {
@@ -79,34 +74,6 @@ final class KafkaSession implements Session<KafkaAction, KafkaRequestReply> {
         var object = request.putObject("offsets");
         offsets.forEach(object::put);
         return request;
-    }
-
-    @Override
-    public Step<KafkaRequestReply> next(ObjectNode reply) throws MalformedReply {
-        return switch (Objects.requireNonNull(stage)) {
-            case Stage.Sending(var send) -> {
-                SEND_OK.check(reply);
-                yield done(send, new KafkaReply.Sent(reply.required("offset").longValue()));
-            }
-            case Stage.Assigning(var assign) -> {
-                COMMITTED.check(reply);
-                places = places(assign.keys(), (ObjectNode) reply.required("offsets"));
-                yield done(assign, new KafkaReply.Done());
-            }
-            case Stage.Polling(var poll) -> {
-                POLL_OK.check(reply);
-                yield polled(poll, entries(poll, (ObjectNode) reply.required("msgs")));
-            }
-            case Stage.Committing(var poll, var highest) -> {
-                COMMIT_OK.check(reply);
-                highest.forEach((key, offset) -> places.merge(key, after(offset), Math::max));
-                yield new Step.Done<>(poll);
-            }
-        };
-    }
-
-    private static Step<KafkaRequestReply> done(KafkaRequest asked, KafkaReply reply) {
-        return new Step.Done<>(new KafkaRequestReply(asked, reply));
     }
 
     private SortedMap<String, Long> places(List<String> keys, ObjectNode committed) {
@@ -118,31 +85,28 @@ final class KafkaSession implements Session<KafkaAction, KafkaRequestReply> {
         return next;
     }
 
-    private static SortedMap<String, List<LogEntry>> entries(Poll poll, ObjectNode messages) throws MalformedReply {
-        var entries = new TreeMap<String, List<LogEntry>>();
+    private static SortedMap<String, List<LogEntry>> entries(Poll poll, JsonNode messages) throws MalformedReply {
         for (var log : messages.properties()) {
             if (!poll.offsets().containsKey(log.getKey())) {
                 throw new MalformedReply("\"msgs\" has key \"" + log.getKey() + "\", which the poll did not name");
             }
-            var list = new ArrayList<LogEntry>();
-            for (var pair : log.getValue()) {
-                list.add(new LogEntry(pair.get(0).longValue(), pair.get(1).longValue()));
-            }
-            if (!list.isEmpty()) {
-                entries.put(log.getKey(), list);
-            }
         }
+        var entries = KafkaHistoryParser.entries(messages);
+        entries.values().removeIf(List::isEmpty);
         return entries;
     }
 
-    private Step<KafkaRequestReply> polled(Poll poll, SortedMap<String, List<LogEntry>> entries) {
+    private Step<KafkaRequestReply> commit(Poll poll, SortedMap<String, List<LogEntry>> entries) {
+        var answer = new KafkaRequestReply(poll, new KafkaReply.Polled(entries));
         if (entries.isEmpty()) {
-            return done(poll, new KafkaReply.Polled(entries));
+            return new Step.Done<>(answer);
         }
         var highest = new TreeMap<String, Long>();
         entries.forEach((key, list) -> list.forEach(entry -> highest.merge(key, entry.offset(), Math::max)));
-        var answer = new KafkaRequestReply(poll, new KafkaReply.Polled(entries));
-        return ask(new Stage.Committing(answer, highest), offsets("commit_offsets", highest));
+        return Step.call(offsets("commit_offsets", highest), COMMIT_OK, reply -> {
+            highest.forEach((key, offset) -> places.merge(key, after(offset), Math::max));
+            return answer;
+        });
     }
 
     /** The next offset; there is none after the last that fits. */

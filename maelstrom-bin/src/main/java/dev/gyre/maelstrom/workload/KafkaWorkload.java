@@ -164,12 +164,6 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaRequestReply> {
         var asked = operation.outcome() instanceof Outcome.Ok<KafkaRequestReply>(var answer)
                 ? answer.asked()
                 : operation.input().request();
-        return new Operation<>(
-                operation.index(),
-                operation.process(),
-                asked,
-                operation.invokedNanos(),
-                operation.outcome().map(KafkaRequestReply::reply),
-                operation.completedNanos());
+        return Operations.with(operation, asked, operation.outcome().map(KafkaRequestReply::reply));
     }
 }

@@ -17,6 +17,7 @@ import dev.gyre.core.checker.RegisterModel.Read;
 import dev.gyre.core.checker.RegisterModel.Write;
 import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.workload.Session.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -82,19 +83,17 @@ final class LinKvWorkload implements Workload<Keyed<Long, Input<JsonNode>>, Outp
 
     @Override
     public Session<Keyed<Long, Input<JsonNode>>, Output<JsonNode>> session() {
-        return new RequestReplySession<>(keyed -> switch (keyed.input()) {
-            case Read<JsonNode>() ->
-                new RequestReplySession.Call<>(request("read", keyed), READ_OK, LinKvWorkload::found);
+        return keyed -> switch (keyed.input()) {
+            case Read<JsonNode>() -> Step.call(request("read", keyed), READ_OK, reply -> seen(reply.required("value")));
             case Write<JsonNode>(var value) ->
-                new RequestReplySession.Call<>(
-                        request("write", keyed).set("value", value), WRITE_OK, reply -> new RegisterModel.Done<>());
+                Step.call(request("write", keyed).set("value", value), WRITE_OK, reply -> new RegisterModel.Done<>());
             case Cas<JsonNode>(var from, var to) -> {
                 var request = request("cas", keyed);
                 request.set("from", from);
                 request.set("to", to);
-                yield new RequestReplySession.Call<>(request, CAS_OK, reply -> new RegisterModel.Done<>());
+                yield Step.call(request, CAS_OK, reply -> new RegisterModel.Done<>());
             }
-        });
+        };
     }
 
     private static ObjectNode request(String type, Keyed<Long, Input<JsonNode>> keyed) {
@@ -102,10 +101,6 @@ final class LinKvWorkload implements Workload<Keyed<Long, Input<JsonNode>>, Outp
     }
 
     /** Integers compare by value, however they were parsed; anything else is kept as it is, and was never written. */
-    private static Output<JsonNode> found(ObjectNode reply) {
-        return seen(reply.required("value"));
-    }
-
     private static Output<JsonNode> seen(JsonNode value) {
         return value.isNull() ? new RegisterModel.Absent<>() : new RegisterModel.Value<>(plain(value));
     }

@@ -2,7 +2,6 @@ package dev.gyre.maelstrom.workload;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.Linearizability;
@@ -13,6 +12,7 @@ import dev.gyre.core.checker.MutexModel.Input;
 import dev.gyre.core.checker.MutexModel.Release;
 import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.workload.Session.Step;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,16 +54,10 @@ final class LinMutexWorkload implements Workload<Input, Done> {
 
     @Override
     public Session<Input, Done> session() {
-        return new RequestReplySession<>(input -> switch (input) {
-            case Acquire(long holder) ->
-                new RequestReplySession.Call<>(request("acquire", holder), ACQUIRE_OK, reply -> new Done());
-            case Release(long holder) ->
-                new RequestReplySession.Call<>(request("release", holder), RELEASE_OK, reply -> new Done());
-        });
-    }
-
-    private static ObjectNode request(String type, long holder) {
-        return Json.body(type).put("holder", holder);
+        return input -> Step.call(
+                Json.body(function(input)).set("holder", inputValue(input)),
+                input instanceof Acquire ? ACQUIRE_OK : RELEASE_OK,
+                reply -> new Done());
     }
 
     @Override

@@ -4,8 +4,6 @@ package dev.gyre.maelstrom.workload;
 public final class MalformedReply extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final String problem;
-
     /**
      * A reply's fault.
      *
@@ -13,11 +11,10 @@ public final class MalformedReply extends Exception {
      */
     public MalformedReply(String problem) {
         super(problem, null, false, false);
-        this.problem = problem;
     }
 
     /** The problem with the reply. */
     public String problem() {
-        return problem;
+        return String.valueOf(getMessage());
     }
 }

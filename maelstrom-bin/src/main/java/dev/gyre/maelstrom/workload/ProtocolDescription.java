@@ -3,18 +3,17 @@ package dev.gyre.maelstrom.workload;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.Outcome;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.workload.Session.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** The requests of a workload and the shapes of their replies, found out by asking and answering badly: so they are what runs use. */
+/** The requests of a workload and the shapes of their replies, found out by playing its client: so they are what runs use. */
 public final class ProtocolDescription {
     /** So many operations have all kinds of requests among them. */
     private static final int DRAWN = 1_000;
-
-    private static final String EXPECTED = "; expected ";
 
     private final SequencedMap<String, Rpc> rpcs = new TreeMap<>();
 
@@ -37,40 +36,29 @@ public final class ProtocolDescription {
     }
 
     private <I, O> void explore(Workload<I, O> workload) {
-        workload.greeting().ifPresent(request -> {
-            try {
-                workload.checkGreeting(Json.object());
-            } catch (MalformedReply e) {
-                add(request, e);
-            }
-        });
+        workload.greeting().ifPresent(greeting -> add(greeting.request(), greeting.reply()));
         var generator = workload.generator(new SplittableRandom(1));
         var session = workload.session();
         for (int i = 0; i < DRAWN; i++) {
-            var input = generator.next(0);
-            if (input.isPresent() && session.begin(input.get()) instanceof Session.Step.Ask<O>(var request)) {
-                converse(workload, session, input.get(), request);
+            generator.next(0).ifPresent(input -> converse(workload, input, session.begin(input)));
+        }
+    }
+
+    private <I, O> void converse(Workload<I, O> workload, I input, Step<O> step) {
+        switch (step) {
+            case Step.Done<O>(var output) -> workload.ended(0, input, new Outcome.Ok<>(output));
+            case Step.Ask<O> ask -> {
+                add(ask.body(), ask.schema());
+                reply(ask.body()).ifPresent(reply -> converse(workload, input, next(ask, reply)));
             }
         }
     }
 
-    private <I, O> void converse(Workload<I, O> workload, Session<I, O> session, I input, ObjectNode request) {
+    private static <O> Step<O> next(Step.Ask<O> ask, ObjectNode reply) {
         try {
-            session.next(Json.object());
+            return ask.next(reply);
         } catch (MalformedReply e) {
-            add(request, e);
-        }
-        var reply = reply(request);
-        if (reply.isEmpty()) {
-            return;
-        }
-        try {
-            switch (session.next(reply.get())) {
-                case Session.Step.Ask<O>(var next) -> converse(workload, session, input, next);
-                case Session.Step.Done<O>(var output) -> workload.ended(0, input, new Outcome.Ok<>(output));
-            }
-        } catch (MalformedReply e) {
-            throw new IllegalStateException("a right reply was refused: " + reply.get(), e);
+            throw new IllegalStateException("a right reply was refused: " + reply, e);
         }
     }
 
@@ -94,11 +82,8 @@ public final class ProtocolDescription {
         return Optional.of(reply);
     }
 
-    private void add(ObjectNode request, MalformedReply refusal) {
-        String problem = refusal.problem();
-        int at = problem.indexOf(EXPECTED);
-        String reply = at < 0 ? problem : problem.substring(at + EXPECTED.length());
+    private void add(ObjectNode request, ReplySchema reply) {
         rpcs.putIfAbsent(
-                request.path("type").asText(), new Rpc(request.deepCopy().put("msg_id", 1), reply));
+                request.path("type").asText(), new Rpc(request.deepCopy().put("msg_id", 1), reply.toString()));
     }
 }

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * {@code msg_id}. Anything more is wrong. Where an array belongs, {@code null} stands for an empty one, as in Maelstrom: Go
  * writes a slice that was never filled like that.
  */
-final class ReplySchema {
+public final class ReplySchema {
     /** What any reply may have. */
     private static final List<String> ALWAYS = List.of("type", "in_reply_to", "msg_id");
 
@@ -85,7 +85,8 @@ final class ReplySchema {
         }
     }
 
-    void check(ObjectNode reply) throws MalformedReply {
+    /** Rejects a reply of another shape. */
+    public void check(ObjectNode reply) throws MalformedReply {
         if (!reply.path("type").asText().equals(type)) {
             throw wrong(reply.has("type") ? "its type is " + reply.path("type") : "it has no \"type\"");
         }

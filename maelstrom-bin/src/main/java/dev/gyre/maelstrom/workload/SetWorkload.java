@@ -3,13 +3,14 @@ package dev.gyre.maelstrom.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.SetFullChecker;
 import dev.gyre.core.checker.SetInput;
 import dev.gyre.core.checker.SetOutput;
 import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.workload.Session.Step;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -22,19 +23,18 @@ final class SetWorkload implements Workload<SetInput, SetOutput> {
     private static final ReplySchema TOPOLOGY_OK = ReplySchema.of("topology_ok");
 
     private final Words words;
-    private final Optional<ObjectNode> greeting;
+    private final Optional<Greeting> greeting;
 
     /** The names of request types and fields, which differ between the two workloads. */
     private record Words(String name, String add, String element, String elements) {}
 
-    private SetWorkload(Words words, Optional<ObjectNode> greeting) {
+    private SetWorkload(Words words, Optional<Greeting> greeting) {
         this.words = words;
         this.greeting = greeting;
     }
 
     static SetWorkload broadcast(List<String> nodes, Topology topology) {
-        var greeting = Json.body("topology");
-        greeting.set("topology", topology.neighbours(nodes));
+        var greeting = new Greeting(Json.body("topology").set("topology", topology.neighbours(nodes)), TOPOLOGY_OK);
         return new SetWorkload(new Words("broadcast", "broadcast", "message", "messages"), Optional.of(greeting));
     }
 
@@ -60,33 +60,26 @@ final class SetWorkload implements Workload<SetInput, SetOutput> {
     }
 
     @Override
-    public Optional<ObjectNode> greeting() {
-        return greeting.map(ObjectNode::deepCopy);
-    }
-
-    @Override
-    public void checkGreeting(ObjectNode reply) throws MalformedReply {
-        TOPOLOGY_OK.check(reply);
+    public Optional<Greeting> greeting() {
+        return greeting;
     }
 
     @Override
     public Session<SetInput, SetOutput> session() {
         var added = ReplySchema.of(words.add + "_ok");
         var read = ReplySchema.of("read_ok", words.elements, ReplySchema.Kind.INTEGERS);
-        return new RequestReplySession<>(input -> switch (input) {
+        return input -> switch (input) {
             case SetInput.Add(long element) ->
-                new RequestReplySession.Call<>(
-                        Json.body(words.add).put(words.element, element), added, reply -> new SetOutput.Added());
-            case SetInput.Read() -> new RequestReplySession.Call<>(Json.body("read"), read, this::elements);
-        });
+                Step.call(Json.body(words.add).put(words.element, element), added, reply -> new SetOutput.Added());
+            case SetInput.Read() ->
+                Step.call(Json.body("read"), read, reply -> elements(reply.required(words.elements)));
+        };
     }
 
-    private SetOutput elements(ObjectNode reply) {
-        var array = reply.required(words.elements);
+    /** Of an array of integers; {@code null} is an empty one. */
+    private static SetOutput elements(JsonNode array) {
         long[] values = new long[array.size()];
-        for (int i = 0; i < values.length; i++) {
-            values[i] = array.get(i).longValue();
-        }
+        Arrays.setAll(values, i -> array.get(i).longValue());
         return SetOutput.Elements.of(values);
     }
 
@@ -136,11 +129,10 @@ final class SetWorkload implements Workload<SetInput, SetOutput> {
             return new SetOutput.Added();
         }
         var array = answer.array(-1);
-        long[] values = new long[array.size()];
-        for (int i = 0; i < values.length; i++) {
-            values[i] = answer.number(array.get(i));
+        if (!ReplySchema.Kind.INTEGERS.accepts(array)) {
+            throw answer.wrong("an integer of 64 bits");
         }
-        return SetOutput.Elements.of(values);
+        return elements(array);
     }
 
     @Override

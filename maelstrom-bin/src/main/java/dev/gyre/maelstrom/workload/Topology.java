@@ -4,40 +4,35 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.maelstrom.json.Json;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Which nodes a broadcast workload suggests as neighbours of which. */
 public enum Topology {
     /** Rows of a square as nearly as may be; above, below, left and right are neighbours. */
-    GRID("grid"),
+    GRID,
     /** Each node has the one before and the one after. */
-    LINE("line"),
+    LINE,
     /** A binary tree, filled level by level. */
-    TREE("tree"),
+    TREE,
     /** The same as {@link #TREE}. */
-    TREE2("tree2"),
+    TREE2,
     /** A tree of three branches at each node. */
-    TREE3("tree3"),
+    TREE3,
     /** A tree of four branches at each node. */
-    TREE4("tree4"),
+    TREE4,
     /** Everyone has all others. */
-    TOTAL("total");
-
-    private final String label;
-
-    Topology(String label) {
-        this.label = label;
-    }
+    TOTAL;
 
     /** The name on the command line. */
     public String label() {
-        return label;
+        return name().toLowerCase(Locale.ROOT);
     }
 
     /** The topology of a name; nothing when there is none. */
     public static Optional<Topology> named(String label) {
-        return Arrays.stream(values()).filter(it -> it.label.equals(label)).findFirst();
+        return Arrays.stream(values()).filter(it -> it.label().equals(label)).findFirst();
     }
 
     /** A JSON object from each node to the array of its neighbours. */

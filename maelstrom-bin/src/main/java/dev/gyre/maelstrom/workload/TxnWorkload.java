@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.workload.Session.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,8 +51,7 @@ final class TxnWorkload<M> implements Workload<List<M>, List<M>> {
 
     @Override
     public Session<List<M>, List<M>> session() {
-        return new RequestReplySession<>(parts ->
-                new RequestReplySession.Call<>(Json.body("txn").set("txn", inputValue(parts)), TXN_OK, this::answer));
+        return parts -> Step.call(Json.body("txn").set("txn", inputValue(parts)), TXN_OK, this::answer);
     }
 
     /** The checker decides whether the reply is right. */

@@ -6,6 +6,7 @@ import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.UniqueIdsChecker;
 import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.workload.Session.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -24,8 +25,7 @@ final class UniqueIdsWorkload implements Workload<UniqueIdsWorkload.Generate, Js
 
     @Override
     public Session<Generate, JsonNode> session() {
-        return new RequestReplySession<>(input ->
-                new RequestReplySession.Call<>(Json.body("generate"), GENERATE_OK, reply -> reply.required("id")));
+        return input -> Step.call(Json.body("generate"), GENERATE_OK, reply -> reply.required("id"));
     }
 
     @Override

@@ -20,6 +20,9 @@ public interface Workload<I, O> {
     /** How long clients wait for a reply, unless a workload says otherwise. */
     long CLIENT_TIMEOUT_NANOS = 5_000_000_000L;
 
+    /** A request that prepares a node, and the shape of its reply. The request is copied before it is sent. */
+    record Greeting(ObjectNode request, ReplySchema reply) {}
+
     /** The operations of the main part of the run. */
     Generator<I> generator(RandomGenerator random);
 
@@ -29,16 +32,9 @@ public interface Workload<I, O> {
     }
 
     /** A request that each worker sends to its node before the first operation; nothing when there is none. */
-    default Optional<ObjectNode> greeting() {
+    default Optional<Greeting> greeting() {
         return Optional.empty();
     }
-
-    /**
-     * Checks a reply to the greeting.
-     *
-     * @throws MalformedReply when it is none
-     */
-    default void checkGreeting(ObjectNode reply) throws MalformedReply {}
 
     /** The conversation of a new client with its node. */
     Session<I, O> session();

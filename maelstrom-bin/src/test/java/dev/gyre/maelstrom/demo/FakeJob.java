@@ -5,7 +5,6 @@ import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.engine.NodeEvent;
-import dev.gyre.maelstrom.engine.NodeEventDrivenTask;
 import dev.gyre.maelstrom.engine.NodeHost;
 import dev.gyre.maelstrom.json.Json;
 import java.io.IOException;
@@ -19,6 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +49,7 @@ final class FakeJob implements NodeHost {
     private long read;
     private boolean isStopped;
     private Fault fault = Fault.NONE;
-    private @Nullable NodeEventDrivenTask driven;
+    private @Nullable Consumer<NodeEvent> driven;
 
     /** What is wrong with the nodes. */
     enum Fault {
@@ -72,10 +73,9 @@ final class FakeJob implements NodeHost {
     }
 
     /** Jumps from one thing that is due to the next. */
-    void drive(NodeEventDrivenTask script, Supplier<String> progress) {
+    void drive(BooleanSupplier isDone, Consumer<NodeEvent> script, Supplier<String> progress) {
         driven = script;
-        script.start();
-        while (!script.isDone()) {
+        while (!isDone.getAsBoolean()) {
             timeline.advanceTo(timeline.nextNanos().orElseThrow());
             lastProgress = progress.get();
         }

@@ -5,8 +5,6 @@ import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.maelstrom.engine.NodeEvent;
-import dev.gyre.maelstrom.engine.NodeEventDrivenTask;
 import dev.gyre.maelstrom.engine.Nodes;
 import dev.gyre.maelstrom.engine.Problems;
 import dev.gyre.maelstrom.json.Json;
@@ -93,10 +91,11 @@ final class ClusterKillRun {
                 Files.createDirectories(folder.resolve("node-logs")),
                 folder.resolve("node-data").toAbsolutePath(),
                 Optional.empty()));
-        driver = new ProcessDriver(host, timeline, Duration.ofSeconds(1).toNanos());
+        driver =
+                new ProcessDriver(host.events(), timeline, Duration.ofSeconds(1).toNanos());
         nodes = new Nodes(NODES, host, timeline, network, new Problems(line -> {}), why -> failure = why.sentence());
-        nodes.initTimeout(Duration.ofNanos(PATIENCE_NANOS));
-        questioner = new Questioner(timeline, nodes, KEYS);
+        nodes.cluster().initTimeout(Duration.ofNanos(PATIENCE_NANOS));
+        questioner = new Questioner(timeline, nodes.cluster(), KEYS);
         this.random = random.fork("victims");
     }
 
@@ -112,7 +111,7 @@ final class ClusterKillRun {
 
     private Report run(Settings settings) throws IOException, InterruptedException {
         var isUp = new boolean[1];
-        nodes.start(() -> isUp[0] = true);
+        nodes.cluster().start(() -> isUp[0] = true);
         await("all nodes to start", () -> isUp[0]);
         questioner.start();
         await("all keys to be answered", () -> questioner.isAnsweredSince(0));
@@ -129,7 +128,7 @@ final class ClusterKillRun {
 
     private Report loseQuorum(List<Long> recoveries, long nanos) throws IOException, InterruptedException {
         var lost = NODES.subList(2, NODES.size());
-        lost.forEach(nodes::kill);
+        lost.forEach(nodes.cluster()::kill);
         pause(DYING_NANOS);
         long before = questioner.acknowledged();
         var heaps = new ArrayList<>(heapsOfLive());
@@ -137,7 +136,7 @@ final class ClusterKillRun {
         heaps.addAll(heapsOfLive());
         long late = questioner.acknowledged() - before;
         long from = timeline.nowNanos();
-        lost.forEach(nodes::restart);
+        lost.forEach(nodes.cluster()::restart);
         await("all keys to be answered again", () -> questioner.isAnsweredSince(from));
         return report(recoveries, heaps, late, timeline.nowNanos() - from);
     }
@@ -150,11 +149,16 @@ final class ClusterKillRun {
     private long kill(int number) throws InterruptedException {
         pause(CALM_NANOS + random.nextLong(CALM_NANOS));
         var workers = new ArrayList<String>();
-        nodes.ask(nodes.live().getFirst(), Json.body("job_status"), CALM_NANOS, reply -> addWorkers(reply, workers));
+        nodes.cluster()
+                .ask(
+                        nodes.cluster().live().getFirst(),
+                        Json.body("job_status"),
+                        CALM_NANOS,
+                        reply -> addWorkers(reply, workers));
         await("a node to tell who works", () -> !workers.isEmpty());
         var victim = workers.get(random.nextInt(workers.size()));
         long killedNanos = timeline.nowNanos();
-        nodes.kill(victim);
+        nodes.cluster().kill(victim);
         await("all keys to be answered after the death of " + victim, () -> questioner.isAnsweredSince(killedNanos));
         long recovery = timeline.nowNanos() - killedNanos;
         progress.accept(String.format(
@@ -163,8 +167,8 @@ final class ClusterKillRun {
                 number + 1,
                 victim,
                 recovery / NANOS_PER_SECOND));
-        nodes.restart(victim);
-        await(victim + " to be back", () -> nodes.live().contains(victim));
+        nodes.cluster().restart(victim);
+        await(victim + " to be back", () -> nodes.cluster().live().contains(victim));
         return recovery;
     }
 
@@ -188,22 +192,7 @@ final class ClusterKillRun {
     }
 
     private void drive(BooleanSupplier isOver) throws InterruptedException {
-        driver.drive(
-                new NodeEventDrivenTask() {
-                    @Override
-                    public void start() {}
-
-                    @Override
-                    public boolean isDone() {
-                        return isOver.getAsBoolean() || failure != null;
-                    }
-
-                    @Override
-                    public void accept(NodeEvent event) {
-                        nodes.accept(event);
-                    }
-                },
-                () -> {});
+        driver.drive(() -> isOver.getAsBoolean() || failure != null, nodes::accept, () -> {});
         if (failure != null) {
             throw new IllegalStateException(failure);
         }
@@ -212,7 +201,7 @@ final class ClusterKillRun {
     /** Bytes of living objects in the JVM of each node that lives, as a full collection finds them. */
     private List<Long> heapsOfLive() throws IOException, InterruptedException {
         var heaps = new ArrayList<Long>();
-        for (var node : nodes.live()) {
+        for (var node : nodes.cluster().live()) {
             heaps.add(livingBytes(host.pid(node)));
         }
         return heaps;

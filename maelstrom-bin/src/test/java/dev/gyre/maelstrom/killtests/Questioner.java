@@ -2,7 +2,7 @@ package dev.gyre.maelstrom.killtests;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.maelstrom.engine.Nodes;
+import dev.gyre.maelstrom.engine.NodeLifecycle;
 import dev.gyre.maelstrom.json.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ final class Questioner {
     private static final long PAUSE_NANOS = 10_000_000L;
 
     private final Timeline timeline;
-    private final Nodes nodes;
+    private final NodeLifecycle nodes;
     private final List<Key> keys = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private int turn;
@@ -35,7 +35,7 @@ final class Questioner {
         }
     }
 
-    Questioner(Timeline timeline, Nodes nodes, int keys) {
+    Questioner(Timeline timeline, NodeLifecycle nodes, int keys) {
         this.timeline = timeline;
         this.nodes = nodes;
         for (int i = 0; i < keys; i++) {

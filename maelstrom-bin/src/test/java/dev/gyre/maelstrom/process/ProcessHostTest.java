@@ -16,7 +16,7 @@ class ProcessHostTest {
 
     private ProcessHost host(Duration patience) {
         var spec = new ProcessSpec(List.of("sleep", "600"), folder, folder, folder, Optional.empty());
-        return new ProcessHost(spec, patience);
+        return new ProcessHost(spec, patience, Optional.empty());
     }
 
     @Test

@@ -11,32 +11,36 @@ import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.workload.Session.Step;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KafkaSessionTest {
     private final KafkaSession session = new KafkaSession();
+    private Step.@Nullable Ask<KafkaRequestReply> pending;
 
     private String begin(KafkaRequest request) {
         return asked(session.begin(new KafkaAction(request, false)));
     }
 
     private String next(String reply) throws Exception {
-        return asked(session.next(reply(reply)));
+        return asked(Objects.requireNonNull(pending).next(reply(reply)));
     }
 
     private KafkaRequestReply end(String reply) throws Exception {
-        return ((Step.Done<KafkaRequestReply>) session.next(reply(reply))).output();
+        return ((Step.Done<KafkaRequestReply>) Objects.requireNonNull(pending).next(reply(reply))).output();
     }
 
     private static ObjectNode reply(String text) throws Exception {
         return ((ObjectNode) Json.parse(text)).put("in_reply_to", 1);
     }
 
-    private static String asked(Step<KafkaRequestReply> step) {
-        return ((Step.Ask<KafkaRequestReply>) step).body().toString();
+    private String asked(Step<KafkaRequestReply> step) {
+        pending = (Step.Ask<KafkaRequestReply>) step;
+        return pending.body().toString();
     }
 
     private void assign(String committed, String... keys) throws Exception {

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.checker.CounterInput;
 import dev.gyre.core.checker.Keyed;
-import dev.gyre.core.checker.WindowInput;
 import dev.gyre.core.checker.WindowOutput;
 import dev.gyre.maelstrom.json.Json;
 import java.util.List;
@@ -30,7 +30,7 @@ class WindowedTotalsWorkloadTest {
     }
 
     private void read(long key, boolean isFinal, Outcome<WindowOutput> outcome) {
-        assertThat(end.next(0)).contains(new Keyed<>(Long.toString(key), new WindowInput.Read(isFinal)));
+        assertThat(end.next(0)).contains(new Keyed<>(Long.toString(key), new CounterInput.Read(isFinal)));
         end.ended(0, isFinal, outcome);
     }
 
@@ -55,7 +55,7 @@ class WindowedTotalsWorkloadTest {
         lastWindows.put(3L, 5000L);
         int reads = 0;
         for (var next = end.next(0); next.isPresent() && reads < 1000; next = end.next(0)) {
-            boolean isFinal = next.get().input() instanceof WindowInput.Read(boolean it) && it;
+            boolean isFinal = next.get().input() instanceof CounterInput.Read(boolean it) && it;
             end.ended(0, isFinal, windows(4000L));
             reads++;
         }
@@ -70,7 +70,7 @@ class WindowedTotalsWorkloadTest {
                         "take", values.arrayNode().add("1").add(2), Json.object())))
                 .hasMessageContaining("windowed-totals has no operation \"take\"");
         assertThatThrownBy(() -> workload.readOutput(
-                        new Keyed<>("1", new WindowInput.Read(false)),
+                        new Keyed<>("1", new CounterInput.Read(false)),
                         new StoredHistoryEvent(
                                 "windows", values.arrayNode().add("1").add(7), Json.object())))
                 .hasMessageContaining("[key, [[window, total], …]]");

@@ -164,7 +164,7 @@ class WorkloadsTest {
 
     @Test
     void broadcastTellsTheTopologyFirst() {
-        assertThat(workload("broadcast").greeting().orElseThrow().toString())
+        assertThat(workload("broadcast").greeting().orElseThrow().request().toString())
                 .isEqualTo("{\"type\":\"topology\",\"topology\":{\"n0\":[\"n1\"],\"n1\":[\"n0\"]}}");
         assertThat(workload("g-set").greeting()).isEmpty();
     }
@@ -216,12 +216,12 @@ class WorkloadsTest {
         var workload = workload(name);
         var session = workload.session();
         var generator = workload.generator(new SplittableRandom(1));
-        Step<Object> asked;
-        do {
-            asked = session.begin(generator.next(0).orElseThrow());
-        } while (!(asked instanceof Step.Ask<Object>(var body)
-                && body.path("type").asText().equals(request)));
-        return session.next((ObjectNode) Json.parse(reply));
+        while (true) {
+            if (session.begin(generator.next(0).orElseThrow()) instanceof Step.Ask<Object> ask
+                    && ask.body().path("type").asText().equals(request)) {
+                return ask.next((ObjectNode) Json.parse(reply));
+            }
+        }
     }
 
     private static void assertMalformed(String workload, String request, String reply, String problem) {

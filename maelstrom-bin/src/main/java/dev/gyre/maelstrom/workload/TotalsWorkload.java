@@ -1,0 +1,89 @@
+package dev.gyre.maelstrom.workload;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.checker.CounterInput;
+import dev.gyre.core.checker.Keyed;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * What {@code keyed-totals} and {@code windowed-totals} share: half of the operations add a value to a key, half read a key.
+ *
+ * <p>Values are drawn from a million, so that from a wrong sum it shows which add it was. A key gets so few of them ({@code --max-writes-per-key})
+ * that sums can be judged exactly even if nobody knows what became of any.
+ *
+ * @param <O> what nodes answer
+ */
+abstract class TotalsWorkload<O> implements Workload<Keyed<String, CounterInput>, O> {
+    private static final int VALUE_MAX = 1_000_000;
+
+    private final String name;
+    private final String readFunction;
+    private final Workloads.Keys keys;
+
+    TotalsWorkload(String name, String readFunction, Workloads.Keys keys) {
+        this.name = name;
+        this.readFunction = readFunction;
+        this.keys = keys;
+    }
+
+    /** Notes a key that the final reads have to include. */
+    abstract void use(long key);
+
+    @Override
+    public Generator<Keyed<String, CounterInput>> generator(RandomGenerator random) {
+        var pool = new KeyPool(random, keys);
+        return worker -> {
+            boolean adds = random.nextBoolean();
+            long key = adds ? pool.write().key() : pool.key();
+            use(key);
+            var input = adds ? new CounterInput.Add(1L + random.nextInt(VALUE_MAX)) : new CounterInput.Read(false);
+            return Optional.of(new Keyed<>(Long.toString(key), input));
+        };
+    }
+
+    @Override
+    public String function(Keyed<String, CounterInput> keyed) {
+        return readOnly(keyed) ? readFunction : "add";
+    }
+
+    @Override
+    public boolean readOnly(Keyed<String, CounterInput> keyed) {
+        return keyed.input() instanceof CounterInput.Read;
+    }
+
+    @Override
+    public ArrayNode inputValue(Keyed<String, CounterInput> keyed) {
+        return keyed.input() instanceof CounterInput.Add(long value)
+                ? array(keyed).add(value)
+                : array(keyed).addNull();
+    }
+
+    /** The beginning of a value in the history: an array with the key. */
+    static ArrayNode array(Keyed<String, CounterInput> keyed) {
+        return JsonNodeFactory.instance.arrayNode().add(keyed.key());
+    }
+
+    @Override
+    public ObjectNode inputDetails(Keyed<String, CounterInput> keyed) {
+        return CounterWorkload.details(keyed.input());
+    }
+
+    @Override
+    public Keyed<String, CounterInput> readInput(StoredHistoryEvent invocation) throws MalformedReply {
+        var pair = invocation.array(2);
+        if (!pair.get(0).isTextual()) {
+            throw invocation.wrong("[key, value] with a text as key");
+        }
+        String key = pair.get(0).textValue();
+        if (invocation.function().equals("add")) {
+            return new Keyed<>(key, new CounterInput.Add(invocation.number(pair.get(1))));
+        }
+        if (invocation.function().equals(readFunction)) {
+            return new Keyed<>(key, CounterWorkload.read(invocation));
+        }
+        throw invocation.unknownFunction(name);
+    }
+}
