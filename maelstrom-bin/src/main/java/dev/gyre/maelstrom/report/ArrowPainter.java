@@ -1,7 +1,8 @@
 package dev.gyre.maelstrom.report;
 
+import dev.gyre.maelstrom.report.DiagramEvent.Fate;
 import dev.gyre.maelstrom.text.Phrases;
-import java.util.Locale;
+import java.util.List;
 import java.util.function.IntToDoubleFunction;
 
 /**
@@ -29,46 +30,21 @@ final class ArrowPainter {
     private static final int REASON_MAX_CHARS = 28;
 
     /** The style of a message's arrow: the most important property decides. */
-    enum Look {
-        CLIENT(Palette.BLUE, "solid", "to or from a client"),
-        NODE(Palette.INK, "solid", "between nodes"),
-        ERROR(Palette.PINK, "solid", "error"),
-        DROPPED(Palette.RED, "dashed", "dropped, and why");
-
-        private final String colour;
-        private final String line;
-        private final String meaning;
-
-        Look(String colour, String line, String meaning) {
-            this.colour = colour;
-            this.line = line;
-            this.meaning = meaning;
-        }
+    record Look(String label, String colour, String line, String meaning) {
+        static final Look CLIENT = new Look("client", Palette.BLUE, "solid", "to or from a client");
+        static final Look NODE = new Look("node", Palette.INK, "solid", "between nodes");
+        static final Look ERROR = new Look("error", Palette.PINK, "solid", "error");
+        static final Look DROPPED = new Look("dropped", Palette.RED, "dashed", "dropped, and why");
+        static final List<Look> ALL = List.of(CLIENT, NODE, ERROR, DROPPED);
 
         static Look of(MessageArrow arrow) {
-            if (arrow.fate() == MessageArrow.Fate.DROPPED) {
+            if (arrow.event().fate() == Fate.DROPPED) {
                 return DROPPED;
             }
             if (arrow.event().words().error()) {
                 return ERROR;
             }
             return arrow.event().route().ofClient() ? CLIENT : NODE;
-        }
-
-        String colour() {
-            return colour;
-        }
-
-        String line() {
-            return line;
-        }
-
-        String meaning() {
-            return meaning;
-        }
-
-        String label() {
-            return name().toLowerCase(Locale.ROOT);
         }
     }
 
@@ -97,7 +73,7 @@ final class ArrowPainter {
 
     /** Why a message was dropped, beside its cross. To be drawn after all messages, since later ones may pass here. */
     void drawReason(MessageArrow arrow) {
-        if (arrow.fate() == MessageArrow.Fate.DROPPED) {
+        if (arrow.event().fate() == Fate.DROPPED) {
             SvgSegment cut = way(arrow).shorter(BEFORE_DEST);
             svg.open("g", "class", "message reason", "color", Palette.RED);
             String reason = Phrases.fitted(arrow.event().reason(), REASON_MAX_CHARS);
@@ -119,10 +95,10 @@ final class ArrowPainter {
     }
 
     private void drawLine(MessageArrow arrow, Look look, SvgSegment way) {
-        boolean dropped = arrow.fate() == MessageArrow.Fate.DROPPED;
+        boolean dropped = arrow.event().fate() == Fate.DROPPED;
         SvgSegment drawn = dropped ? way.shorter(BEFORE_DEST) : way;
-        String line = arrow.fate() == MessageArrow.Fate.OPEN ? "open" : look.line();
-        String head = arrow.fate() == MessageArrow.Fate.RECEIVED ? drawn.head() : "";
+        String line = arrow.event().fate() == Fate.OPEN ? "open" : look.line();
+        String head = arrow.event().fate() == Fate.RECEIVED ? drawn.head() : "";
         if (arrow.rows() > LONG_ROWS) {
             svg.leaf("path", "class", "faint", "d", drawn.path());
             String ends = drawn.first(LONG_STUB).path() + drawn.last(LONG_STUB).path();
@@ -151,7 +127,7 @@ final class ArrowPainter {
                 : rowY.applyAsDouble(arrow.to());
         String path = "M" + SvgSegment.point(x, top) + "C" + SvgSegment.point(x + LOOP, top) + " "
                 + SvgSegment.point(x + LOOP, end) + " " + SvgSegment.point(x, end);
-        switch (arrow.fate()) {
+        switch (arrow.event().fate()) {
             case RECEIVED ->
                 svg.leaf("path", "class", "solid", "d", path + new SvgSegment(x + LOOP, end, x, end).head());
             case OPEN -> svg.leaf("path", "class", "open", "d", path);
@@ -171,7 +147,7 @@ final class ArrowPainter {
             String label = isLong ? type + " to " + shortName(route.dest()) : type;
             drawText(label, columns.x(route.src()), rowY.applyAsDouble(arrow.from()) - 4, rightwards);
         }
-        if (isLong && arrow.fate() == MessageArrow.Fate.RECEIVED) {
+        if (isLong && arrow.event().fate() == Fate.RECEIVED) {
             String label = type + " from " + shortName(route.src());
             drawText(label, columns.x(route.dest()), rowY.applyAsDouble(arrow.to()) - 4, !rightwards);
         }

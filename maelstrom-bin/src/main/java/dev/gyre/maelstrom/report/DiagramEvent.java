@@ -12,12 +12,13 @@ import dev.gyre.maelstrom.text.Phrases;
  *
  * @param reason why the message was dropped; empty unless it was
  */
-record DiagramEvent(What what, long atNanos, long messageId, Route route, Words words, String reason) {
+record DiagramEvent(Fate fate, long atNanos, long messageId, Route route, Words words, String reason) {
     private static final int LABEL_MAX_CHARS = 28;
 
-    /** The fate of the message. */
-    enum What {
-        SENT,
+    /** How the message stands after an event. */
+    enum Fate {
+        /** Sent, and neither received nor dropped yet. */
+        OPEN,
         RECEIVED,
         DROPPED
     }
@@ -52,12 +53,12 @@ record DiagramEvent(What what, long atNanos, long messageId, Route route, Words 
     static DiagramEvent of(JournalEntry entry) {
         var route = new Route(entry.src(), entry.dest());
         var words = Words.of(entry.body());
-        return switch (entry) {
-            case Sent sent -> new DiagramEvent(What.SENT, sent.atNanos(), sent.messageId(), route, words, "");
-            case Received received ->
-                new DiagramEvent(What.RECEIVED, received.atNanos(), received.messageId(), route, words, "");
-            case Dropped dropped ->
-                new DiagramEvent(What.DROPPED, dropped.atNanos(), dropped.messageId(), route, words, dropped.reason());
+        var fate = switch (entry) {
+            case Sent sent -> Fate.OPEN;
+            case Received received -> Fate.RECEIVED;
+            case Dropped dropped -> Fate.DROPPED;
         };
+        String reason = entry instanceof Dropped dropped ? dropped.reason() : "";
+        return new DiagramEvent(fate, entry.atNanos(), entry.messageId(), route, words, reason);
     }
 }

@@ -70,11 +70,7 @@ public final class IndexPage {
     }
 
     private static String name(Validity validity) {
-        return switch (validity) {
-            case VALID -> "valid";
-            case UNKNOWN -> "unknown";
-            case INVALID -> "invalid";
-        };
+        return validity.name().toLowerCase(Locale.ROOT);
     }
 
     private static String verdict(Validity validity) {

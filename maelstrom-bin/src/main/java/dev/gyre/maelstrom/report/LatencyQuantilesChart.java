@@ -3,7 +3,6 @@ package dev.gyre.maelstrom.report;
 import dev.gyre.maelstrom.report.OperationView.Kind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SequencedMap;
 
 /**
  * Quantiles of the latency of operations that were served, in windows of time. Operations that failed or whose outcome is unknown are
@@ -25,13 +24,10 @@ public final class LatencyQuantilesChart {
         List<OperationView> served = operations.stream()
                 .filter(operation -> operation.kind() == Kind.OK)
                 .toList();
-        SequencedMap<String, List<OperationView>> groups = OperationsByFunction.group(served);
+        var panels = ChartPanel.ofLatencies(served);
         long endNanos = OperationsByFunction.endNanos(operations);
-        var buckets = new TimeBuckets(endNanos, served.size() / Math.max(1, groups.size()));
-        var latencies = served.stream().mapToLong(OperationView::latencyNanos).summaryStatistics();
-        var scale = AxisScale.LogNanos.around(latencies.getMin(), latencies.getMax());
-        var panels = new ArrayList<ChartPanel>();
-        groups.forEach((f, group) -> panels.add(new ChartPanel(f, OperationsByFunction.tally(group), scale)));
+        var buckets = new TimeBuckets(endNanos, served.size() / Math.max(1, panels.size()));
+
         var heading = new PlotHeading(
                 "Quantiles of latency",
                 "Operations that were served, by the time of invocation, in windows of "
@@ -39,23 +35,19 @@ public final class LatencyQuantilesChart {
                 "latency",
                 LINES.stream().map(Line::key).toList());
         var plot = new TimePlot(heading, endNanos, panels, faults);
-        int panel = 0;
-        for (List<OperationView> group : groups.sequencedValues()) {
-            drawPanel(plot, panel++, buckets, windows(group, buckets));
-        }
-        return plot.svg().finish();
+        return plot.render((group, panel) -> drawPanel(plot, panel, buckets, windows(group, buckets)));
     }
 
     private static void drawPanel(TimePlot plot, int panel, TimeBuckets buckets, List<long[]> windows) {
         for (Line line : LINES) {
-            var path = new PlotLine();
+            var points = new ArrayList<String>();
             for (int i = 0; i < windows.size(); i++) {
                 if (windows.get(i).length > 0) {
                     long value = new Quantiles(windows.get(i)).at(line.quantile());
-                    path.to(plot.x(buckets.middleNanos(i)), plot.y(panel, (double) value));
+                    points.add(SvgSegment.point(plot.x(buckets.middleNanos(i)), plot.y(panel, (double) value)));
                 }
             }
-            path.draw(plot.svg(), line.key());
+            plot.drawLine(points, line.key());
         }
     }
 

@@ -1,11 +1,9 @@
 package dev.gyre.maelstrom.report;
 
 import dev.gyre.maelstrom.report.OperationView.Kind;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.stream.Stream;
 
 /** The latency of every operation by the time of its invocation, on a logarithmic scale. */
@@ -24,25 +22,15 @@ public final class LatencyRawChart {
 
     /** The chart as an SVG document. */
     public static String render(List<OperationView> operations, List<FaultWindow> faults) {
-        SequencedMap<String, List<OperationView>> groups = OperationsByFunction.group(operations);
-        var latencies =
-                operations.stream().mapToLong(OperationView::latencyNanos).summaryStatistics();
-        var scale = AxisScale.LogNanos.around(latencies.getMin(), latencies.getMax());
-        var panels = new ArrayList<ChartPanel>();
-        groups.forEach((f, group) -> panels.add(new ChartPanel(f, OperationsByFunction.tally(group), scale)));
+        var panels = ChartPanel.ofLatencies(operations);
         var heading = new PlotHeading(
                 "Latency of each operation",
                 "By the time of invocation. Of an unknown operation: how long its client waited.",
                 "latency",
                 Stream.of(Kind.values()).map(PlotHeading.Key::point).toList());
-        var chart =
-                new LatencyRawChart(new TimePlot(heading, OperationsByFunction.endNanos(operations), panels, faults));
-        int panel = 0;
-        int details = POINTS_WITH_DETAILS_MAX / Math.max(1, groups.size());
-        for (List<OperationView> group : groups.sequencedValues()) {
-            chart.drawPanel(panel++, group, details);
-        }
-        return chart.plot.svg().finish();
+        var plot = new TimePlot(heading, OperationsByFunction.endNanos(operations), panels, faults);
+        int details = POINTS_WITH_DETAILS_MAX / Math.max(1, panels.size());
+        return plot.render((group, panel) -> new LatencyRawChart(plot).drawPanel(panel, group, details));
     }
 
     private void drawPanel(int panel, List<OperationView> group, int details) {

@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.report;
 
+import dev.gyre.maelstrom.report.DiagramEvent.Fate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -10,22 +11,14 @@ import java.util.List;
  * The way of a message through a diagram.
  *
  * @param event what the arrow is about: the last that is known of the message
- * @param fate what became of the message
  * @param from the row in which it was sent
  * @param sentNanos when it was sent
  * @param to the row in which it ended, or {@link #OUTSIDE}
  * @param copy whether an earlier arrow shows the same message: the network duplicated it
  */
-record MessageArrow(DiagramEvent event, Fate fate, int from, long sentNanos, int to, boolean copy) {
+record MessageArrow(DiagramEvent event, int from, long sentNanos, int to, boolean copy) {
     /** A row that is not in the picture. */
     static final int OUTSIDE = -1;
-
-    enum Fate {
-        RECEIVED,
-        DROPPED,
-        /** Neither received nor dropped within the picture. */
-        OPEN
-    }
 
     /** The arrows of events, each of which is a row; from top to bottom. */
     static List<MessageArrow> of(List<DiagramEvent> events) {
@@ -35,19 +28,19 @@ record MessageArrow(DiagramEvent event, Fate fate, int from, long sentNanos, int
         for (int row = 0; row < events.size(); row++) {
             DiagramEvent event = events.get(row);
             long id = event.messageId();
-            if (event.what() == DiagramEvent.What.SENT) {
+            if (event.fate() == Fate.OPEN) {
                 sentRows.put(id, row);
             } else {
                 int from = sentRows.getOrDefault(id, row);
                 long sentNanos = events.get(from).atNanos();
-                Fate fate = event.what() == DiagramEvent.What.DROPPED ? Fate.DROPPED : Fate.RECEIVED;
-                arrows.add(new MessageArrow(event, fate, from, sentNanos, row, !ended.add(id)));
+
+                arrows.add(new MessageArrow(event, from, sentNanos, row, !ended.add(id)));
             }
         }
         sentRows.forEach((id, row) -> {
             if (!ended.contains(id)) {
                 DiagramEvent sent = events.get(row);
-                arrows.add(new MessageArrow(sent, Fate.OPEN, row, sent.atNanos(), OUTSIDE, false));
+                arrows.add(new MessageArrow(sent, row, sent.atNanos(), OUTSIDE, false));
             }
         });
         arrows.sort(Comparator.comparingInt(MessageArrow::from));
@@ -63,7 +56,7 @@ record MessageArrow(DiagramEvent event, Fate fate, int from, long sentNanos, int
     String details() {
         String at = NumberFormats.seconds(event.atNanos(), 6) + " s, after "
                 + NumberFormats.duration(event.atNanos() - sentNanos);
-        String end = switch (fate) {
+        String end = switch (event.fate()) {
             case RECEIVED -> (copy ? "\nanother copy received at " : "\nreceived at ") + at;
             case DROPPED -> "\ndropped at " + at + ": " + TextSanitizer.cut(event.reason());
             case OPEN -> "\nneither received nor dropped in this picture";

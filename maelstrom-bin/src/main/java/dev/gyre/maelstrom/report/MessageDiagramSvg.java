@@ -73,7 +73,7 @@ final class MessageDiagramSvg {
         svg.element("text", "Messages", "class", "title", "x", 20, "y", 30);
         svg.element("text", extent, "class", extentClass(), "x", 20, "y", 50);
         double x = 20;
-        for (ArrowPainter.Look look : ArrowPainter.Look.values()) {
+        for (ArrowPainter.Look look : ArrowPainter.Look.ALL) {
             svg.open("g", "class", "message " + look.label(), "color", look.colour());
             svg.leaf("path", "class", look.line(), "d", "M" + NumberFormats.coordinate(x) + " 70h26");
             svg.close();

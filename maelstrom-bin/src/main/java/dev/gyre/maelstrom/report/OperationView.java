@@ -1,5 +1,7 @@
 package dev.gyre.maelstrom.report;
 
+import java.util.Locale;
+
 /**
  * One operation of a client as reports show it.
  *
@@ -35,11 +37,7 @@ public record OperationView(
 
         /** The kind's name in pictures. */
         String label() {
-            return switch (this) {
-                case OK -> "ok";
-                case FAILED -> "failed";
-                case UNKNOWN -> "unknown";
-            };
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 

@@ -1,20 +1,15 @@
 package dev.gyre.maelstrom.report;
 
+import java.util.Locale;
 import java.util.Set;
 
 /** The kind of participant behind an id on the network, in the order of a diagram's columns from left to right. */
 enum ParticipantKind {
-    CLIENT("clients"),
-    NODE("nodes"),
-    SERVICE("services");
+    CLIENT,
+    NODE,
+    SERVICE;
 
     private static final Set<String> SERVICES = Set.of("lin-kv", "seq-kv", "lww-kv", "lin-tso");
-
-    private final String plural;
-
-    ParticipantKind(String plural) {
-        this.plural = plural;
-    }
 
     /** Maelstrom's rule: an id that starts with c is a client's. */
     static ParticipantKind of(String id) {
@@ -25,6 +20,6 @@ enum ParticipantKind {
     }
 
     String plural() {
-        return plural;
+        return name().toLowerCase(Locale.ROOT) + "s";
     }
 }

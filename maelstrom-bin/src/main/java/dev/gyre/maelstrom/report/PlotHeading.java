@@ -34,7 +34,8 @@ record PlotHeading(String title, String subtitle, String axis, List<Key> keys) {
         for (Key key : keys) {
             double markX = x + 4;
             boolean point = key.mark().isPresent();
-            String path = key.mark().map(mark -> mark.path(markX, KEYS_Y)).orElse(line(x));
+            String path =
+                    key.mark().map(mark -> mark.path(markX, KEYS_Y)).orElse("M" + SvgSegment.point(x, KEYS_Y) + "h22");
             double width = key.mark().map(PointMarker::width).orElse(2.0);
             svg.leaf(
                     "path", "d", path, "stroke", key.colour(), "stroke-width", width, "stroke-dasharray", key.dashes());
@@ -42,9 +43,5 @@ record PlotHeading(String title, String subtitle, String axis, List<Key> keys) {
             svg.element("text", key.label(), "x", labelX, "y", KEYS_Y + 4);
             x = labelX + key.label().length() * CHAR_WIDTH + 20;
         }
-    }
-
-    private static String line(double x) {
-        return "M" + NumberFormats.coordinate(x) + " " + NumberFormats.coordinate(KEYS_Y) + "h22";
     }
 }

@@ -3,7 +3,6 @@ package dev.gyre.maelstrom.report;
 import dev.gyre.maelstrom.report.OperationView.Kind;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -24,31 +23,24 @@ public final class RateChart {
         SequencedMap<String, List<OperationView>> groups = OperationsByFunction.group(operations);
         long endNanos = OperationsByFunction.endNanos(operations);
         var chart = new RateChart(new TimeBuckets(endNanos, operations.size() / Math.max(1, groups.size())));
-        var rates = new LinkedHashMap<String, Map<Kind, double[]>>();
-        groups.forEach((f, group) -> rates.put(f, chart.rates(group)));
         var panels = new ArrayList<ChartPanel>();
-        rates.forEach((f, group) -> panels.add(
-                new ChartPanel(f, OperationsByFunction.tally(groups.getOrDefault(f, List.of())), scale(group))));
+        groups.forEach((f, group) -> panels.add(new ChartPanel(f, group, scale(chart.rates(group)))));
         var heading = new PlotHeading(
                 "Rate of operations",
                 "Completions a second, in windows of " + NumberFormats.duration(chart.buckets.widthNanos()) + ".",
                 "operations/s",
                 Stream.of(Kind.values()).map(RateChart::key).toList());
         var plot = new TimePlot(heading, endNanos, panels, faults);
-        int panel = 0;
-        for (Map<Kind, double[]> group : rates.sequencedValues()) {
-            chart.drawPanel(plot, panel++, group);
-        }
-        return plot.svg().finish();
+        return plot.render((group, panel) -> chart.drawPanel(plot, panel, chart.rates(group)));
     }
 
     private void drawPanel(TimePlot plot, int panel, Map<Kind, double[]> rates) {
         rates.forEach((kind, series) -> {
-            var line = new PlotLine();
+            var points = new ArrayList<String>();
             for (int i = 0; i < series.length; i++) {
-                line.to(plot.x(buckets.middleNanos(i)), plot.y(panel, series[i]));
+                points.add(SvgSegment.point(plot.x(buckets.middleNanos(i)), plot.y(panel, series[i])));
             }
-            line.draw(plot.svg(), key(kind));
+            plot.drawLine(points, key(kind));
         });
     }
 

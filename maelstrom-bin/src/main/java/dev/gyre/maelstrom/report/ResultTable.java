@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.report;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** A map of results as tables within tables. */
@@ -18,61 +19,44 @@ final class ResultTable {
     }
 
     void draw(Map<?, ?> results) {
-        draw(results, 0);
+        drawRows(results.entrySet(), results.size(), 0);
     }
 
-    private void draw(Map<?, ?> map, int depth) {
+    /** A table of names and values; of too many, the first ones and how many more there are. */
+    private void drawRows(Collection<? extends Map.Entry<?, ?>> rows, int count, int depth) {
         html.open("table");
-        int shown = 0;
-        for (Map.Entry<?, ?> entry : map.entrySet()) {
-            if (shown++ == ELEMENTS_MAX) {
-                drawRest(map.size());
-                break;
-            }
-            html.open("tr").element("th", TextSanitizer.cut(String.valueOf(entry.getKey())), "scope", "row");
+        for (Map.Entry<?, ?> row : rows.stream().limit(ELEMENTS_MAX).toList()) {
+            html.open("tr").element("th", TextSanitizer.cut(String.valueOf(row.getKey())), "scope", "row");
             html.open("td");
-            drawValue(entry.getValue(), depth);
+            drawValue(row.getValue(), depth);
             html.close().close();
+        }
+        if (count > ELEMENTS_MAX) {
+            html.open("tr")
+                    .element("td", rest(count), "colspan", 2, "class", "muted")
+                    .close();
         }
         html.close();
     }
 
-    private void drawRest(int all) {
-        html.open("tr");
-        html.element(
-                "td", "… and " + NumberFormats.count(all - ELEMENTS_MAX) + " more", "colspan", 2, "class", "muted");
-        html.close();
+    private static String rest(int count) {
+        return "… and " + NumberFormats.count(count - ELEMENTS_MAX) + " more";
     }
 
     private void drawValue(Object value, int depth) {
         if (depth >= DEPTH_MAX) {
             html.text("…");
         } else if (value instanceof Map<?, ?> map && !map.isEmpty()) {
-            draw(map, depth + 1);
+            drawRows(map.entrySet(), map.size(), depth + 1);
         } else if (value instanceof Collection<?> list && list.stream().anyMatch(ResultTable::isNested)) {
-            drawElements(list, depth);
+            var numbered = new LinkedHashMap<Integer, Object>();
+            list.stream().limit(ELEMENTS_MAX).forEach(element -> numbered.put(numbered.size() + 1, element));
+            drawRows(numbered.entrySet(), list.size(), depth + 1);
         } else {
             html.open("span", "class", look(value))
                     .text(TextSanitizer.cut(words(value)))
                     .close();
         }
-    }
-
-    /** A list of which some element is a map or a list: an element a row. */
-    private void drawElements(Collection<?> list, int depth) {
-        html.open("table");
-        int number = 0;
-        for (Object element : list.stream().limit(ELEMENTS_MAX).toList()) {
-            html.open("tr")
-                    .element("th", NumberFormats.count(++number), "scope", "row")
-                    .open("td");
-            drawValue(element, depth + 1);
-            html.close().close();
-        }
-        if (list.size() > ELEMENTS_MAX) {
-            drawRest(list.size());
-        }
-        html.close();
     }
 
     private static boolean isNested(Object value) {
@@ -93,10 +77,7 @@ final class ResultTable {
             case Collection<?> list -> {
                 var shown = new ArrayList<String>();
                 list.stream().limit(ELEMENTS_MAX).forEach(element -> shown.add(words(element)));
-                String rest = list.size() > ELEMENTS_MAX
-                        ? ", … and " + NumberFormats.count(list.size() - ELEMENTS_MAX) + " more"
-                        : "";
-                yield String.join(", ", shown) + rest;
+                yield String.join(", ", shown) + (list.size() > ELEMENTS_MAX ? ", " + rest(list.size()) : "");
             }
             case Map<?, ?> map -> map.isEmpty() ? "none" : map.toString();
             case Double number ->

@@ -3,7 +3,6 @@ package dev.gyre.maelstrom.report;
 import dev.gyre.maelstrom.journal.JournalEntry;
 import dev.gyre.maelstrom.journal.JournalReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,12 +34,13 @@ public final class RunReport {
      */
     public static void write(Path folder, RunView run, List<OperationView> operations, List<FaultWindow> faults)
             throws IOException {
-        write(folder, MESSAGES, diagram(folder.resolve(JOURNAL)).render(faults));
-        write(folder, TIMELINE, TimelinePage.render(operations, faults));
-        write(folder, LATENCY_RAW, LatencyRawChart.render(operations, faults));
-        write(folder, LATENCY_QUANTILES, LatencyQuantilesChart.render(operations, faults));
-        write(folder, RATE, RateChart.render(operations, faults));
-        write(folder, INDEX, IndexPage.render(run, operations, faults));
+        Files.writeString(
+                folder.resolve(MESSAGES), diagram(folder.resolve(JOURNAL)).render(faults));
+        Files.writeString(folder.resolve(TIMELINE), TimelinePage.render(operations, faults));
+        Files.writeString(folder.resolve(LATENCY_RAW), LatencyRawChart.render(operations, faults));
+        Files.writeString(folder.resolve(LATENCY_QUANTILES), LatencyQuantilesChart.render(operations, faults));
+        Files.writeString(folder.resolve(RATE), RateChart.render(operations, faults));
+        Files.writeString(folder.resolve(INDEX), IndexPage.render(run, operations, faults));
     }
 
     private static MessageDiagram diagram(Path journal) throws IOException {
@@ -53,9 +53,5 @@ public final class RunReport {
             }
         }
         return diagram;
-    }
-
-    private static void write(Path folder, String name, String text) throws IOException {
-        Files.writeString(folder.resolve(name), text, StandardCharsets.UTF_8);
     }
 }

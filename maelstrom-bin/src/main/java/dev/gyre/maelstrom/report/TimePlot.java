@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.report;
 
 import dev.gyre.maelstrom.text.Phrases;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The ground of every chart over time: heading, panels one above the other with their axes, and bands where faults were in
@@ -16,6 +17,11 @@ final class TimePlot {
     private static final double PANEL_GAP = 44;
     private static final double BOTTOM = 56;
     private static final int TIME_MARKS = 10;
+    private static final double FAULTS_TOP = TOP - 30;
+    private static final int FAULT_ROWS = 2;
+    private static final double FAULT_ROW_HEIGHT = 13;
+    private static final int FAULT_MAX_CHARS = 48;
+    private static final double FAULT_CHAR_WIDTH = 5.8;
     private static final double NANOS_PER_SECOND = 1e9;
     private static final String STYLE = "text{font-size:12px;fill:" + Palette.INK + "}.muted{fill:" + Palette.MUTED
             + "}.title{font-size:17px;font-weight:600}.panel{font-weight:600}.fault{fill:" + Palette.VIOLET
@@ -34,11 +40,37 @@ final class TimePlot {
         panelHeight = panels.size() <= 1 ? 280 : panels.size() == 2 ? 180 : 140;
         svg = MarkupWriter.scalableSvg(WIDTH, bottom() + BOTTOM, STYLE, heading.title());
         heading.draw(svg);
-        new FaultBands(svg, this::x).draw(faults, TOP - 30, bottom());
+        drawFaults(faults);
         for (int i = 0; i < panels.size(); i++) {
             drawPanel(i, heading.axis());
         }
         drawTimeAxis();
+    }
+
+    /** Lets a chart draw the operations of each panel, and returns the SVG document. */
+    String render(ObjIntConsumer<List<OperationView>> marks) {
+        for (int i = 0; i < panels.size(); i++) {
+            marks.accept(panels.get(i).operations(), i);
+        }
+        return svg.finish();
+    }
+
+    /** Draws a line through at least one {@linkplain SvgSegment#point point}. A single one is shown as a dot. */
+    void drawLine(List<String> points, PlotHeading.Key key) {
+        boolean isDot = points.size() == 1;
+        String path = "M" + String.join("L", points) + (isDot ? "h0" : "");
+        svg.leaf(
+                "path",
+                "class",
+                "line",
+                "d",
+                path,
+                "stroke",
+                key.colour(),
+                "stroke-width",
+                isDot ? 5 : 2,
+                "stroke-dasharray",
+                key.dashes());
     }
 
     /** Where charts draw. */
@@ -64,6 +96,31 @@ final class TimePlot {
         return panelTop(Math.max(0, panels.size() - 1)) + panelHeight;
     }
 
+    /** Shades the time during which faults were in force, and names each fault where there is room for its name. */
+    private void drawFaults(List<FaultWindow> faults) {
+        double height = bottom() - FAULTS_TOP;
+        double[] rowEnds = new double[FAULT_ROWS];
+        for (FaultWindow fault : FaultWindow.drawn(faults)) {
+            double from = x(fault.fromNanos());
+            double width = Math.max(1, x(fault.toNanos()) - from);
+            svg.open("g", "class", "fault").element("title", fault.details());
+            svg.leaf("rect", "x", from, "y", FAULTS_TOP, "width", width, "height", height, "fill", Palette.FAULT_FILL);
+            drawFaultName(Phrases.fitted(fault.name(), FAULT_MAX_CHARS), from + 4, rowEnds);
+            svg.close();
+        }
+    }
+
+    private void drawFaultName(String name, double x, double[] rowEnds) {
+        double end = x + name.length() * FAULT_CHAR_WIDTH;
+        for (int row = 0; row < FAULT_ROWS && end < WIDTH; row++) {
+            if (rowEnds[row] < x) {
+                rowEnds[row] = end;
+                svg.element("text", name, "class", "fault", "x", x, "y", FAULTS_TOP - 5 - row * FAULT_ROW_HEIGHT);
+                return;
+            }
+        }
+    }
+
     private void drawPanel(int index, String axis) {
         ChartPanel panel = panels.get(index);
         double top = panelTop(index);
@@ -71,7 +128,8 @@ final class TimePlot {
         svg.open("tspan", "class", "panel")
                 .text(Phrases.fitted(panel.name(), 40))
                 .close();
-        svg.element("tspan", panel.note(), "class", "muted", "dx", 10).close();
+        svg.element("tspan", OperationsByFunction.tally(panel.operations()), "class", "muted", "dx", 10)
+                .close();
         for (AxisScale.Tick tick : panel.scale().ticks()) {
             double y = y(index, tick.value());
             svg.leaf("path", "d", line(LEFT, y, RIGHT, y), "stroke", Palette.GRID);
@@ -104,7 +162,6 @@ final class TimePlot {
     }
 
     private static String line(double fromX, double fromY, double toX, double toY) {
-        return "M" + NumberFormats.coordinate(fromX) + " " + NumberFormats.coordinate(fromY) + "L"
-                + NumberFormats.coordinate(toX) + " " + NumberFormats.coordinate(toY);
+        return new SvgSegment(fromX, fromY, toX, toY).path();
     }
 }
