@@ -2,7 +2,6 @@ package dev.gyre.maelstrom.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.maelstrom.analyze.JepsenHistory;
 import dev.gyre.maelstrom.analyze.JepsenModel;
 import dev.gyre.maelstrom.analyze.StoredHistory;
@@ -19,8 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,19 +29,14 @@ import picocli.CommandLine.Parameters;
         description =
                 "Judges the history of a stored run again, or one in a file, as Jepsen and Maelstrom write them, in EDN or"
                         + " JSON. Nothing is run, and nothing is written.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "Exit codes are those of test.",
             "",
             "Example: maelstrom analyze history.edn --model list-append --consistency-models serializable"
         })
-final class AnalyzeCommand implements Callable<Integer> {
+final class AnalyzeCommand extends Subcommand {
     private static final String STRICTEST = "strict-serializable";
-
-    private final Console console;
-    private final Path store;
 
     @Parameters(
             arity = "0..1",
@@ -75,21 +67,14 @@ final class AnalyzeCommand implements Callable<Integer> {
     private @Nullable String consistencyModels;
 
     AnalyzeCommand(Console console, Path store) {
-        this.console = console;
-        this.store = store;
+        super(console, store);
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, UnreadableFile {
         given = test == null ? given : named(test);
         var path = given == null ? store.resolve("latest") : given;
-        try {
-            var results = Files.isDirectory(path) ? ofFolder(path) : ofFile(path);
-            ReportPrinter.print(console, results);
-            return ExitCode.of(results.validity());
-        } catch (UnreadableFile e) {
-            throw new UsageError(e.problem());
-        }
+        return conclude(Files.isDirectory(path) ? ofFolder(path) : ofFile(path));
     }
 
     private Path named(String run) throws IOException {
@@ -130,28 +115,19 @@ final class AnalyzeCommand implements Callable<Integer> {
         var settings = settings(RunArguments.read(folder), folder);
         var options = settings.options();
         var models = consistencyModels == null ? options.models() : KeyWorkloadFlags.models(consistencyModels);
-        return judge(folder, settings, with(options, models));
+        var chosen =
+                new Workloads.Settings(options.nodes(), options.topology(), options.clients(), options.keys(), models);
+        return judge(
+                folder, settings, Workloads.create(settings.workload(), chosen).orElseThrow());
     }
 
     private TestSettings settings(RunArguments arguments, Path folder) {
-        if (arguments.command().equals("test")) {
-            var test = new TestCommand(console, store, arguments.nodeArguments());
-            StoredFlags.parse(test, arguments, folder);
-            return test.judged();
-        }
-        var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
-        StoredFlags.parse(simulate, arguments, folder);
-        return simulate.judged();
-    }
-
-    private static Workloads.Settings with(Workloads.Settings options, Set<ConsistencyModel> models) {
-        return new Workloads.Settings(options.nodes(), options.topology(), options.clients(), options.keys(), models);
-    }
-
-    private static Results judge(Path folder, TestSettings settings, Workloads.Settings options)
-            throws IOException, UnreadableFile {
-        return judge(
-                folder, settings, Workloads.create(settings.workload(), options).orElseThrow());
+        var nodeArguments = arguments.nodeArguments();
+        return arguments.command().equals("test")
+                ? StoredFlags.parse(new TestCommand(console, store, nodeArguments), arguments, folder)
+                        .judged()
+                : StoredFlags.parse(new SimulateCommand(console, store, nodeArguments), arguments, folder)
+                        .judged();
     }
 
     private static <I, O> Results judge(Path folder, TestSettings settings, Workload<I, O> workload)

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -19,20 +18,16 @@ import picocli.CommandLine.Parameters;
         name = "challenge",
         description = "Runs the Fly.io distributed systems challenges and scores them, with the marks for messages and"
                 + " latency that Maelstrom itself does not check.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "Exit code: 0 passed; 1 failed; 2 unknown; 254 invalid arguments; 255 internal error.",
             "",
             "Example: maelstrom challenge 3d"
         })
-final class ChallengeCommand implements Callable<Integer> {
+final class ChallengeCommand extends Subcommand {
     /** The property in which the launcher passes the folder of the executables. */
     private static final String HOME = "gyre.home";
 
-    private final Console console;
-    private final Path store;
     private final List<String> binaryArguments;
 
     @Parameters(arity = "1..*", paramLabel = "ID", description = "1, 2, 3a to 3e, 4, 5a to 5c, 6a to 6c, or all.")
@@ -48,8 +43,7 @@ final class ChallengeCommand implements Callable<Integer> {
     private @Nullable Long seed;
 
     ChallengeCommand(Console console, Path store, List<String> binaryArguments) {
-        this.console = console;
-        this.store = store;
+        super(console, store);
         this.binaryArguments = binaryArguments;
     }
 

@@ -5,8 +5,10 @@ import dev.gyre.maelstrom.text.Phrases;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import picocli.CommandLine;
 
 /**
  * The output for people: results on stdout; progress and notes on stderr, as one changing line on a terminal, and as plain lines otherwise.
@@ -52,9 +54,11 @@ final class Console {
         err.println(text);
     }
 
-    /** Stdout, for code that writes lines itself. */
-    PrintStream results() {
-        return out;
+    /** Sends the help and the errors of a command line here, and those of the subcommands that it has by now. */
+    void attach(CommandLine commandLine) {
+        commandLine.setOut(new PrintWriter(out, true, StandardCharsets.UTF_8));
+        commandLine.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
+        commandLine.setUsageHelpWidth(LINE_WIDTH);
     }
 
     /** Stderr, for code that writes lines itself. */

@@ -8,7 +8,6 @@ import dev.gyre.maelstrom.demo.TextInput;
 import dev.gyre.maelstrom.demo.WordCountNodes;
 import dev.gyre.maelstrom.process.ProcessDriver;
 import dev.gyre.maelstrom.process.ProcessHost;
-import dev.gyre.maelstrom.process.ProcessSpec;
 import dev.gyre.maelstrom.process.ServerNetwork;
 import dev.gyre.maelstrom.store.StoreFolder;
 import java.io.IOException;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,15 +32,13 @@ import picocli.CommandLine.Option;
                 "Counts the words of this project's documents and sources on five node processes. A worker is killed and"
                         + " restarted, the leader is killed, and the job is rescaled from three workers to five and then to two."
                         + " At the end the totals are compared with a plain count. Takes less than a minute.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "Totals, logs and the nodes' own files stay in store/demo/<time>.",
             "",
             "Exit code: 0 correct totals; 1 wrong totals, or a node failed; 254 invalid arguments."
         })
-final class DemoCommand implements Callable<Integer> {
+final class DemoCommand extends Subcommand {
     /** Seconds in which one worker would read all lines. With three to five of them, two kills and two rescales, the script is over by then. */
     private static final long WORKER_SECONDS = 75;
 
@@ -53,9 +49,6 @@ final class DemoCommand implements Callable<Integer> {
     private static final long LINES_A_SECOND_MIN = 200;
 
     private static final int SHOWN_MAX = 20;
-
-    private final Console console;
-    private final Path store;
 
     @Option(names = "--file", paramLabel = "FILE", description = "Count the words of this text instead (UTF-8).")
     private @Nullable Path file;
@@ -70,8 +63,7 @@ final class DemoCommand implements Callable<Integer> {
     private final TransportFlag transport = new TransportFlag();
 
     DemoCommand(Console console, Path store) {
-        this.console = console;
-        this.store = store;
+        super(console, store);
     }
 
     @Override
@@ -107,12 +99,7 @@ final class DemoCommand implements Callable<Integer> {
                 .normalize();
         var command = new ArrayList<>(List.of(node.toString()));
         command.addAll(WordCountNodes.arguments(input.path(), output, Demo.WORKERS, linesASecond(input)));
-        var spec = new ProcessSpec(
-                command,
-                TestSettings.nodeDirectory(),
-                folder.resolve(StoreFolder.LOGS),
-                folder.resolve(StoreFolder.DATA).toAbsolutePath(),
-                Optional.empty());
+        var spec = TestRunner.processSpec(command, folder, Optional.empty());
         var timeline = new Timeline();
         var latency = Latency.constant(Duration.ZERO);
         try (var network = transport.isTcp() ? new ServerNetwork(Demo.NODES, latency) : null;

@@ -7,17 +7,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code maelstrom doc}: writes down the protocol that nodes speak, as the workbench itself uses it. */
 @Command(
         name = "doc",
-        description = "Writes protocol.md and workloads.md: the messages of nodes, and what each workload asks.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true)
-final class DocCommand implements Callable<Integer> {
+        description = "Writes protocol.md and workloads.md: the messages of nodes, and what each workload asks.")
+final class DocCommand extends Subcommand {
     private static final List<ErrorCode> ERRORS = List.of(
             ErrorCode.TIMEOUT,
             ErrorCode.NODE_NOT_FOUND,
@@ -61,13 +58,11 @@ final class DocCommand implements Callable<Integer> {
             |---|---|---|
             """;
 
-    private final Console console;
-
     @Parameters(arity = "0..1", paramLabel = "FOLDER", defaultValue = "doc", description = "Default: ${DEFAULT-VALUE}.")
     private Path folder = Path.of("doc");
 
-    DocCommand(Console console) {
-        this.console = console;
+    DocCommand(Console console, Path store) {
+        super(console, store);
     }
 
     @Override

@@ -3,7 +3,11 @@ package dev.gyre.maelstrom.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine.ParameterException;
 
 /** Parses the values of flags, and makes errors for invalid ones. */
 final class FlagParsers {
@@ -93,8 +97,31 @@ final class FlagParsers {
         }
     }
 
+    /** The constant that has this name in lower case. */
+    static <E extends Enum<E>> E constant(String what, String name, E[] constants) {
+        var names = Arrays.stream(constants)
+                .map(it -> it.name().toLowerCase(Locale.ROOT))
+                .toList();
+        if (!names.contains(name)) {
+            throw unknown(what, name, names);
+        }
+        return constants[names.indexOf(name)];
+    }
+
     static UsageError unknown(String what, String name, Collection<String> known) {
         return new UsageError("unknown " + what + " \"" + name + "\"." + SpellingSuggestions.didYouMean(name, known)
                 + " There are: " + String.join(", ", known));
+    }
+
+    /** The first line of what picocli has rejected, and where to find help. */
+    static String explain(ParameterException e) {
+        var first = Optional.ofNullable(e.getMessage())
+                .flatMap(message -> message.lines().findFirst())
+                .orElse("bad arguments");
+        return first + "." + seeHelp(e);
+    }
+
+    static String seeHelp(ParameterException e) {
+        return " See " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help";
     }
 }

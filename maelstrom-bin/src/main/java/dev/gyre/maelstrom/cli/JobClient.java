@@ -56,15 +56,8 @@ final class JobClient {
     static final class NoAnswer extends Exception {
         private static final long serialVersionUID = 1L;
 
-        private final String problem;
-
         NoAnswer(String problem) {
             super(problem, null, false, false);
-            this.problem = problem;
-        }
-
-        String problem() {
-            return problem;
         }
     }
 

@@ -4,9 +4,7 @@ import dev.gyre.maelstrom.cli.JobClient.NoAnswer;
 import dev.gyre.maelstrom.cli.JobClient.Told;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
-import java.io.PrintWriter;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
@@ -78,31 +75,22 @@ public final class JobCommand {
     /** Runs a command and returns its exit code. */
     int run(String... arguments) {
         var commandLine = new CommandLine(this);
-        commandLine.setOut(new PrintWriter(console.results(), true, StandardCharsets.UTF_8));
-        commandLine.setErr(new PrintWriter(console.notes(), true, StandardCharsets.UTF_8));
-        commandLine.setUsageHelpWidth(100);
-        commandLine.setParameterExceptionHandler((e, all) -> usage(explain(e)));
+        console.attach(commandLine);
+        commandLine.setParameterExceptionHandler((e, all) -> usage(FlagParsers.explain(e)));
         commandLine.setExecutionExceptionHandler((e, command, parsed) -> switch (e) {
-            case UsageError error -> usage(error.problem());
-            case NoAnswer none -> failed(none.problem());
+            case UsageError error -> usage(error.getMessage());
+            case NoAnswer none -> failed(none.getMessage());
             default -> failed("internal error: " + e);
         });
         return commandLine.execute(arguments);
     }
 
-    private static String explain(ParameterException e) {
-        var first = Optional.ofNullable(e.getMessage())
-                .flatMap(message -> message.lines().findFirst())
-                .orElse("bad arguments");
-        return first + ". See " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help";
-    }
-
-    private int usage(String problem) {
+    private int usage(@Nullable String problem) {
         console.note("job: " + problem);
         return USAGE;
     }
 
-    private int failed(String problem) {
+    private int failed(@Nullable String problem) {
         console.note("job: " + problem);
         return FAILED;
     }

@@ -1,9 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
+import dev.gyre.maelstrom.store.UnreadableFile;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -49,7 +47,7 @@ public final class Maelstrom {
             mine.forEach(Maelstrom::rejectDashes);
             return commandLine(mine.isEmpty() ? "" : mine.getFirst(), theirs).execute(mine.toArray(String[]::new));
         } catch (UsageError e) {
-            return usage(e.problem());
+            return failed(e);
         }
     }
 
@@ -62,9 +60,9 @@ public final class Maelstrom {
                 new ShrinkCommand(console, store),
                 new AnalyzeCommand(console, store),
                 new ServeCommand(console, store),
-                new DocCommand(console),
-                new RaftLogCommand(console),
-                new RaftRecoverCommand(console),
+                new DocCommand(console, store),
+                new RaftLogCommand(console, store),
+                new RaftRecoverCommand(console, store),
                 new ChallengeCommand(console, store, binaryArguments),
                 new DemoCommand(console, store));
         // Reading the flags of all commands takes long, and only help needs them.
@@ -74,9 +72,7 @@ public final class Maelstrom {
                         .equals(first))
                 .toList();
         (named.isEmpty() ? all : named).forEach(commandLine::addSubcommand);
-        commandLine.setOut(new PrintWriter(console.results(), true, StandardCharsets.UTF_8));
-        commandLine.setErr(new PrintWriter(console.notes(), true, StandardCharsets.UTF_8));
-        commandLine.setUsageHelpWidth(100);
+        console.attach(commandLine);
         commandLine.setParameterExceptionHandler((e, args) -> usage(explain(e)));
         commandLine.setExecutionExceptionHandler((e, command, parsed) -> failed(e));
         return commandLine;
@@ -105,20 +101,13 @@ public final class Maelstrom {
             var known = new TreeSet<>(
                     e.getCommandLine().getCommandSpec().optionsMap().keySet());
             if (word.startsWith("-")) {
-                return "unknown flag " + word + "." + SpellingSuggestions.didYouMean(word, known) + seeHelp(e);
+                return "unknown flag " + word + "." + SpellingSuggestions.didYouMean(word, known)
+                        + FlagParsers.seeHelp(e);
             }
             known.addAll(e.getCommandLine().getSubcommands().keySet());
-            return "what is \"" + word + "\"?" + SpellingSuggestions.didYouMean(word, known) + seeHelp(e);
+            return "what is \"" + word + "\"?" + SpellingSuggestions.didYouMean(word, known) + FlagParsers.seeHelp(e);
         }
-        return Arrays.stream(Objects.requireNonNullElse(e.getMessage(), "bad arguments")
-                                .split("\\R"))
-                        .findFirst()
-                        .orElse("bad arguments")
-                + "." + seeHelp(e);
-    }
-
-    private static String seeHelp(ParameterException e) {
-        return " See " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help";
+        return FlagParsers.explain(e);
     }
 
     private int usage(String problem) {
@@ -127,8 +116,8 @@ public final class Maelstrom {
     }
 
     private int failed(Exception e) {
-        if (e instanceof UsageError error) {
-            return usage(error.problem());
+        if (e instanceof UsageError || e instanceof UnreadableFile) {
+            return usage(String.valueOf(e.getMessage()));
         }
         console.note("maelstrom: " + e + "; if this is not about your disk, it is a defect of the workbench:");
         e.printStackTrace(console.notes());

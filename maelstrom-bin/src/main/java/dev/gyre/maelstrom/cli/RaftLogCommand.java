@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -22,8 +21,6 @@ import picocli.CommandLine.Parameters;
         description =
                 "Shows the log that a Raft node keeps in a folder: a summary, and entries. Nothing is changed and no lock"
                         + " is taken, so the node may run meanwhile. A damaged log is shown as far as it can be read.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "Exit codes: 0 when a node could start from the log, 1 when it would refuse it, 254 when there is no log or"
@@ -31,10 +28,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Example: maelstrom raft-log data/n1 --from 100 --to 120"
         })
-final class RaftLogCommand implements Callable<Integer> {
+final class RaftLogCommand extends Subcommand {
     private static final String DEFAULT_GROUP = "raft";
-
-    private final Console console;
 
     @Parameters(paramLabel = "FOLDER", description = "The folder of a node: its --data-dir, and in it its id.")
     private Path folder = Path.of("");
@@ -61,8 +56,8 @@ final class RaftLogCommand implements Callable<Integer> {
             description = "Show, too, in which batches the entries are: where, with what else, and what was replaced.")
     private boolean hasBatches;
 
-    RaftLogCommand(Console console) {
-        this.console = console;
+    RaftLogCommand(Console console, Path store) {
+        super(console, store);
     }
 
     @Override

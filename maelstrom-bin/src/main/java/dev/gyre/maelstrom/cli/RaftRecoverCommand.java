@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,8 +21,6 @@ import picocli.CommandLine.Parameters;
         description =
                 "Begins a new Raft group with the best log that is left, when most nodes of a group are lost for good. Entries that only"
                         + " lost nodes had are lost. Without --accept-loss nothing is changed.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "Exit codes: 0 when the new group can be started, 1 when --accept-loss is missing, 254 when the command line is"
@@ -31,9 +28,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Example: maelstrom raft-recover data/n1 data/n4 --accept-loss"
         })
-final class RaftRecoverCommand implements Callable<Integer> {
-    private final Console console;
-
+final class RaftRecoverCommand extends Subcommand {
     @Parameters(
             paramLabel = "FOLDER",
             arity = "1..*",
@@ -49,8 +44,8 @@ final class RaftRecoverCommand implements Callable<Integer> {
     /** What a node has. */
     private record Copy(Path folder, String owner, Position last) {}
 
-    RaftRecoverCommand(Console console) {
-        this.console = console;
+    RaftRecoverCommand(Console console, Path store) {
+        super(console, store);
     }
 
     @Override

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,19 +26,14 @@ import picocli.CommandLine.Parameters;
                 "Runs a stored run again, with the arguments that are in its folder, and judges it anew. A simulated"
                         + " run is repeated exactly, and compared with what is stored. With processes the seed fixes what clients"
                         + " do and which faults strike, not how the machine schedules the processes.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "The run gets a folder of its own in the store. Exit codes are those of test.",
             "",
             "Example: maelstrom replay store/broadcast/latest --log-net-send"
         })
-final class ReplayCommand implements Callable<Integer> {
+final class ReplayCommand extends Subcommand {
     private static final int SHOWN_MAX = 300;
-
-    private final Console console;
-    private final Path store;
 
     @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "The folder of the run. Default: store/latest.")
     private @Nullable Path given;
@@ -48,51 +42,36 @@ final class ReplayCommand implements Callable<Integer> {
     private final LogFlags logs = new LogFlags();
 
     ReplayCommand(Console console, Path store) {
-        this.console = console;
-        this.store = store;
+        super(console, store);
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        var link = given == null ? store.resolve("latest") : given;
-        // The run that is to come will be the latest.
-        var folder = Files.exists(link) ? link.toRealPath() : link;
-        var arguments = arguments(folder);
+    public Integer call() throws IOException, InterruptedException, UnreadableFile {
+        var folder = runFolder(given);
+        var arguments = RunArguments.read(folder);
         console.note("replaying " + quoted(folder) + ": maelstrom " + arguments.command() + " "
                 + String.join(" ", arguments.flags())
                 + (arguments.nodeArguments().isEmpty() ? "" : " -- " + String.join(" ", arguments.nodeArguments())));
         var report = replay(arguments, folder);
+        console.print("");
         console.note("see " + report.folder().resolve("index.html"));
-        ReportPrinter.print(console, report.results());
-        return ExitCode.of(report.results().validity());
-    }
-
-    private static RunArguments arguments(Path folder) throws IOException {
-        try {
-            return RunArguments.read(folder);
-        } catch (UnreadableFile e) {
-            throw new UsageError(e.problem());
-        }
+        return conclude(report.results());
     }
 
     private TestRunner.Report replay(RunArguments arguments, Path folder) throws IOException, InterruptedException {
         return switch (arguments.command()) {
             case "simulate" -> {
                 var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
-                StoredFlags.parse(simulate, arguments, folder);
-                var report = simulate.replay(logs.logging(), ShrinkRunner.script(folder));
+                var report = StoredFlags.parse(simulate, arguments, folder).replay(logs, folder);
                 console.print(compare(folder, report));
-                console.print("");
                 yield report;
             }
             case "test" -> {
                 var test = new TestCommand(console, store, arguments.nodeArguments());
-                StoredFlags.parse(test, arguments, folder);
-                var report = test.replay(logs.logging());
+                var report = StoredFlags.parse(test, arguments, folder).replay(logs);
                 console.print(
                         "The seed fixed what clients did and which faults struck, not how the machine scheduled the"
                                 + " processes. " + verdicts(folder, report));
-                console.print("");
                 yield report;
             }
             default ->

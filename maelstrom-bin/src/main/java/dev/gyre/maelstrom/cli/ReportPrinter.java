@@ -19,11 +19,6 @@ final class ReportPrinter {
 
     private ReportPrinter() {}
 
-    /** Prints the problems, all figures, and the verdict. */
-    static void print(Console console, Results results) {
-        console.print(text(results));
-    }
-
     /** The problems, all figures, and the verdict, in paragraphs. */
     static String text(Results results) {
         var paragraphs = new ArrayList<String>();

@@ -5,22 +5,14 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code maelstrom serve}: shows the store in a browser. */
-@Command(
-        name = "serve",
-        description = "Shows the runs in the store in a browser, until it is interrupted.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true)
-final class ServeCommand implements Callable<Integer> {
+@Command(name = "serve", description = "Shows the runs in the store in a browser, until it is interrupted.")
+final class ServeCommand extends Subcommand {
     private static final int PORT_MAX = 65_535;
-
-    private final Console console;
-    private final Path store;
 
     @Option(
             names = {"-b", "--host"},
@@ -38,8 +30,7 @@ final class ServeCommand implements Callable<Integer> {
     private int port;
 
     ServeCommand(Console console, Path store) {
-        this.console = console;
-        this.store = store;
+        super(console, store);
     }
 
     @Override

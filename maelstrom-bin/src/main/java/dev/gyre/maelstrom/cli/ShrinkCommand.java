@@ -3,9 +3,7 @@ package dev.gyre.maelstrom.cli;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.UnreadableFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -16,8 +14,6 @@ import picocli.CommandLine.Parameters;
         description =
                 "Makes a failing run of simulate smaller: takes away faults, then operations, then nodes and time,"
                         + " as long as it fails for the same reason. Prints what is left, with the messages that matter.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "The smallest run is stored in the folder \"shrunk\" within that of the run. Its script.json lists all faults"
@@ -26,35 +22,24 @@ import picocli.CommandLine.Parameters;
             "",
             "Example: maelstrom shrink store/lin-kv/latest"
         })
-final class ShrinkCommand implements Callable<Integer> {
-    private final Console console;
-    private final Path store;
-
+final class ShrinkCommand extends Subcommand {
     @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "The folder of the run. Default: store/latest.")
     private @Nullable Path given;
 
     ShrinkCommand(Console console, Path store) {
-        this.console = console;
-        this.store = store;
+        super(console, store);
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        var link = given == null ? store.resolve("latest") : given;
-        var folder = Files.exists(link) ? link.toRealPath() : link;
-        RunArguments arguments;
-        try {
-            arguments = RunArguments.read(folder);
-        } catch (UnreadableFile e) {
-            throw new UsageError(e.problem());
-        }
+    public Integer call() throws IOException, InterruptedException, UnreadableFile {
+        var folder = runFolder(given);
+        var arguments = RunArguments.read(folder);
         if (!arguments.command().equals("simulate")) {
             throw new UsageError(
                     folder + " is a run of " + arguments.command()
                             + ", which cannot be repeated exactly; find the fault with maelstrom simulate, and shrink that run");
         }
         var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
-        StoredFlags.parse(simulate, arguments, folder);
-        return simulate.shrink(folder);
+        return StoredFlags.parse(simulate, arguments, folder).shrink(folder);
     }
 }

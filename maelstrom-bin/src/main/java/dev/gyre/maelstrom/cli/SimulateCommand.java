@@ -3,16 +3,20 @@ package dev.gyre.maelstrom.cli;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.maelstrom.result.FaultFreeStats;
 import dev.gyre.maelstrom.result.Results;
+import dev.gyre.maelstrom.shrink.RunNarrative;
 import dev.gyre.maelstrom.shrink.Script;
+import dev.gyre.maelstrom.shrink.ScriptFile;
+import dev.gyre.maelstrom.shrink.Shrinker;
 import dev.gyre.maelstrom.store.RunArguments;
+import dev.gyre.maelstrom.store.StoreFolder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,8 +35,6 @@ import picocli.CommandLine.Spec;
                 "Runs nodes in this process, in virtual time: many seeds, each of which fixes all of its run. Takes the"
                         + " flags of test; --bin is the name of a node of this project, such as broadcast, and --service"
                         + " is a class of yours.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "A seed that fails runs again, and leaves its results, history, messages and pictures in store/latest, where"
@@ -42,12 +44,14 @@ import picocli.CommandLine.Spec;
             "Example: maelstrom simulate -w broadcast --bin broadcast --node-count 5 --nemesis partition --latency 50"
                     + " --seeds 200"
         })
-final class SimulateCommand implements Callable<Integer> {
+final class SimulateCommand extends Subcommand {
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private final Console console;
-    private final Path store;
+    /** The folder of a run that was made smaller, in that of the whole run. */
+    private static final String SHRUNK = "shrunk";
+
     private final List<String> nodeArguments;
+    private long nextProgressNanos;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -69,8 +73,7 @@ final class SimulateCommand implements Callable<Integer> {
     private boolean keepsSize;
 
     SimulateCommand(Console console, Path store, List<String> nodeArguments) {
-        this.console = console;
-        this.store = store;
+        super(console, store);
         this.nodeArguments = nodeArguments;
     }
 
@@ -115,7 +118,7 @@ final class SimulateCommand implements Callable<Integer> {
         double simulated = 0;
         var calm = FaultFreeStats.NONE;
         int unjudged = 0;
-        long nextNote = fromNanos + console.progressEveryNanos();
+        nextProgressNanos = fromNanos + console.progressEveryNanos();
         for (int i = 0; i < runs.size(); i++) {
             var judged = await(runs.get(i));
             simulated += judged.simulatedSeconds;
@@ -125,9 +128,8 @@ final class SimulateCommand implements Callable<Integer> {
                 return failed(nodes, judged, i);
             }
             unjudged += judged.results.validity() == Validity.UNKNOWN ? 1 : 0;
-            if (System.nanoTime() >= nextNote) {
+            if (isProgressDue()) {
                 console.note(i + 1 + " of " + runs.size() + " seeds passed");
-                nextNote = System.nanoTime() + console.progressEveryNanos();
             }
         }
         int cores = Runtime.getRuntime().availableProcessors();
@@ -152,14 +154,13 @@ final class SimulateCommand implements Callable<Integer> {
                 100 * calm.answeredFraction()));
         // Some seeds leave no node to serve; when most do, the sweep says nothing.
         var validity = 2 * unjudged > runs.size() ? Validity.UNKNOWN : Validity.VALID;
-        console.print(ReportPrinter.verdict(validity));
-        return ExitCode.of(validity);
+        return conclude(validity);
     }
 
     /** A failing seed runs again, and this time everything of it is written down. */
-    private int failed(SimulatedNodes nodes, Judged judged, int before) throws IOException, InterruptedException {
+    private int failed(SimulatedNodes nodes, Judged judged, int before) throws IOException {
         var settings = flags.simulated(nodes.name(), judged.seed);
-        var report = record(settings, nodes, judged.seed, Optional.empty());
+        var report = record(settings, nodes, Optional.empty());
         judged.results.sentences().forEach(console::print);
         console.print("");
         console.print("Seed " + judged.seed + " failed; the " + before + " seeds before it passed. See "
@@ -177,42 +178,62 @@ final class SimulateCommand implements Callable<Integer> {
             shrink(report.folder().path(), settings, nodes, Optional.empty());
             console.print("");
         }
-        console.print(ReportPrinter.verdict(judged.results.validity()));
-        return ExitCode.of(judged.results.validity());
+        return conclude(judged.results.validity());
     }
 
-    private TestRunner.Report record(TestSettings settings, SimulatedNodes nodes, long seed, Optional<Script> script)
-            throws IOException, InterruptedException {
-        return new TestRunner(store, console).run(settings, arguments(seed), Optional.of(nodes.program()), script);
+    private TestRunner.Report record(TestSettings settings, SimulatedNodes nodes, Optional<Script> script)
+            throws IOException {
+        var runner = new TestRunner(store, console);
+        return runner.simulate(settings, arguments(settings), nodes.program(), script, runner.newFolder(settings));
     }
 
-    private RunArguments arguments(long seed) {
+    private RunArguments arguments(TestSettings settings) {
         var parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
-        return StoredFlags.of(parsed, seed, nodeArguments);
+        return StoredFlags.of(parsed, settings.plan().random().seed(), nodeArguments);
     }
 
+    /**
+     * Makes a failing run smaller, stores what is left of it in the run's folder, and prints it with the line that repeats it.
+     *
+     * @param script what it did, if that does not follow from its seed
+     * @return empty if it does not fail each time
+     */
     private Optional<TestRunner.Report> shrink(
-            Path folder, TestSettings settings, SimulatedNodes nodes, Optional<Script> script)
-            throws IOException, InterruptedException {
-        long seed = settings.plan().random().seed();
-        return new ShrinkRunner(console, new TestRunner(store, console))
-                .shrink(folder, settings, arguments(seed), nodes.program(), script);
+            Path folder, TestSettings settings, SimulatedNodes nodes, Optional<Script> script) throws IOException {
+        nextProgressNanos = System.nanoTime() + console.progressEveryNanos();
+        var shrunk = Shrinker.shrink(settings.subject(nodes.program()), script, (smallest, runs) -> {
+            if (isProgressDue()) {
+                console.progress("shrinking: " + RunNarrative.size(smallest) + " are left after " + runs + " runs");
+            }
+        });
+        if (shrunk.isEmpty()) {
+            return Optional.empty();
+        }
+        var inner = new StoreFolder(Files.createDirectories(folder.resolve(SHRUNK)));
+        Files.createDirectories(inner.resolve(StoreFolder.LOGS));
+        var smallest = Optional.of(shrunk.get().after().script());
+        var report = new TestRunner(store, console)
+                .simulate(settings, arguments(settings), nodes.program(), smallest, inner);
+        RunNarrative.of(shrunk.get()).forEach(console::print);
+        console.print("");
+        console.print("Run the smallest again:");
+        console.print("maelstrom replay " + ReplayCommand.quoted(inner.path()));
+        return Optional.of(report);
     }
 
     /** Makes the one run that the flags name smaller. */
-    int shrink(Path folder) throws IOException, InterruptedException {
+    int shrink(Path folder) throws IOException {
         quieten(flags.logsNodes());
         var nodes = SimulatedNodes.of(flags, service, nodeArguments);
         var settings = flags.simulated(nodes.name(), flags.seed().orElse(0L));
-        var report = shrink(folder, settings, nodes, ShrinkRunner.script(folder));
+        var report = shrink(folder, settings, nodes, script(folder));
         if (report.isEmpty()) {
             console.print(
                     "This run cannot be made smaller: its history breaks no promise, or not each time that it is repeated.");
             return ExitCode.UNKNOWN;
         }
         console.print("");
-        console.print(ReportPrinter.verdict(report.get().results().validity()));
-        return ExitCode.of(report.get().results().validity());
+        return conclude(report.get().results().validity());
     }
 
     /** The settings that decide the verdict. */
@@ -220,20 +241,42 @@ final class SimulateCommand implements Callable<Integer> {
         return flags.judged();
     }
 
-    /** Runs the one seed that the flags name. */
-    TestRunner.Report replay(TestSettings.Logging logging, Optional<Script> script)
-            throws IOException, InterruptedException {
+    /** Runs the one seed that the flags name, or the script in the folder of its run. */
+    TestRunner.Report replay(LogFlags logging, Path folder) throws IOException {
+        var script = script(folder);
         long seed = flags.seed().orElse(0L);
-        quieten(logging.nodeLogs());
+        quieten(logging.logStderr);
         var nodes = SimulatedNodes.of(flags, service, nodeArguments);
         try {
-            return record(flags.simulated(nodes.name(), seed).with(logging), nodes, seed, script);
+            return record(flags.simulated(nodes.name(), seed).with(logging), nodes, script);
         } catch (IllegalArgumentException e) {
             if (script.isEmpty()) {
                 throw e;
             }
             throw new UsageError("the run cannot follow its script: " + e.getMessage());
         }
+    }
+
+    /** The script in the folder of a run; empty if the run follows from its seed. */
+    private static Optional<Script> script(Path folder) throws IOException {
+        var file = folder.resolve(ScriptFile.NAME);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(ScriptFile.read(Files.readString(file)));
+        } catch (IllegalArgumentException e) {
+            throw new UsageError(file + " is not a script of a run: " + e.getMessage());
+        }
+    }
+
+    /** Whether it is time for a line of progress; if so, the wait for the next begins. */
+    private boolean isProgressDue() {
+        if (System.nanoTime() < nextProgressNanos) {
+            return false;
+        }
+        nextProgressNanos = System.nanoTime() + console.progressEveryNanos();
+        return true;
     }
 
     private static Judged await(Future<Judged> run) throws InterruptedException {

@@ -13,6 +13,9 @@ import java.util.List;
 
 /** The pages of {@link StoreServer}: a table of all runs, and the files of a folder. */
 final class StorePage {
+    static final String HTML = "text/html; charset=utf-8";
+    static final String TEXT = "text/plain; charset=utf-8";
+
     /** What people look at first, and how it is called. */
     private static final List<List<String>> SHOWN = List.of(
             List.of("index.html", "report"),
@@ -32,20 +35,12 @@ final class StorePage {
         for (var run : StoredRuns.of(store).reversed()) {
             var workload = run.resolveSibling("");
             String path = StoreServer.FILES + link(workload) + link(run);
-            String valid = validity(run);
-            rows.append("<tr><td>").append(text(name(workload))).append("</td><td>");
-            rows.append(text(name(run)))
-                    .append("</td><td class=\"")
-                    .append(text(valid))
-                    .append("\">");
-            rows.append(text(valid)).append("</td><td>");
+            String valid = text(validity(run));
+            rows.append("<tr><td>%s</td><td>%s</td>".formatted(text(name(workload)), text(name(run))));
+            rows.append("<td class=\"%s\">%s</td><td>".formatted(valid, valid));
             for (var file : SHOWN) {
                 if (Files.exists(run.resolve(file.getFirst()))) {
-                    rows.append("<a href=\"")
-                            .append(path)
-                            .append(file.getFirst())
-                            .append("\">");
-                    rows.append(file.getLast()).append("</a> ");
+                    rows.append("<a href=\"%s%s\">%s</a> ".formatted(path, file.getFirst(), file.getLast()));
                 }
             }
             rows.append("</td></tr>\n");
@@ -86,9 +81,9 @@ final class StorePage {
         var folder = file.getParent();
         boolean isOfRun = folder != null && Files.exists(folder.resolve("run.json"));
         if (isOfRun && name.endsWith(".html")) {
-            return "text/html; charset=utf-8";
+            return HTML;
         }
-        return isOfRun && name.endsWith(".svg") ? "image/svg+xml" : "text/plain; charset=utf-8";
+        return isOfRun && name.endsWith(".svg") ? "image/svg+xml" : TEXT;
     }
 
     private static String page(String title, String body) {

@@ -58,7 +58,7 @@ final class StoreServer implements AutoCloseable {
             } else if (!isMeant(exchange)) {
                 say(exchange, 403, "The name in the Host header is not this machine's; use localhost.");
             } else if (path.equals("/")) {
-                send(exchange, "text/html; charset=utf-8", StorePage.runs(store).getBytes(StandardCharsets.UTF_8));
+                send(exchange, 200, StorePage.HTML, StorePage.runs(store));
             } else {
                 var file = path.startsWith(FILES) ? find(path.substring(FILES.length())) : Optional.<Path>empty();
                 if (file.isEmpty()) {
@@ -66,10 +66,7 @@ final class StoreServer implements AutoCloseable {
                 } else if (!Files.isDirectory(file.get())) {
                     sendFile(exchange, file.get());
                 } else if (path.endsWith("/")) {
-                    send(
-                            exchange,
-                            "text/html; charset=utf-8",
-                            StorePage.folder(file.get()).getBytes(StandardCharsets.UTF_8));
+                    send(exchange, 200, StorePage.HTML, StorePage.folder(file.get()));
                 } else { // links in it are relative
                     exchange.getResponseHeaders()
                             .set("Location", exchange.getRequestURI().getRawPath() + "/");
@@ -110,19 +107,14 @@ final class StoreServer implements AutoCloseable {
     }
 
     private static void say(HttpExchange exchange, int status, String text) throws IOException {
-        prepare(exchange, "text/plain; charset=utf-8");
-        byte[] bytes = (text + "\n").getBytes(StandardCharsets.UTF_8);
-        boolean isHead = exchange.getRequestMethod().equals("HEAD");
-        exchange.sendResponseHeaders(status, isHead ? -1 : bytes.length);
-        if (!isHead) {
-            exchange.getResponseBody().write(bytes);
-        }
+        send(exchange, status, StorePage.TEXT, text + "\n");
     }
 
-    private static void send(HttpExchange exchange, String type, byte[] bytes) throws IOException {
+    private static void send(HttpExchange exchange, int status, String type, String text) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         prepare(exchange, type);
         boolean isHead = exchange.getRequestMethod().equals("HEAD");
-        exchange.sendResponseHeaders(200, isHead ? -1 : bytes.length);
+        exchange.sendResponseHeaders(status, isHead ? -1 : bytes.length);
         if (!isHead) {
             exchange.getResponseBody().write(bytes);
         }

@@ -70,13 +70,14 @@ final class StoredFlags {
     }
 
     /**
-     * Gives a command its flags.
+     * Gives a command its flags, and returns it.
      *
      * @throws UsageError when it does not take them
      */
-    static void parse(Object command, RunArguments arguments, Path folder) {
+    static <C> C parse(C command, RunArguments arguments, Path folder) {
         try {
             new CommandLine(command).parseArgs(arguments.flags().toArray(String[]::new));
+            return command;
         } catch (ParameterException e) {
             throw new UsageError(folder.resolve(RunArguments.FILE) + " has flags that this version does not take: "
                     + e.getMessage() + "; run the command anew");

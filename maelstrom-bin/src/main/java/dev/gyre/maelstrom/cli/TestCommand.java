@@ -2,14 +2,13 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
 import dev.gyre.maelstrom.process.DefaultSeedSource;
+import dev.gyre.maelstrom.text.Phrases;
 import dev.gyre.net.NetSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,8 +22,6 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "test",
         description = "Runs a cluster of nodes, lets clients work at it, and judges what they saw.",
-        sortOptions = false,
-        mixinStandardHelpOptions = true,
         footer = {
             "",
             "Results, history, messages, logs and pictures go to store/<workload>/<time>, and store/latest points to the"
@@ -36,9 +33,7 @@ import picocli.CommandLine.Spec;
             "Example: maelstrom test -w broadcast --bin ./broadcast --node-count 5 --time-limit 10 --rate 10 --nemesis"
                     + " partition"
         })
-final class TestCommand implements Callable<Integer> {
-    private final Console console;
-    private final Path store;
+final class TestCommand extends Subcommand {
     private final List<String> binaryArguments;
 
     @Spec
@@ -65,8 +60,7 @@ final class TestCommand implements Callable<Integer> {
     private List<String> loose = new ArrayList<>();
 
     TestCommand(Console console, Path store, List<String> binaryArguments) {
-        this.console = console;
-        this.store = store;
+        super(console, store);
         this.binaryArguments = binaryArguments;
     }
 
@@ -83,7 +77,7 @@ final class TestCommand implements Callable<Integer> {
                 console.note("run " + (i + 1) + " of " + flags.testCount());
             }
             var report = runOnce(seed + i);
-            ReportPrinter.print(console, report.results());
+            console.print(ReportPrinter.text(report.results()));
             validity = report.results().validity();
         }
         return ExitCode.of(validity);
@@ -129,21 +123,18 @@ final class TestCommand implements Callable<Integer> {
     }
 
     /** Runs the test whose flags name the seed. */
-    TestRunner.Report replay(TestSettings.Logging logging) throws IOException, InterruptedException {
+    TestRunner.Report replay(LogFlags logging) throws IOException, InterruptedException {
         long seed = flags.seed().orElse(0L);
         return run(settings(seed).with(logging), seed);
     }
 
     private TestRunner.Report run(TestSettings settings, long seed) throws IOException, InterruptedException {
         int nodes = settings.plan().nodes().size();
-        console.note(settings.workload() + " on " + nodes + (nodes == 1 ? " node" : " nodes") + ", --seed " + seed);
-        var arguments = StoredFlags.of(spec().commandLine().getParseResult(), seed, nodeArguments());
-        var report = new TestRunner(store, console, placement()).run(settings, arguments, Optional.empty());
+        console.note(settings.workload() + " on " + Phrases.count(nodes, "node") + ", --seed " + seed);
+        var arguments =
+                StoredFlags.of(Objects.requireNonNull(spec).commandLine().getParseResult(), seed, nodeArguments());
+        var report = new TestRunner(store, console).test(settings, arguments, placement());
         console.note("see " + report.folder().resolve("index.html"));
         return report;
-    }
-
-    private CommandSpec spec() {
-        return Objects.requireNonNull(spec);
     }
 }

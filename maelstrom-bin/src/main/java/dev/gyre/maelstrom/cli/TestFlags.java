@@ -8,10 +8,8 @@ import dev.gyre.maelstrom.workload.Topology;
 import dev.gyre.maelstrom.workload.Workloads;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -144,7 +142,7 @@ final class TestFlags {
 
     /** Whether the nodes' logs are to be shown. */
     boolean logsNodes() {
-        return logs.logging().nodeLogs();
+        return logs.logStderr;
     }
 
     int testCount() {
@@ -205,8 +203,7 @@ final class TestFlags {
     }
 
     private TestSettings settingsOf(List<String> names, List<String> command, long runSeed, RunPlan.FaultPlan breaks) {
-        var topologyNamed = Topology.named(topology)
-                .orElseThrow(() -> FlagParsers.unknown("topology", topology, labels(Topology.values())));
+        var topologyNamed = FlagParsers.constant("topology", topology, Topology.values());
         var load = load(names.size());
         var latencies = latencyModel();
         var clients = new Workloads.Clients(
@@ -217,8 +214,7 @@ final class TestFlags {
         }
         FlagParsers.atLeastOne("--test-count", testCount);
         var plan = new RunPlan(names, load, latencies, breaks, new RandomStreams(runSeed));
-        return new TestSettings(
-                command, workload, options, plan, requiredAvailability(), nodes.leaveRunning(), logs.logging());
+        return new TestSettings(command, workload, options, plan, requiredAvailability(), nodes.leaveRunning(), logs);
     }
 
     private List<String> command(List<String> binaryArguments) {
@@ -244,16 +240,7 @@ final class TestFlags {
         if (!(latency >= 0 && latency <= LATENCY_MAX_MILLIS)) {
             throw new UsageError("--latency is a number of milliseconds from 0, not " + latency);
         }
-        var distributions = Latency.Distribution.values();
-        var distribution = Arrays.stream(distributions)
-                .filter(it -> it.name().toLowerCase(Locale.ROOT).equals(latencyDistribution))
-                .findFirst()
-                .orElseThrow(() -> FlagParsers.unknown(
-                        "--latency-dist",
-                        latencyDistribution,
-                        Arrays.stream(distributions)
-                                .map(it -> it.name().toLowerCase(Locale.ROOT))
-                                .toList()));
+        var distribution = FlagParsers.constant("--latency-dist", latencyDistribution, Latency.Distribution.values());
         return new Latency(distribution, Math.round(latency * NANOS_PER_MILLI));
     }
 
@@ -275,9 +262,5 @@ final class TestFlags {
             return (double) Long.parseLong(text, 0, slash, 10) / Long.parseLong(text, slash + 1, text.length(), 10);
         }
         return text.equals("total") ? 1 : Double.parseDouble(text);
-    }
-
-    private static List<String> labels(Topology[] topologies) {
-        return Arrays.stream(topologies).map(Topology::label).toList();
     }
 }

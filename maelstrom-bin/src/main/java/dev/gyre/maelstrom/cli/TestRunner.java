@@ -19,10 +19,10 @@ import dev.gyre.maelstrom.result.Results;
 import dev.gyre.maelstrom.shrink.Script;
 import dev.gyre.maelstrom.shrink.ScriptFile;
 import dev.gyre.maelstrom.simulate.Program;
-import dev.gyre.maelstrom.simulate.Simulator;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.RunFiles;
 import dev.gyre.maelstrom.store.StoreFolder;
+import dev.gyre.maelstrom.text.Phrases;
 import dev.gyre.maelstrom.workload.Workload;
 import dev.gyre.maelstrom.workload.Workloads;
 import java.io.IOException;
@@ -31,97 +31,85 @@ import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.function.Consumer;
 
 /** Runs one test, with processes or simulated, writes its files, and judges it. */
-final class TestRunner {
-    /** The folder of a run that was made smaller, in that of the whole run. */
-    private static final String SHRUNK = "shrunk";
-
-    private final Path store;
-    private final Console console;
-    private final NodeConnectionMode placement;
-
-    TestRunner(Path store, Console console) {
-        this(store, console, new NodeConnectionMode.OnStreams());
-    }
-
-    /** @param placement of nodes that are not simulated */
-    TestRunner(Path store, Console console, NodeConnectionMode placement) {
-        this.store = store;
-        this.console = console;
-        this.placement = placement;
-    }
-
+record TestRunner(Path store, Console console) {
     /** A test that was run, and where its files are. */
     record Report(Results results, StoreFolder folder) {}
 
+    StoreFolder newFolder(TestSettings settings) throws IOException {
+        return StoreFolder.create(store, settings.workload(), ZonedDateTime.now(ZoneId.systemDefault()));
+    }
+
     /**
-     * Runs a test.
+     * Runs a test with nodes that are not simulated, in a new folder.
      *
      * @param arguments starts it again
-     * @param program what nodes run in a simulation; nothing when they are processes
      */
-    Report run(TestSettings settings, RunArguments arguments, Optional<Program<?, ?>> program)
+    Report test(TestSettings settings, RunArguments arguments, NodeConnectionMode placement)
             throws IOException, InterruptedException {
-        return run(settings, arguments, program, Optional.empty());
+        var folder = newFolder(settings);
+        var workload = Workloads.create(settings.workload(), settings.options()).orElseThrow();
+        try (var files = open(folder, settings, arguments)) {
+            var run = execute(settings, placement, workload, folder, new Observer(console, files, settings.logging()));
+            return new Report(write(files, settings, run, Results.of(run, settings.availability())), folder);
+        }
     }
 
     /**
-     * Runs a test.
+     * Runs a simulation.
      *
-     * @param script in a simulation, what is run in place of what the seed gives
+     * @param script what is run in place of what the seed gives
      */
-    Report run(TestSettings settings, RunArguments arguments, Optional<Program<?, ?>> program, Optional<Script> script)
-            throws IOException, InterruptedException {
-        var begin = ZonedDateTime.now(ZoneId.systemDefault());
-        var folder = StoreFolder.create(store, settings.workload(), begin);
-        return run(settings, arguments, program, script, folder);
-    }
-
-    /** Runs a script, and writes its files into a folder within that of another run. */
-    Report runWithin(Path folder, TestSettings settings, RunArguments arguments, Program<?, ?> program, Script script)
-            throws IOException, InterruptedException {
-        var inner = new StoreFolder(Files.createDirectories(folder.resolve(SHRUNK)));
-        Files.createDirectories(inner.resolve(StoreFolder.LOGS));
-        return run(settings, arguments, Optional.of(program), Optional.of(script), inner);
-    }
-
-    private Report run(
+    Report simulate(
             TestSettings whole,
             RunArguments arguments,
-            Optional<Program<?, ?>> program,
+            Program<?, ?> program,
             Optional<Script> script,
             StoreFolder folder)
-            throws IOException, InterruptedException {
-        var settings = script.isPresent() ? whole.following(script.get(), program.orElseThrow()) : whole;
-        var workload = Workloads.create(settings.workload(), settings.options()).orElseThrow();
+            throws IOException {
+        var settings = script.map(given -> whole.following(given, program)).orElse(whole);
+        try (var files = open(folder, settings, arguments)) {
+            if (script.isPresent()) {
+                Files.writeString(folder.resolve(ScriptFile.NAME), ScriptFile.write(script.get()));
+            }
+            var outcome = whole.subject(program).run(script, new Observer(console, files, settings.logging()));
+            return new Report(write(files, settings, outcome.run(), outcome.results()), folder);
+        }
+    }
+
+    private static RunFiles open(StoreFolder folder, TestSettings settings, RunArguments arguments) throws IOException {
         arguments.write(folder);
-        if (script.isPresent()) {
-            Files.writeString(folder.resolve(ScriptFile.NAME), ScriptFile.write(script.get()));
-        }
-        try (var files = new RunFiles(
-                folder,
-                ZonedDateTime.now(ZoneId.systemDefault()),
-                settings.logging().json())) {
-            var observer = new Observer(console, files, settings.logging());
-            var run = program.isPresent()
-                    ? Simulator.run(settings.plan(), script.map(Script::schedule), workload, program.get(), observer)
-                            .result()
-                    : execute(settings, workload, folder, observer);
-            var results = program.isPresent()
-                    ? Results.ofSweep(run, settings.availability())
-                    : Results.of(run, settings.availability());
-            files.write(run, results, title(settings), describe(settings));
-            files.note(ReportPrinter.text(results));
-            return new Report(results, folder);
-        }
+        return new RunFiles(folder, ZonedDateTime.now(ZoneId.systemDefault()), settings.logging().loggingJson);
+    }
+
+    private static Results write(RunFiles files, TestSettings settings, RunResult<?, ?> run, Results results)
+            throws IOException {
+        var title = settings.workload() + ", "
+                + Phrases.count(settings.plan().nodes().size(), "node");
+        files.write(run, results, title, describe(settings));
+        files.note(ReportPrinter.text(results));
+        return results;
+    }
+
+    /** How the nodes of a run are started. They run in a folder that is not theirs, as under Maelstrom. */
+    static ProcessSpec processSpec(List<String> command, StoreFolder folder, Optional<Consumer<String>> logLines) {
+        var directory = Path.of(System.getProperty("java.io.tmpdir"));
+        var data = folder.resolve(StoreFolder.DATA).toAbsolutePath();
+        return new ProcessSpec(command, directory, folder.resolve(StoreFolder.LOGS), data, logLines);
     }
 
     private <I, O> RunResult<I, O> execute(
-            TestSettings settings, Workload<I, O> workload, StoreFolder folder, RunObserver observer)
+            TestSettings settings,
+            NodeConnectionMode placement,
+            Workload<I, O> workload,
+            StoreFolder folder,
+            RunObserver observer)
             throws IOException, InterruptedException {
         BuiltInServices.warmUp();
         if (placement instanceof NodeConnectionMode.Elsewhere(var places)) {
@@ -129,12 +117,10 @@ final class TestRunner {
                 return drive(settings, workload, host, host.events(), observer);
             }
         }
-        var spec = new ProcessSpec(
+        var spec = processSpec(
                 settings.command(),
-                TestSettings.nodeDirectory(),
-                folder.resolve(StoreFolder.LOGS),
-                folder.resolve(StoreFolder.DATA).toAbsolutePath(),
-                settings.logging().nodeLogs() ? Optional.of(console::note) : Optional.empty());
+                folder,
+                settings.logging().logStderr ? Optional.of(console::note) : Optional.empty());
         var plan = settings.plan();
         boolean isNetwork = placement instanceof NodeConnectionMode.OnSockets;
         try (var network = isNetwork ? new ServerNetwork(plan.nodes(), plan.latency()) : null;
@@ -160,11 +146,6 @@ final class TestRunner {
         run.start();
         driver.drive(run::isDone, run::accept, () -> console.progress(run.progress()));
         return run.result();
-    }
-
-    private static String title(TestSettings settings) {
-        int nodes = settings.plan().nodes().size();
-        return settings.workload() + ", " + nodes + (nodes == 1 ? " node" : " nodes");
     }
 
     private static SequencedMap<String, Object> describe(TestSettings settings) {
@@ -195,7 +176,7 @@ final class TestRunner {
         return map;
     }
 
-    private record Observer(Console console, RunFiles files, TestSettings.Logging logging) implements RunObserver {
+    private record Observer(Console console, RunFiles files, LogFlags logging) implements RunObserver {
         @Override
         public boolean wantsMessages() {
             return true;
@@ -205,7 +186,7 @@ final class TestRunner {
         public void message(JournalEntry entry) {
             files.message(entry);
             boolean sent = entry instanceof JournalEntry.Sent;
-            if (sent ? logging.sent() : logging.received()) {
+            if (sent ? logging.logNetSend : logging.logNetRecv) {
                 String verb = switch (entry) {
                     case JournalEntry.Sent any -> "send";
                     case JournalEntry.Received any -> "recv";

@@ -6,7 +6,6 @@ import dev.gyre.maelstrom.shrink.RunToShrink;
 import dev.gyre.maelstrom.shrink.Script;
 import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.workload.Workloads;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,29 +27,21 @@ record TestSettings(
         RunPlan plan,
         Optional<Availability> availability,
         boolean leavesNodes,
-        Logging logging) {
-    /** The logging to stderr: node logs, sent messages, received messages; and whether the run's own log is JSON. */
-    record Logging(boolean nodeLogs, boolean sent, boolean received, boolean json) {}
-
+        LogFlags logging) {
     /** The same run, with something else shown meanwhile. */
-    TestSettings with(Logging other) {
+    TestSettings with(LogFlags other) {
         return new TestSettings(command, workload, options, plan, availability, leavesNodes, other);
     }
 
     /** The same test with the nodes, clients and time of a script. */
     TestSettings following(Script script, Program<?, ?> program) {
-        var subject = subject(program);
+        var subject = subject(program).following(script);
         return new TestSettings(
-                command, workload, subject.options(script), subject.plan(script), availability, leavesNodes, logging);
+                command, workload, subject.options(), subject.plan(), availability, leavesNodes, logging);
     }
 
     /** The test as a simulation. */
     RunToShrink subject(Program<?, ?> program) {
         return new RunToShrink(plan, workload, options, program, availability);
-    }
-
-    /** Where nodes run: in a folder that is not theirs, as under Maelstrom. */
-    static Path nodeDirectory() {
-        return Path.of(System.getProperty("java.io.tmpdir"));
     }
 }

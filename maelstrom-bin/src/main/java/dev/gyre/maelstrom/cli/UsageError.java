@@ -4,14 +4,7 @@ package dev.gyre.maelstrom.cli;
 final class UsageError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final String problem;
-
     UsageError(String problem) {
         super(problem, null, false, false);
-        this.problem = problem;
-    }
-
-    String problem() {
-        return problem;
     }
 }

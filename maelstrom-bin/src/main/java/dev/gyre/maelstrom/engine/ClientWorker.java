@@ -15,7 +15,6 @@ import java.util.Optional;
  * continues as a new process with a new connection, as in Jepsen. A workload may also replace a client between two operations.
  */
 final class ClientWorker<I, O> {
-
     private final Staff<I, O> staff;
     private final int index;
     private final String node;

@@ -8,6 +8,7 @@ import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.nemesis.FaultTarget;
 import dev.gyre.maelstrom.nemesis.Rescaler;
 import dev.gyre.maelstrom.workload.MalformedReply;
+import dev.gyre.maelstrom.workload.Workload.Greeting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -51,18 +52,6 @@ public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
         RESTART,
         UP,
         DOWN
-    }
-
-    /**
-     * A request to a node at its start.
-     *
-     * @param request the body, which is copied each time that it is sent
-     * @param reply checks the reply
-     */
-    record Greeting(ObjectNode request, ReplyCheck reply) {
-        String type() {
-            return request.path("type").asText();
-        }
     }
 
     /** Checks the reply to a request at the start of a node. */
@@ -125,7 +114,7 @@ public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
         var request = Json.body("init").put("node_id", node);
         var ids = request.putArray("node_ids");
         nodes.forEach(ids::add);
-        ask(node, new Greeting(request, NodeLifecycle::checkInit), next);
+        askOnce(node, request, NodeLifecycle::checkInit, next);
     }
 
     /** Only the type counts, as in Maelstrom: {@code "msg_id": null} beside it is common. */
@@ -136,39 +125,37 @@ public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
     }
 
     /** Sends a message to a node, from a separate client. */
-    private void ask(String node, Greeting said, Runnable next) {
+    private void askOnce(String node, ObjectNode request, ReplyCheck check, Runnable next) {
         var client = clients.open();
-        ask(client, node, said, () -> {
+        ask(client, node, request, check, () -> {
             client.close();
             next.run();
         });
     }
 
     /** Sends a request that a node must answer correctly and in time. Otherwise the run is aborted. */
-    void ask(ClientConnection client, String node, Greeting said, Runnable next) {
+    void ask(ClientConnection client, String node, ObjectNode request, ReplyCheck check, Runnable next) {
+        String type = request.path("type").asText();
         int start = starts.getOrDefault(node, 0);
-        client.call(node, said.request.deepCopy(), initTimeoutNanos, reply -> {
+        client.call(node, request.deepCopy(), initTimeoutNanos, reply -> {
             if (reply.isPresent()) {
-                check(node, said, reply.get(), next);
+                try {
+                    check.check(reply.get());
+                    next.run();
+                } catch (MalformedReply e) {
+                    breakOff(
+                            node,
+                            "Node " + node + " answered " + type + " with " + reply.get() + ", but " + e.problem());
+                }
             } else if (!hasEndedSince(node, start)) {
                 long seconds = TimeUnit.NANOSECONDS.toSeconds(initTimeoutNanos);
                 var output =
                         host.unfinishedOutput(node).map(text -> ". " + text).orElse("");
-                breakOff(
-                        node, "Node " + node + " did not answer " + said.type() + " within " + seconds + " s" + output);
+                breakOff(node, "Node " + node + " did not answer " + type + " within " + seconds + " s" + output);
             } else if (starts.getOrDefault(node, 0) == start) {
                 restartIsOver(node);
             }
         });
-    }
-
-    private void check(String node, Greeting said, ObjectNode reply, Runnable next) {
-        try {
-            said.reply.check(reply);
-            next.run();
-        } catch (MalformedReply e) {
-            breakOff(node, "Node " + node + " answered " + said.type() + " with " + reply + ", but " + e.problem());
-        }
     }
 
     private boolean hasEndedSince(String node, int start) {
@@ -261,7 +248,7 @@ public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
                     states.put(node, State.UP);
                     restartIsOver(node);
                 };
-                greeting.ifPresentOrElse(said -> ask(node, said, up), up);
+                greeting.ifPresentOrElse(said -> askOnce(node, said.request(), said.reply()::check, up), up);
             });
         }
     }
@@ -305,7 +292,7 @@ public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
 
         private boolean startsNode(Letter letter) {
             return letter.type().equals("init")
-                    || greeting.map(Greeting::type)
+                    || greeting.map(said -> said.request().path("type").asText())
                             .filter(letter.type()::equals)
                             .isPresent();
         }

@@ -147,11 +147,11 @@ public final class Run<I, O> {
                     staff, i, plan.nodes().get(i % plan.nodes().size())));
         }
         var ready = new NodeLifecycle.Countdown(workload.greeting().isPresent() ? workers.size() : 0, this::work);
-        workload.greeting().ifPresent(given -> {
-            var greeting = new NodeLifecycle.Greeting(given.request(), given.reply()::check);
+        workload.greeting().ifPresent(greeting -> {
             cluster.greetWith(greeting);
             for (var worker : workers) {
-                cluster.ask(worker.client(), worker.node(), greeting, ready::countDown);
+                cluster.ask(
+                        worker.client(), worker.node(), greeting.request(), greeting.reply()::check, ready::countDown);
             }
         });
     }

@@ -23,15 +23,4 @@ public record RunResult<I, O>(
         NetworkCounts counts,
         Problems problems,
         Optional<RunFailure> failure,
-        boolean hadMajority) {
-    /** The result of a run whose faults left a majority. */
-    public RunResult(
-            Workload<I, O> workload,
-            List<Operation<I, O>> history,
-            List<HistoryEvent> events,
-            NetworkCounts counts,
-            Problems problems,
-            Optional<RunFailure> failure) {
-        this(workload, history, events, counts, problems, failure, true);
-    }
-}
+        boolean hadMajority) {}

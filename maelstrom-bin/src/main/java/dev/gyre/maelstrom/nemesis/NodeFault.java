@@ -7,7 +7,6 @@ import java.util.random.RandomGenerator;
 /** A fault that befalls nodes, each for itself: one of them or a minority most often, now and then a majority, or all. */
 record NodeFault(String name, BiConsumer<FaultTarget, String> hit, BiConsumer<FaultTarget, String> mend)
         implements Fault {
-
     @Override
     public List<String> draw(List<String> all, RandomGenerator random) {
         var nodes = RandomFaultChoices.shuffled(all, random);

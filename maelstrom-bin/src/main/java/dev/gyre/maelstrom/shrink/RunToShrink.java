@@ -1,6 +1,5 @@
 package dev.gyre.maelstrom.shrink;
 
-import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.engine.RunResult;
@@ -8,7 +7,6 @@ import dev.gyre.maelstrom.result.Availability;
 import dev.gyre.maelstrom.result.Results;
 import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.simulate.Simulator;
-import dev.gyre.maelstrom.workload.Workload;
 import dev.gyre.maelstrom.workload.Workloads;
 import java.util.Optional;
 
@@ -41,60 +39,38 @@ public record RunToShrink(
      * @throws IllegalArgumentException if the script does not fit the workload; the message says where
      */
     public Outcome run(Optional<Script> script) {
-        return script.isPresent()
-                ? run(script.get(), new RunObserver() {})
-                : run(plan, options, Optional.empty(), new RunObserver() {});
+        return run(script, new RunObserver() {});
     }
 
-    /**
-     * Runs a script.
-     *
-     * @throws IllegalArgumentException if it does not fit the workload; the message says where
-     */
-    public Outcome run(Script script, RunObserver observer) {
-        return run(plan(script), options(script), Optional.of(script.schedule()), observer);
-    }
-
-    /** The plan with the nodes, clients and time of a script. */
-    public RunPlan plan(Script script) {
-        var load = plan.load();
-        return new RunPlan(
-                script.nodes(),
-                new RunPlan.Load(
-                        script.workers(), load.ratePerSecond(), script.timeLimitNanos(), load.finalWaitNanos()),
-                plan.latency(),
-                new RunPlan.FaultPlan(
-                        plan.faults().faults(), script.rescales(), plan.faults().intervalNanos()),
-                plan.random());
-    }
-
-    /** The workload's options with the nodes and clients of a script. */
-    public Workloads.Settings options(Script script) {
-        var clients = options.clients();
-        return new Workloads.Settings(
-                script.nodes(),
-                options.topology(),
-                new Workloads.Clients(
-                        script.workers(), clients.ratePerSecond(), clients.latencyMeanNanos(), clients.nodesStayUp()),
-                options.keys(),
-                options.models());
-    }
-
-    private Outcome run(
-            RunPlan runs,
-            Workloads.Settings settings,
-            Optional<FaultAndRequestSchedule> schedule,
-            RunObserver observer) {
-        return run(runs, Workloads.create(workload, settings).orElseThrow(), schedule, observer);
-    }
-
-    private <I, O> Outcome run(
-            RunPlan runs, Workload<I, O> judged, Optional<FaultAndRequestSchedule> schedule, RunObserver observer) {
-        var run = Simulator.run(runs, schedule, judged, program, observer);
+    /** The same, with an observer. */
+    public Outcome run(Optional<Script> script, RunObserver observer) {
+        var subject = script.map(this::following).orElse(this);
+        var judged = Workloads.create(workload, subject.options).orElseThrow();
+        var run = Simulator.run(subject.plan, script.map(Script::schedule), judged, program, observer);
         return new Outcome(
                 run.result(),
                 Results.ofSweep(run.result(), availability),
-                Script.of(runs, run.schedule()),
+                Script.of(subject.plan, run.schedule()),
                 run.nanos());
+    }
+
+    /** The same with the nodes, clients and time of a script. */
+    public RunToShrink following(Script script) {
+        var load = new RunPlan.Load(
+                script.workers(),
+                plan.load().ratePerSecond(),
+                script.timeLimitNanos(),
+                plan.load().finalWaitNanos());
+        var faults = new RunPlan.FaultPlan(
+                plan.faults().faults(), script.rescales(), plan.faults().intervalNanos());
+        var usual = options.clients();
+        var clients = new Workloads.Clients(
+                script.workers(), usual.ratePerSecond(), usual.latencyMeanNanos(), usual.nodesStayUp());
+        return new RunToShrink(
+                new RunPlan(script.nodes(), load, plan.latency(), faults, plan.random()),
+                workload,
+                new Workloads.Settings(script.nodes(), options.topology(), clients, options.keys(), options.models()),
+                program,
+                availability);
     }
 }

@@ -92,11 +92,7 @@ public record Script(
         var requests = schedule.requests().stream()
                 .map(request -> request.by(request.worker() % count, request.atNanos()))
                 .toList();
-        return new Script(nodes, Math.min(workers, count), timeLimitNanos, rescales, schedule(requests));
-    }
-
-    private FaultAndRequestSchedule schedule(List<Request> requests) {
-        return new FaultAndRequestSchedule(schedule.faults(), requests);
+        return new Script(nodes, Math.min(workers, count), timeLimitNanos, rescales, schedule).withRequests(requests);
     }
 
     /** The same run, but clients stop earlier, and all faults are repaired then. */

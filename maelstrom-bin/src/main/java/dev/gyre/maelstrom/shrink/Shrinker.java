@@ -70,7 +70,7 @@ public final class Shrinker {
         }
         var smallest = shrinker.smallest(before.script());
         var messages = new MessageStory();
-        var after = subject.run(smallest, new Listener(messages));
+        var after = subject.run(Optional.of(smallest), new Listener(messages));
         return Optional.of(new Shrunk(before, after, messages, shrinker.runs));
     }
 

@@ -15,7 +15,6 @@ import java.util.List;
 
 /** A run as its pictures show it. */
 final class RunViewBuilder {
-
     private RunViewBuilder() {}
 
     static <I, O> List<OperationView> operations(RunResult<I, O> run) {

@@ -4,16 +4,8 @@ package dev.gyre.maelstrom.store;
 public final class UnreadableFile extends Exception {
     private static final long serialVersionUID = 1L;
 
-    private final String problem;
-
     /** An error with a message that names the file. */
     public UnreadableFile(String problem) {
         super(problem);
-        this.problem = problem;
-    }
-
-    /** The line. */
-    public String problem() {
-        return problem;
     }
 }

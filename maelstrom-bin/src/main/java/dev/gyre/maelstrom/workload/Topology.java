@@ -5,7 +5,6 @@ import dev.gyre.maelstrom.json.Json;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Which nodes a broadcast workload suggests as neighbours of which. */
@@ -28,11 +27,6 @@ public enum Topology {
     /** The name on the command line. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
-    }
-
-    /** The topology of a name; nothing when there is none. */
-    public static Optional<Topology> named(String label) {
-        return Arrays.stream(values()).filter(it -> it.label().equals(label)).findFirst();
     }
 
     /** A JSON object from each node to the array of its neighbours. */

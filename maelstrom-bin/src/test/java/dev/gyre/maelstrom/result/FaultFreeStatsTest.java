@@ -56,7 +56,8 @@ class FaultFreeStatsTest {
                                 new Workloads.Keys(1, 1, 1),
                                 EnumSet.noneOf(ConsistencyModel.class)))
                 .orElseThrow();
-        return new RunResult<>(echo, history, events, new NetworkCounts(), new Problems(line -> {}), Optional.empty());
+        return new RunResult<>(
+                echo, history, events, new NetworkCounts(), new Problems(line -> {}), Optional.empty(), true);
     }
 
     @Test

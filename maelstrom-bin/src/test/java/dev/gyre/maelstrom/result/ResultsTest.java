@@ -102,8 +102,8 @@ class ResultsTest {
                 fault(0, "stop-pause", ""),
                 fault(1, "start-kill", "[n0 n1]"),
                 fault(2, "stop-kill", ""));
-        var struck =
-                new RunResult<>(run.workload(), run.history(), events, run.counts(), run.problems(), Optional.empty());
+        var struck = new RunResult<>(
+                run.workload(), run.history(), events, run.counts(), run.problems(), Optional.empty(), true);
 
         assertThat(Results.of(struck, Optional.empty()).sentences().get(1))
                 .isEqualTo("Faults from 0.000 s to 0.000 s: kill [n0 n1] (from 0.000 s to 0.000 s).");
@@ -187,7 +187,7 @@ class ResultsTest {
         counts.sent(letter("n0", "c0"));
         counts.received(letter("n0", "c0"));
         counts.sent(letter("n0", "n1"));
-        return new RunResult<>(echo, history, List.of(), counts, new Problems(line -> {}), failure);
+        return new RunResult<>(echo, history, List.of(), counts, new Problems(line -> {}), failure, true);
     }
 
     private static Letter letter(String src, String dest) {

@@ -1,0 +1,41 @@
+package dev.gyre.maelstrom.cli;
+
+import dev.gyre.core.checker.Validity;
+import dev.gyre.maelstrom.result.Results;
+import dev.gyre.maelstrom.store.UnreadableFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/** A command of the workbench. It returns an {@link ExitCode}, or throws a {@link UsageError} or an {@link UnreadableFile}. */
+@Command(sortOptions = false, mixinStandardHelpOptions = true)
+abstract class Subcommand implements Callable<Integer> {
+    final Console console;
+    final Path store;
+
+    Subcommand(Console console, Path store) {
+        this.console = console;
+        this.store = store;
+    }
+
+    /** The folder of a run, by default of the latest. Links are followed, since they move when another run begins. */
+    Path runFolder(@Nullable Path given) throws IOException {
+        var link = given == null ? store.resolve("latest") : given;
+        return Files.exists(link) ? link.toRealPath() : link;
+    }
+
+    /** Prints results, and returns their exit code. */
+    int conclude(Results results) {
+        console.print(ReportPrinter.text(results));
+        return ExitCode.of(results.validity());
+    }
+
+    /** Prints a verdict, and returns its exit code. */
+    int conclude(Validity validity) {
+        console.print(ReportPrinter.verdict(validity));
+        return ExitCode.of(validity);
+    }
+}
