@@ -26,8 +26,7 @@ final class AlignedWindowState extends WindowOperator.Timed {
     long coverTo = Long.MIN_VALUE;
     Pane[] cover = NONE;
     /** The table of the window when there is one, and it is not over: saves the commonest record two steps through memory. */
-    @Nullable
-    KeyGroupHashTable only;
+    @Nullable KeyGroupHashTable only;
 
     /** In order of ends. */
     private final List<Pane> panes = new ArrayList<>();

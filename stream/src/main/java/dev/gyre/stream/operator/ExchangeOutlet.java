@@ -56,8 +56,7 @@ public final class ExchangeOutlet extends Terminal {
         final FanOutEstimate part = new FanOutEstimate();
         long sent;
 
-        @Nullable
-        Batch open;
+        @Nullable Batch open;
 
         Numbers openNumbers = Numbers.NONE;
 

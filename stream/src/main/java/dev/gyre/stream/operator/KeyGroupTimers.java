@@ -32,8 +32,7 @@ final class KeyGroupTimers extends WindowOperator.Timed {
         final Object key;
         final int hash;
 
-        @Nullable
-        Object state;
+        @Nullable Object state;
 
         private boolean hasTimer;
         private long timer;

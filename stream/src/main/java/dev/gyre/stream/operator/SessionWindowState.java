@@ -29,8 +29,7 @@ final class SessionWindowState extends WindowOperator.Timed {
         Object accumulator;
         boolean isFired;
         /** The next one of the same key. */
-        @Nullable
-        Session next;
+        @Nullable Session next;
 
         /** Where it lies in the heap: no later than when something is due. */
         private long dueAt;
@@ -75,8 +74,7 @@ final class SessionWindowState extends WindowOperator.Timed {
     }
 
     /** The earliest session of a key that a span of time touches; nothing when there is none. */
-    @Nullable
-    Session find(Object key, int hash, long start, long last) {
+    @Nullable Session find(Object key, int hash, long start, long last) {
         int place = byKey.find(key, hash);
         var session = place < 0 ? null : (Session) byKey.value(place);
         while (session != null && session.last < start) {

@@ -21,8 +21,7 @@ sealed interface StateTable extends GroupState permits KeyGroupHashTable, LongSt
     }
 
     /** The value of a key; null if there is none. */
-    @Nullable
-    Object get(Object key, int hash);
+    @Nullable Object get(Object key, int hash);
 
     /**
      * Sets the value of a key.

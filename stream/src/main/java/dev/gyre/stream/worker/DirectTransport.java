@@ -22,7 +22,9 @@ record DirectTransport(NodeContext<JobMessage, JobNode.Signal> node, int me, Fra
             receiver.receive(from, frame);
         } else {
             log.warn(
-                    "{}: {} uses links, and this node sends frames directly: configure the same transport on all nodes", node.nodeId(), src);
+                    "{}: {} uses links, and this node sends frames directly: configure the same transport on all nodes",
+                    node.nodeId(),
+                    src);
         }
     }
 

@@ -230,7 +230,10 @@ final class LinkTransport implements FrameTransport {
     @Override
     public void receive(String src, JobMessage message) {
         if (!(message instanceof JobMessage.Linked(var link))) {
-            log.warn("{}: {} sends frames directly, and this node uses links: configure the same transport on all nodes", node.nodeId(), src);
+            log.warn(
+                    "{}: {} sends frames directly, and this node uses links: configure the same transport on all nodes",
+                    node.nodeId(),
+                    src);
         } else if (node.nodeIds().contains(src)) { // who is not known yet is tried again
             try {
                 receive(src, link.read(codec));
