@@ -139,7 +139,7 @@ public final class ChildJvm {
     }
 
     private static boolean endsTurn(Object result) {
-        return result instanceof MeasuredInterval || result instanceof WarmUpTurn;
+        return result instanceof IntervalStats || result instanceof WarmUpTurn;
     }
 
     private static String write(Serializable value) {
@@ -186,7 +186,7 @@ public final class ChildJvm {
 
     /** SOFAJRaft brings an old Netty in one jar: that comes first for it, and last for all others. */
     private static String withOneNetty(String contender) {
-        return Stream.of(BaselineCommit.classPath(contender).split(File.pathSeparator))
+        return Stream.of(BaselineClassPath.classPath(contender).split(File.pathSeparator))
                 .sorted(Comparator.comparing(entry -> entry.contains("netty-all-") != contender.equals("sofajraft")))
                 .collect(Collectors.joining(File.pathSeparator));
     }
@@ -226,7 +226,7 @@ public final class ChildJvm {
     }
 
     /**
-     * Runs commands by turns, one {@link MeasuredInterval} of each at a time, while the others are stopped by a signal. So all meet the same machine, whose speed changes from minute to minute.
+     * Runs commands by turns, one {@link IntervalStats} of each at a time, while the others are stopped by a signal. So all meet the same machine, whose speed changes from minute to minute.
      *
      * @param patience for each of them
      * @param watcher takes each result as it comes, with the index of its command

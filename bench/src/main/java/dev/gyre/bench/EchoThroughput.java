@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A million echo requests piped through one node: ours, and one written plainly with Jackson's trees or ours on a {@link BaselineCommit}, in turn. Both run in
+ * A million echo requests piped through one node: ours, and one written plainly with Jackson's trees or ours on a {@link BaselineClassPath}, in turn. Both run in
  * JVMs of their own with the same flags; both are warm before anything is measured, and every reply of one round is checked.
  */
 public final class EchoThroughput {
@@ -37,9 +37,9 @@ public final class EchoThroughput {
 
     private static void measurePair(byte[] requests, List<Double> rates, List<Double> otherRates) throws IOException {
         long sumOfIds = (long) REQUESTS * (REQUESTS + 1) / 2;
-        var twin = BaselineCommit.withTwin("gyre").getLast();
+        var twin = BaselineClassPath.withTwin("gyre").getLast();
         try (var ours = NodeUnderTest.start("gyre", ECHO_NODE);
-                var other = BaselineCommit.isTwin(twin)
+                var other = BaselineClassPath.isTwin(twin)
                         ? NodeUnderTest.start(twin, ECHO_NODE)
                         : NodeUnderTest.start("plain", PlainEchoNode.class.getName())) {
             for (var node : List.of(ours, other)) {

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Times the executables in {@code maelstrom-bin} as users start them: today's, and in turn those of a {@link BaselineCommit}. */
+/** Times the executables in {@code maelstrom-bin} as users start them: today's, and in turn those of a {@link BaselineClassPath}. */
 final class ExecutableTimer {
     private ExecutableTimer() {}
 
@@ -19,7 +19,7 @@ final class ExecutableTimer {
     static List<Path> folders() {
         return Stream.concat(
                         Stream.of(Path.of("")),
-                        BaselineCommit.given()
+                        BaselineClassPath.given()
                                 .map(baseline -> Path.of(baseline.classes()).resolveSibling("checkout"))
                                 .stream())
                 .map(checkout -> checkout.resolve("maelstrom-bin").toAbsolutePath())
@@ -42,7 +42,7 @@ final class ExecutableTimer {
         }
         System.out.printf(
                 " %.2f s%n", seconds.getFirst().stream().sorted().toList().get(rounds / 2));
-        BaselineCommit.given()
+        BaselineClassPath.given()
                 .ifPresent(baseline -> System.out.printf(
                         "  time / time of %s = %s%n",
                         baseline.commit(), PairedRatio.of(seconds.getFirst(), seconds.getLast())));

@@ -28,7 +28,7 @@ final class NodeUnderTest implements AutoCloseable {
     /** Starts a node in a JVM like this one. */
     static NodeUnderTest start(String name, String mainClass) throws IOException {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        var command = List.of(java, "-Xmx512m", "-cp", BaselineCommit.classPath(name), mainClass);
+        var command = List.of(java, "-Xmx512m", "-cp", BaselineClassPath.classPath(name), mainClass);
         var node = new NodeUnderTest(
                 name,
                 new ProcessBuilder(command)

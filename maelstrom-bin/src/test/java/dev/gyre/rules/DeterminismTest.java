@@ -36,16 +36,16 @@ class DeterminismTest {
      * A class outside of these packages that has to do with threads: the store of snapshots in a directory belongs to a job, not to a host, and
      * waits for the disk so that no worker has to. What it does reaches a worker through the worker's own loop.
      */
-    private static final String SNAPSHOT_THREAD = "dev.gyre.stream.snapshot.SnapshotThread";
+    private static final String SNAPSHOT_THREAD = "dev.gyre.stream.snapshot.SnapshotDiskThread";
 
     /** How a program starts a job on threads: a front end to a host, for any thread. */
     private static final String LOCAL_JOB = "dev.gyre.stream.LocalJob";
 
     /** What the program that has started such a job waits for. */
-    private static final String COURSE = "dev.gyre.stream.JobMonitor";
+    private static final String COURSE = "dev.gyre.stream.JobLifecycleLatches";
 
     /** Whether such a job can go on from where it was left: it has so much time to show it. */
-    private static final String TRIAL = "dev.gyre.stream.RestoredTypesCheck";
+    private static final String TRIAL = "dev.gyre.stream.RestoredTypesCheckWaiter";
 
     /** Starts such a job itself, and waits for it. */
     private static final String REHEARSAL = "dev.gyre.stream.WarmUpJob";

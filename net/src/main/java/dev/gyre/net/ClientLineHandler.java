@@ -50,11 +50,11 @@ final class ClientLineHandler extends SimpleChannelInboundHandler<ByteBuf> {
         }
         try {
             var message = wire.clientText().read(line, lines);
-            if (!ClientName.isValid(message.src())) {
+            if (!QualifiedClientId.isValid(message.src())) {
                 throw new MalformedLine("\"src\" begins with c, is short, and has neither # nor @");
             }
             var own = wire.own().node();
-            var request = new ClientMessage(new ClientName(message.src(), number, own).id(), message);
+            var request = new InboundClientMessage(new QualifiedClientId(message.src(), number, own).id(), message);
             if (!message.dest().equals(own)) {
                 var text = "this is " + own + ", not " + message.dest();
                 link.refuse(message.src(), message.msgId(), ErrorCode.NODE_NOT_FOUND, text);
@@ -69,7 +69,7 @@ final class ClientLineHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void refuse(ChannelHandlerContext context, String text) {
         wire.complain("closes the connection of " + context.channel().remoteAddress() + ": " + text);
-        link.refuse(ClientName.DEFAULT, OptionalLong.empty(), ErrorCode.MALFORMED_REQUEST, text);
+        link.refuse(QualifiedClientId.DEFAULT, OptionalLong.empty(), ErrorCode.MALFORMED_REQUEST, text);
         link.end();
     }
 
@@ -108,7 +108,7 @@ final class ClientLineHandler extends SimpleChannelInboundHandler<ByteBuf> {
                     wire.own().node(),
                     context.channel().remoteAddress(),
                     cause);
-            AsyncChannelOps.close(context.channel());
+            FireAndForgetChannelOps.close(context.channel());
         }
     }
 }

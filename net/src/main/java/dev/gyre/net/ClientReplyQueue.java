@@ -34,7 +34,7 @@ final class ClientReplyQueue extends SendQueue {
     @Override
     void overflowed() {
         log.warn("{} closes the connection of {}: it does not read its answers", node, channel.remoteAddress());
-        AsyncChannelOps.close(channel);
+        FireAndForgetChannelOps.close(channel);
     }
 
     @Override
@@ -44,7 +44,7 @@ final class ClientReplyQueue extends SendQueue {
 
     @Override
     void end() {
-        AsyncChannelOps.finish(channel);
+        FireAndForgetChannelOps.finish(channel);
     }
 
     /** Answers what does not reach the service, from any thread. */
@@ -52,6 +52,6 @@ final class ClientReplyQueue extends SendQueue {
         var line = new LineWriteBuffer();
         new LineEncoder(line)
                 .encode(node, client, OptionalLong.empty(), msgId, new ErrorBody(code.value(), text), ErrorBody.TYPES);
-        AsyncChannelOps.send(channel, line.drain());
+        FireAndForgetChannelOps.send(channel, line.drain());
     }
 }

@@ -24,7 +24,7 @@ final class ClientRequestParser {
     private final byte[] startOfRequest;
 
     ClientRequestParser(String node, InboundSink intake) {
-        var names = "{\"src\":\"" + ClientName.DEFAULT + "\",\"dest\":\"" + node + "\",";
+        var names = "{\"src\":\"" + QualifiedClientId.DEFAULT + "\",\"dest\":\"" + node + "\",";
         start = names.getBytes(StandardCharsets.US_ASCII);
         startOfBody = (names + "\"body\":").getBytes(StandardCharsets.US_ASCII);
         startOfRequest = (names + "\"body\":{\"msg_id\":1,").getBytes(StandardCharsets.US_ASCII);

@@ -58,7 +58,7 @@ final class ConnectionManager implements AutoCloseable {
     private final NetSettings settings;
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
             THREADS, new DefaultThreadFactory("gyre-net", true), NioIoHandler.newFactory());
-    private final PeerEventLoop peerLoop;
+    private final ThreadlessPeerEventLoop peerLoop;
     private final Channel door;
     private final Optional<Channel> httpDoor;
     private final OutboundPeerHandler.Setting calls;
@@ -93,7 +93,8 @@ final class ConnectionManager implements AutoCloseable {
      * @param node the thread that will serve the connections of peers, and call {@link #begin} and {@link #close}
      * @throws IllegalStateException when the port cannot be had
      */
-    ConnectionManager(NetSettings settings, InboundSink intake, HttpRequestHandler.Operations operations, Thread node) {
+    ConnectionManager(
+            NetSettings settings, InboundSink intake, HttpServerConnectionHandler.Operations operations, Thread node) {
         this.settings = settings;
         this.intake = intake;
         this.guard =
@@ -108,20 +109,20 @@ final class ConnectionManager implements AutoCloseable {
                 address().port());
         this.calls = new OutboundPeerHandler.Setting(own, new HostResolver(), certificates);
         this.httpDoor = settings.http().map(at -> open(at, channel -> openHttp(channel, operations)));
-        this.peerLoop = new PeerEventLoop(node);
+        this.peerLoop = new ThreadlessPeerEventLoop(node);
     }
 
-    PeerEventLoop peerLoop() {
+    ThreadlessPeerEventLoop peerLoop() {
         return peerLoop;
     }
 
-    private void openHttp(Channel channel, HttpRequestHandler.Operations operations) {
+    private void openHttp(Channel channel, HttpServerConnectionHandler.Operations operations) {
         certificates.ifPresent(tls -> channel.pipeline().addLast(tls.accepting(channel.alloc())));
         channel.pipeline()
                 .addLast(new HttpServerCodec())
                 .addLast(new HttpObjectAggregator(ClientLineHandler.MAX_BYTES))
-                .addLast(HttpRequestHandler.idleness())
-                .addLast(new HttpRequestHandler(this, operations, guard));
+                .addLast(HttpServerConnectionHandler.idleness())
+                .addLast(new HttpServerConnectionHandler(this, operations, guard));
     }
 
     private Channel open(Address at, Consumer<Channel> handlers) {
@@ -131,7 +132,7 @@ final class ConnectionManager implements AutoCloseable {
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.AUTO_READ, false) // who comes now waits for begin()
-                .childOption(ChannelOption.ALLOCATOR, AsyncChannelOps.BUFFERS)
+                .childOption(ChannelOption.ALLOCATOR, FireAndForgetChannelOps.BUFFERS)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
                 .childHandler(new ChannelInitializer<>() {
@@ -175,7 +176,7 @@ final class ConnectionManager implements AutoCloseable {
     }
 
     private PeerLink newLink(String peer, Optional<Address> address) {
-        var link = new PeerLink(peer, new PeerAddresses(address), calls, peerLoop, new Backoff(random.split()));
+        var link = new PeerLink(peer, new PeerAddressSelector(address), calls, peerLoop, new Backoff(random.split()));
         if (address.isEmpty()) {
             link.awaitCall();
         }
@@ -248,7 +249,7 @@ final class ConnectionManager implements AutoCloseable {
     /** Lets nobody in any more; who is there already gets answers still. */
     void takeNoMore() {
         intake.close();
-        AsyncChannelOps.close(door);
+        FireAndForgetChannelOps.close(door);
     }
 
     /** Tells the log of something that this node does to a connection. */
@@ -310,7 +311,7 @@ final class ConnectionManager implements AutoCloseable {
     @Override
     public void close() {
         door.close().awaitUninterruptibly();
-        httpDoor.ifPresent(AsyncChannelOps::close);
+        httpDoor.ifPresent(FireAndForgetChannelOps::close);
         synchronized (peers) {
             awaited.values().forEach(PeerLink::end);
         }

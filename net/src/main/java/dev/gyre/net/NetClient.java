@@ -62,7 +62,7 @@ public final class NetClient<M> implements AutoCloseable {
     private final EventLoop loop = thread.next();
     private final HostResolver names = new HostResolver();
     private final List<NetClientConnection<M>> routes;
-    private final Set<ClientCall<M>> waiting = ConcurrentHashMap.newKeySet();
+    private final Set<NetClientCall<M>> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
     /** Belongs to the event loop, as what follows. */
     private int preferred;
@@ -132,7 +132,7 @@ public final class NetClient<M> implements AutoCloseable {
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
                     isClosed ? "this client is closed" : MAX_CALLS + " calls of this client wait already")));
         }
-        var call = new ClientCall<>(type, request, isRepeatable);
+        var call = new NetClientCall<>(type, request, isRepeatable);
         waiting.add(call);
         loop.execute(() -> send(call));
         var expiry = loop.schedule(() -> expire(call), timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -142,7 +142,7 @@ public final class NetClient<M> implements AutoCloseable {
         });
     }
 
-    private void send(ClientCall<M> call) {
+    private void send(NetClientCall<M> call) {
         if (isClosed) {
             call.expire();
         } else if (!call.answer.isDone()) {
@@ -150,11 +150,11 @@ public final class NetClient<M> implements AutoCloseable {
         }
     }
 
-    private void sendLater(ClientCall<M> call) {
+    private void sendLater(NetClientCall<M> call) {
         var unused = loop.schedule(() -> send(call), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void expire(ClientCall<M> call) {
+    private void expire(NetClientCall<M> call) {
         if (!call.answer.isDone()) {
             call.expire();
             routes.forEach(route -> {
@@ -188,7 +188,7 @@ public final class NetClient<M> implements AutoCloseable {
         isClosed = true;
         loop.submit(() -> {
                     routes.forEach(NetClientConnection::close);
-                    List.copyOf(waiting).forEach(ClientCall::expire);
+                    List.copyOf(waiting).forEach(NetClientCall::expire);
                 })
                 .awaitUninterruptibly();
         thread.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
@@ -196,7 +196,7 @@ public final class NetClient<M> implements AutoCloseable {
     }
 
     /** A call was never sent to a node, for this reason. */
-    void unsent(NetClientConnection<M> route, ClientCall<M> call, String reason) {
+    void unsent(NetClientConnection<M> route, NetClientCall<M> call, String reason) {
         call.notDone(reason);
         avoid(route);
         if (preferred == 0) {
@@ -207,14 +207,14 @@ public final class NetClient<M> implements AutoCloseable {
     }
 
     /** A call was sent to a node, and the connection is no more. */
-    void lost(NetClientConnection<M> route, ClientCall<M> call, String reason) {
+    void lost(NetClientConnection<M> route, NetClientCall<M> call, String reason) {
         avoid(route);
         if (call.lost(reason)) {
             send(call);
         }
     }
 
-    void answered(NetClientConnection<M> route, ClientCall<M> call, JsonNode body) {
+    void answered(NetClientConnection<M> route, NetClientCall<M> call, JsonNode body) {
         var outcome = outcome(body);
         if (outcome instanceof Outcome.Failed<M>(var error) && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
             refused(route, call, error.text());
@@ -226,7 +226,7 @@ public final class NetClient<M> implements AutoCloseable {
         }
     }
 
-    private void refused(NetClientConnection<M> route, ClientCall<M> call, String text) {
+    private void refused(NetClientConnection<M> route, NetClientCall<M> call, String text) {
         call.notDone(text);
         var leader = LEADER.matcher(text);
         if (!leader.matches()) {

@@ -37,8 +37,8 @@ final class NetClientConnection<M> {
     private final EventLoop loop;
     private final NetClient<M> client;
     private final Optional<SslContext> tls;
-    private final ArrayDeque<ClientCall<M>> unsent = new ArrayDeque<>();
-    private final Map<Long, ClientCall<M>> sent = new LinkedHashMap<>();
+    private final ArrayDeque<NetClientCall<M>> unsent = new ArrayDeque<>();
+    private final Map<Long, NetClientCall<M>> sent = new LinkedHashMap<>();
     private @Nullable Channel channel;
     private boolean isConnecting;
     private int attempts;
@@ -59,7 +59,7 @@ final class NetClientConnection<M> {
         return nodeId;
     }
 
-    void send(ClientCall<M> call) {
+    void send(NetClientCall<M> call) {
         if (channel == null) {
             unsent.add(call);
             connect();
@@ -70,11 +70,11 @@ final class NetClientConnection<M> {
         body.put("type", call.type).put("msg_id", id);
         sent.put(id, call);
         call.sent();
-        AsyncChannelOps.send(channel, (body + "\n").getBytes(StandardCharsets.UTF_8));
+        FireAndForgetChannelOps.send(channel, (body + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** A call that was sent here is over without an answer. A connection that has none but such is not trusted any more. */
-    boolean forget(ClientCall<M> call) {
+    boolean forget(NetClientCall<M> call) {
         unsent.remove(call);
         if (!sent.values().remove(call)) {
             return false;
@@ -139,7 +139,7 @@ final class NetClientConnection<M> {
         takeUnsent().forEach(this::send);
     }
 
-    private List<ClientCall<M>> takeUnsent() {
+    private List<NetClientCall<M>> takeUnsent() {
         var calls = List.copyOf(unsent);
         unsent.clear();
         return calls;
@@ -163,7 +163,7 @@ final class NetClientConnection<M> {
         var open = channel;
         if (open != null) {
             lost(open, "the client has closed the connection");
-            AsyncChannelOps.close(open);
+            FireAndForgetChannelOps.close(open);
         }
     }
 
@@ -188,7 +188,7 @@ final class NetClientConnection<M> {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             lost(context.channel(), TlsContexts.explain(cause));
-            AsyncChannelOps.close(context.channel());
+            FireAndForgetChannelOps.close(context.channel());
         }
     }
 }

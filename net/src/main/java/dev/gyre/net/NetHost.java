@@ -21,14 +21,14 @@ public final class NetHost implements NetworkHost {
     @Override
     public <M, S> int run(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
         if (arguments.contains("--help")) {
-            System.out.print(NetFlags.help());
+            System.out.print(NetSettingsParser.help());
             return StdioHost.EXIT_OK;
         }
         forgetNames();
         NetNode<M, S> node;
         NetSettings settings;
         try {
-            settings = NetFlags.read(arguments, name -> Optional.ofNullable(System.getenv(name)));
+            settings = NetSettingsParser.read(arguments, name -> Optional.ofNullable(System.getenv(name)));
             node = NetNode.start(settings, payloads, factory);
         } catch (IllegalArgumentException e) {
             System.err.println("error: " + e.getMessage());

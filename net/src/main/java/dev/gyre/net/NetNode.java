@@ -62,7 +62,7 @@ public final class NetNode<M, S> implements AutoCloseable {
     private final Door door = new Door();
     private final ConnectionManager wire;
     private final InProcessCalls<M> calls;
-    private final ServiceGauges gauges;
+    private final ServiceGaugeMeterBinder gauges;
     private final Thread thread;
     private final CompletableFuture<EventSender<S>> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -76,7 +76,7 @@ public final class NetNode<M, S> implements AutoCloseable {
         this.wire = new ConnectionManager(settings, door, new Operating(), thread);
         this.inbox = Inbox.polling(INBOX_MESSAGES, wire.peerLoop());
         this.calls = new InProcessCalls<>(settings.nodeId(), types, door);
-        this.gauges = new ServiceGauges(settings.nodeId());
+        this.gauges = new ServiceGaugeMeterBinder(settings.nodeId());
         thread.setDaemon(true);
     }
 
@@ -246,7 +246,7 @@ public final class NetNode<M, S> implements AutoCloseable {
     }
 
     /** What operators are told over HTTP. */
-    private final class Operating implements HttpRequestHandler.Operations {
+    private final class Operating implements HttpServerConnectionHandler.Operations {
         /** What a service with Raft in it is asked for its replicas. */
         private static final String REPLICAS = "raft_replicas";
 

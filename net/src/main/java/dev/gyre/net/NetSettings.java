@@ -61,7 +61,7 @@ public record NetSettings(
     }
 
     private static void checkId(String id) {
-        if (!id.matches(Storage.NAME_PATTERN) || id.startsWith(ClientName.DEFAULT)) {
+        if (!id.matches(Storage.NAME_PATTERN) || id.startsWith(QualifiedClientId.DEFAULT)) {
             throw new IllegalArgumentException(
                     "\"" + id + "\" is no node's id: 1 to 200 letters, digits, '.', '_' and '-',"
                             + " without a dot or a c at the beginning; ids with a c are clients'");

@@ -18,7 +18,7 @@ final class NetTransport implements Transport {
     private final Inbox<InboundMessage> inbox;
     private final ConnectionManager wire;
     private final InProcessCalls<?> calls;
-    private final ServiceGauges gauges;
+    private final ServiceGaugeMeterBinder gauges;
     private final LineWriteBuffer lines = new LineWriteBuffer();
     private final LineEncoder encoder = new LineEncoder(lines);
     private final List<SendQueue> open = new ArrayList<>();
@@ -28,7 +28,7 @@ final class NetTransport implements Transport {
             Inbox<InboundMessage> inbox,
             ConnectionManager wire,
             InProcessCalls<?> calls,
-            ServiceGauges gauges) {
+            ServiceGaugeMeterBinder gauges) {
         this.nodeId = nodeId;
         this.inbox = inbox;
         this.wire = wire;
@@ -62,7 +62,7 @@ final class NetTransport implements Transport {
             calls.answered(inReplyTo, types.of(payload).name(), payload);
             return;
         }
-        var client = ClientName.parse(dest);
+        var client = QualifiedClientId.parse(dest);
         if (client.isPresent()) {
             encoder.encode(nodeId, client.get().given(), msgId, inReplyTo, payload, types);
             var line = lines.drain();

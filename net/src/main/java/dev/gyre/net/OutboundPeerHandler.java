@@ -58,7 +58,7 @@ final class OutboundPeerHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        AsyncChannelOps.send(context.channel(), setting.own().line());
+        FireAndForgetChannelOps.send(context.channel(), setting.own().line());
     }
 
     @Override
@@ -80,7 +80,7 @@ final class OutboundPeerHandler extends SimpleChannelInboundHandler<ByteBuf> {
             link.opened(attempt, context.channel(), hello);
         } catch (Hello.Refused e) {
             end = String.valueOf(e.getMessage());
-            AsyncChannelOps.close(context.channel());
+            FireAndForgetChannelOps.close(context.channel());
         }
     }
 
@@ -90,7 +90,7 @@ final class OutboundPeerHandler extends SimpleChannelInboundHandler<ByteBuf> {
             switch (idle.state()) {
                 case READER_IDLE -> {
                     end = "nothing was heard for " + SILENCE_SECONDS + " s";
-                    AsyncChannelOps.close(context.channel());
+                    FireAndForgetChannelOps.close(context.channel());
                 }
                 case WRITER_IDLE -> beat(context);
                 case ALL_IDLE -> {}
@@ -108,14 +108,14 @@ final class OutboundPeerHandler extends SimpleChannelInboundHandler<ByteBuf> {
             heartbeat = Frame.beat(context);
         } else if (++stuckSeconds >= SILENCE_SECONDS) {
             end = "it has read nothing for " + SILENCE_SECONDS + " s";
-            AsyncChannelOps.close(context.channel());
+            FireAndForgetChannelOps.close(context.channel());
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         end = TlsContexts.explain(cause);
-        AsyncChannelOps.close(context.channel());
+        FireAndForgetChannelOps.close(context.channel());
     }
 
     @Override

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>While an attempt to connect is under way, messages wait for its result. When it fails they are dropped: the peer is down, and who wants an answer asks
  * again. Then the next attempt comes after a {@link Backoff}, or at once when the peer calls.
  *
- * <p>For the node's thread, which runs the {@link PeerEventLoop}. Any thread may ask for its status, and tell it of a call.
+ * <p>For the node's thread, which runs the {@link ThreadlessPeerEventLoop}. Any thread may ask for its status, and tell it of a call.
  */
 final class PeerLink extends SendQueue {
     /** What a gigabit a second moves in a quarter of a second: a peer that is further behind needs other messages than these. */
@@ -57,7 +57,7 @@ final class PeerLink extends SendQueue {
     private final String peer;
     private final OutboundPeerHandler.Setting setting;
     private final EventLoop loop;
-    private final PeerAddresses addresses;
+    private final PeerAddressSelector addresses;
     private final Backoff backoff;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
     private volatile State state = State.DOWN;
@@ -72,7 +72,7 @@ final class PeerLink extends SendQueue {
 
     PeerLink(
             String peer,
-            PeerAddresses addresses,
+            PeerAddressSelector addresses,
             OutboundPeerHandler.Setting setting,
             EventLoop loop,
             Backoff backoff) {
@@ -176,7 +176,7 @@ final class PeerLink extends SendQueue {
         new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                .option(ChannelOption.ALLOCATOR, AsyncChannelOps.BUFFERS)
+                .option(ChannelOption.ALLOCATOR, FireAndForgetChannelOps.BUFFERS)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.WRITE_BUFFER_WATER_MARK, ENCRYPTED_AHEAD)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
@@ -192,7 +192,7 @@ final class PeerLink extends SendQueue {
     /** The peer has answered: what waits goes out. */
     void opened(int number, Channel open, Hello hello) {
         if (state != State.CONNECTING || number != attempt) {
-            AsyncChannelOps.close(open);
+            FireAndForgetChannelOps.close(open);
             return;
         }
         state = State.UP;
@@ -236,7 +236,7 @@ final class PeerLink extends SendQueue {
         var open = channel;
         failed(attempt, reason);
         if (open != null) {
-            AsyncChannelOps.close(open);
+            FireAndForgetChannelOps.close(open);
         }
         connect();
     }
@@ -252,7 +252,7 @@ final class PeerLink extends SendQueue {
         state = State.ENDED;
         loseHeld();
         if (open != null) {
-            AsyncChannelOps.finish(open);
+            FireAndForgetChannelOps.finish(open);
         }
     }
 }

@@ -97,7 +97,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             wire.heard(hello, ((InetSocketAddress) context.channel().remoteAddress()).getAddress());
             admitPeer(context, hello.node());
         } catch (Hello.Refused e) {
-            AsyncChannelOps.send(context.channel(), Hello.refusal(String.valueOf(e.getMessage())));
+            FireAndForgetChannelOps.send(context.channel(), Hello.refusal(String.valueOf(e.getMessage())));
             refuse(context, in, String.valueOf(e.getMessage()));
         }
     }
@@ -105,11 +105,11 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** The connection moves to the node's thread, which answers the hello. */
     private void admitPeer(ChannelHandlerContext context, String peer) {
         var channel = context.channel();
-        channel.pipeline().addLast("frames", new PeerFrameHandler(wire, peer, new ReadThrottle(channel)));
+        channel.pipeline().addLast("frames", new InboundPeerHandler(wire, peer, new ReadThrottle(channel)));
         channel.pipeline().remove(this); // hands on what it has read
-        AsyncChannelOps.move(channel, wire.peerLoop(), () -> {
+        FireAndForgetChannelOps.move(channel, wire.peerLoop(), () -> {
             channel.pipeline().addBefore("frames", "idle", OutboundPeerHandler.idleness());
-            AsyncChannelOps.send(channel, wire.own().line());
+            FireAndForgetChannelOps.send(channel, wire.own().line());
         });
     }
 
@@ -121,12 +121,12 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         } else if (!(cause instanceof IOException)) {
             wire.complain("closes the connection of " + context.channel().remoteAddress() + ": " + cause);
         }
-        AsyncChannelOps.close(context.channel());
+        FireAndForgetChannelOps.close(context.channel());
     }
 
     private void refuse(ChannelHandlerContext context, ByteBuf in, String reason) {
         wire.complain("refuses a connection of " + context.channel().remoteAddress() + ": " + reason);
         in.skipBytes(in.readableBytes());
-        AsyncChannelOps.close(context.channel());
+        FireAndForgetChannelOps.close(context.channel());
     }
 }

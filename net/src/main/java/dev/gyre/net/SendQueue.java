@@ -37,7 +37,7 @@ abstract class SendQueue {
     final ByteBuf batch() {
         var open = batch;
         if (open == null) {
-            open = AsyncChannelOps.BUFFERS.ioBuffer(Math.clamp(lastBytes, FIRST_BYTES, MAX_FIRST_BYTES));
+            open = FireAndForgetChannelOps.BUFFERS.ioBuffer(Math.clamp(lastBytes, FIRST_BYTES, MAX_FIRST_BYTES));
             batch = open;
         }
         return open;

@@ -112,7 +112,7 @@ class HttpTest {
 
     @Test
     void connectionWithoutAWholeRequestIsClosedInTime() {
-        var half = new EmbeddedChannel(new HttpRequestHandler(mock(), mock(), new HttpOriginGuard(true)));
+        var half = new EmbeddedChannel(new HttpServerConnectionHandler(mock(), mock(), new HttpOriginGuard(true)));
         half.pipeline().fireUserEventTriggered(IdleStateEvent.FIRST_READER_IDLE_STATE_EVENT);
         assertThat(half.isOpen()).isFalse();
     }

@@ -172,7 +172,7 @@ class NetClientTest {
 
     @Test
     void repeatedRequestStaysUnknownWhenLaterAttemptsAreRefused() {
-        var call = new ClientCall<Msg>("echo", new Msg.Echo("a"), true);
+        var call = new NetClientCall<Msg>("echo", new Msg.Echo("a"), true);
         call.sent();
         assertThat(call.lost("the connection broke")).isTrue();
         call.sent();

@@ -34,24 +34,24 @@ final class Group<E> {
     final RaftOptions<E> options;
     private final GroupMultiplexer part;
     final LogWriter<Proposal<E>> disk;
-    private final GroupInitializer beginning;
+    private final CoreStarterAndDamageReporter beginning;
     final GroupIdentityCheck identification;
     private final WireMessages<E> wire;
     private final GroupCounters counters = new GroupCounters();
     private final DeferredSends<Proposal<E>> held;
     private final GroupSender<E> sender;
-    private final ProposalBatching batching;
-    private final AdminOperations changes = new AdminOperations();
+    private final ProposalFlushGate batching;
+    private final PendingAdminOperations changes = new PendingAdminOperations();
     private final PendingReads reads;
     final ApplyAndEventQueue<E> delivery;
     private final LogMemoryBudget.Share memory;
-    private final SnapshotManager<E> snapshots;
-    final AdmissionControl admission;
+    private final SnapshotSaverAndLoader<E> snapshots;
+    final ApplyLagAdmissionControl admission;
     final TickTimer ticks;
     final Quiescence quiescence;
     private final EarlyMessages early = new EarlyMessages();
     private boolean awaitsTurnEnd;
-    private @Nullable RunningGroupCore<E> running;
+    private @Nullable HeartbeatFastPathCore<E> running;
 
     final GroupShutdownHandover departure;
 
@@ -59,16 +59,16 @@ final class Group<E> {
     Group(RaftOptions<E> options, GroupMultiplexer part, Consumer<RaftEvent<E>> events) {
         this.options = options;
         this.part = part;
-        this.batching = new ProposalBatching(part);
+        this.batching = new ProposalFlushGate(part);
         this.memory = part.logMemory().share(this::giveUpLog);
         this.wire = new WireMessages<>(options.group(), options.codec());
         this.reads = new PendingReads(options.settings().limits().maxWaitingReads());
-        this.beginning = new GroupInitializer(label());
+        this.beginning = new CoreStarterAndDamageReporter(label());
         this.disk = new LogWriter<>(this, part, options.durability().stallTimeout(), counters);
         this.identification = new GroupIdentityCheck(part, options, disk, this::accepted);
         this.sender = new GroupSender<>(part, wire, identification, disk);
         this.held = new DeferredSends<>(sender::send);
-        this.snapshots = new SnapshotManager<>(disk, part, events::accept);
+        this.snapshots = new SnapshotSaverAndLoader<>(disk, part, events::accept);
         long heartbeatNanos = options.settings().timing().heartbeatIntervalNanos();
         this.ticks = new TickTimer(part, name(), options.settings().timing(), this::tick);
         this.quiescence = new Quiescence(this, part, options.settings().timing());
@@ -79,7 +79,7 @@ final class Group<E> {
                 this::atTurnEnd,
                 snapshots::load);
         this.departure = new GroupShutdownHandover(this, reads);
-        this.admission = new AdmissionControl(part, options, delivery);
+        this.admission = new ApplyLagAdmissionControl(part, options, delivery);
     }
 
     /** Its log was read, and holds this state. */
@@ -89,7 +89,7 @@ final class Group<E> {
         identification.begin(core, state, storage);
         long term = state.hardState().term();
         var proposals = new ProposalRouter<>(options, part, delivery::tell, delivery::tellFirst, counters, term);
-        running = new RunningGroupCore<>(core, proposals);
+        running = new HeartbeatFastPathCore<>(core, proposals);
         if (state.snapshot().last().index() > 0) {
             delivery.restore(state.snapshot());
         }
@@ -159,7 +159,7 @@ final class Group<E> {
         return changes.begin(target, step(new Input.TransferLeadership<>(target)));
     }
 
-    RunningGroupCore<E> loaded() {
+    HeartbeatFastPathCore<E> loaded() {
         if (running == null) {
             throw new IllegalStateException(label() + ": the log is still being read");
         }
@@ -271,7 +271,7 @@ final class Group<E> {
         }
     }
 
-    private void atTurnEndIfNeeded(RunningGroupCore<E> now) {
+    private void atTurnEndIfNeeded(HeartbeatFastPathCore<E> now) {
         if (disk.hasUnsynced() || batching.isDue(now.proposals.queuedCount()) || reads.isAnyWaiting()) {
             atTurnEnd();
         }
@@ -310,7 +310,7 @@ final class Group<E> {
     }
 
     /** Loops, not lambdas: most lists are empty, and without the optimising compiler each lambda costs a call into the JVM. */
-    private void carryOut(RunningGroupCore<E> now, Output<Proposal<E>> output) {
+    private void carryOut(HeartbeatFastPathCore<E> now, Output<Proposal<E>> output) {
         identification.stepped(output);
         batching.stepped(output);
         sender.sendReady(output);
@@ -335,7 +335,7 @@ final class Group<E> {
         delivery.pumpBehindStep();
     }
 
-    private void deleteOldSnapshots(RunningGroupCore<E> now) {
+    private void deleteOldSnapshots(HeartbeatFastPathCore<E> now) {
         disk.deleteSnapshotsBut(now.core.snapshotsInUse(), delivery.restoring());
     }
 
@@ -346,7 +346,7 @@ final class Group<E> {
         }
     }
 
-    private void noticed(RunningGroupCore<E> now, Notice notice) {
+    private void noticed(HeartbeatFastPathCore<E> now, Notice notice) {
         now.proposals.noticed(notice);
         changes.noticed(notice, self(), name());
         switch (notice) {

@@ -64,14 +64,14 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private int groupsBehind;
     private int busyGroups;
     private final LogMemoryBudget logMemory;
-    private final PacedAppendQueue outbox;
-    private final SharedFolderSync files;
+    private final PerTurnAppendSendLimiter outbox;
+    private final FolderSyncCoalescingStorage files;
     private final int journaledFrom;
     private @Nullable Journal journal;
     private final LeaderBalancer balance;
-    private final LogScrubber inspections;
+    private final LogScrubScheduler inspections;
     private final PeerLiveness liveness;
-    private final FirstElectionDelay firstCampaigns = new FirstElectionDelay();
+    private final FirstElectionScheduler firstCampaigns = new FirstElectionScheduler();
 
     GroupMultiplexer(NodeContext<RaftWire, Runnable> node) {
         this(node, JOURNALED_FROM);
@@ -82,14 +82,14 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         this.node = node;
         this.journaledFrom = journaledFrom;
         logMemory = new LogMemoryBudget(node.memoryBytes());
-        outbox = new PacedAppendQueue(node.network());
+        outbox = new PerTurnAppendSendLimiter(node.network());
         balance = new LeaderBalancer(this, groups.values());
-        inspections = new LogScrubber(this);
+        inspections = new LogScrubScheduler(this);
         liveness = new PeerLiveness(this);
-        files = new SharedFolderSync(node::storage, this::isShared, this::startTurn);
+        files = new FolderSyncCoalescingStorage(node::storage, this::isShared, this::startTurn);
         turnEnd = stoppedTimer(this::endTurn);
         node.beforeEnd(isHearing -> {
-            var left = GracefulLeave.of(this, groups.values(), isHearing);
+            var left = NodeShutdownHandover.of(this, groups.values(), isHearing);
             left.whenDone(done -> Optional.ofNullable(journal).ifPresent(Journal::writeThrough));
             return left;
         });
@@ -115,7 +115,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         return groups.size() >= journaledFrom;
     }
 
-    /** Returns whether many groups have {@linkplain ProposalBatching proposals in flight} from this node. */
+    /** Returns whether many groups have {@linkplain ProposalFlushGate proposals in flight} from this node. */
     boolean hasManyBusyGroups() {
         return busyGroups >= journaledFrom;
     }
@@ -187,7 +187,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
                 : firstCampaigns.waitNanos(group, node.nodeId(), voters, node.nowNanos());
     }
 
-    FirstElectionDelay firstCampaigns() {
+    FirstElectionScheduler firstCampaigns() {
         return firstCampaigns;
     }
 

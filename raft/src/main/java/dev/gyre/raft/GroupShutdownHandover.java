@@ -6,7 +6,7 @@ import dev.gyre.raft.core.Status;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** One group's part in a {@link GracefulLeave}. */
+/** One group's part in a {@link NodeShutdownHandover}. */
 final class GroupShutdownHandover {
     private final Group<?> group;
     private final PendingReads reads;

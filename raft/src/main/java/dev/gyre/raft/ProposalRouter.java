@@ -43,7 +43,7 @@ final class ProposalRouter<E> {
     private final String self;
     private final long life;
     private final OpenProposals<E> open;
-    private final ForwardedProposalReceiver<E> here;
+    private final ForwardedProposalDeduplicator<E> here;
     private ArrayDeque<Proposal<E>> queue = new ArrayDeque<>();
     /** The oldest that may have been sent to the present leader and be open: what an earlier one got tells nothing of it. */
     private long sinceLeaderTicket;
@@ -71,7 +71,7 @@ final class ProposalRouter<E> {
         // Both far from those of an earlier life of this node, and exact in any JSON library.
         this.life = node.random().nextLong(1L << 53);
         this.open = new OpenProposals<>(1 + (node.random().nextLong(1L << 30) << 20));
-        this.here = new ForwardedProposalReceiver<>(storedTerm);
+        this.here = new ForwardedProposalDeduplicator<>(storedTerm);
     }
 
     int openCount() {
@@ -83,7 +83,7 @@ final class ProposalRouter<E> {
     }
 
     /** Takes one, if it may; its fate is told later. */
-    void propose(E value, AdmissionControl admission) {
+    void propose(E value, ApplyLagAdmissionControl admission) {
         counters.proposals++;
         long now = part.node().nowNanos();
         var refusal = refusal(admission, now);
@@ -102,7 +102,7 @@ final class ProposalRouter<E> {
         queue.add(new Proposal<>(self, open.add(same, deadline), same, bytes));
     }
 
-    private Optional<String> refusal(AdmissionControl admission, long nowNanos) {
+    private Optional<String> refusal(ApplyLagAdmissionControl admission, long nowNanos) {
         if (isClosed) {
             return Optional.of(self + " ends: ask another node");
         }
@@ -270,7 +270,7 @@ final class ProposalRouter<E> {
             String from,
             RaftWire.RaftForward forward,
             Notice.LeadershipChanged leadership,
-            AdmissionControl admission) {
+            ApplyLagAdmissionControl admission) {
         List<Proposal<E>> proposals =
                 GroupMultiplexer.readable(from, () -> forward.proposals().read(from, options.codec()));
         boolean leads = leadership.role() == RoleName.LEADER && leadership.term() == forward.term();

@@ -20,7 +20,7 @@ final class ServiceMutants {
                     "if (true) {"),
             new Mutant(
                     "copies of forwards are taken",
-                    "ForwardedProposalReceiver",
+                    "ForwardedProposalDeduplicator",
                     "window.isNew(proposal.ticket())",
                     "window.isNew(proposal.ticket()) || true"),
             new Mutant(
@@ -31,7 +31,7 @@ final class ServiceMutants {
                             + " Input.Persisted<>(write.token()))); });"),
             new Mutant(
                     "failed is told by whoever led the term",
-                    "ForwardedProposalReceiver",
+                    "ForwardedProposalDeduplicator",
                     "return term > ledTerm && term < currentTerm;",
                     "return term < currentTerm;"),
             new Mutant(
@@ -128,8 +128,8 @@ final class ServiceMutants {
             new Mutant(
                     "failed is told by whoever led the term in an earlier life",
                     "ProposalRouter",
-                    "new ForwardedProposalReceiver<>(storedTerm)",
-                    "new ForwardedProposalReceiver<>(0)"),
+                    "new ForwardedProposalDeduplicator<>(storedTerm)",
+                    "new ForwardedProposalDeduplicator<>(0)"),
             new Mutant(
                     "a round's last entry is left out",
                     "ApplyAndEventQueue",

@@ -77,7 +77,7 @@ class ServicePartsTest {
 
     @Test
     void replayWindowTakesEachNumberOnceInAnyOrder() {
-        var window = new DuplicateFilter();
+        var window = new SequenceDedupWindow();
         assertThat(window.isNew(5)).isTrue();
         assertThat(window.isNew(3)).isTrue();
         assertThat(window.isNew(5)).isFalse();
@@ -87,22 +87,22 @@ class ServicePartsTest {
 
     @Test
     void replayWindowRefusesWhatItHasForgotten() {
-        var window = new DuplicateFilter();
+        var window = new SequenceDedupWindow();
         assertThat(window.isNew(10)).isTrue();
-        assertThat(window.isNew(10 + DuplicateFilter.SIZE)).isTrue();
+        assertThat(window.isNew(10 + SequenceDedupWindow.SIZE)).isTrue();
         assertThat(window.isNew(10)).as("older than the window").isFalse();
         assertThat(window.isNew(11)).as("the oldest in the window").isTrue();
         assertThat(window.isNew(11)).isFalse();
         long far = 1L << 50;
         assertThat(window.isNew(far)).isTrue();
-        assertThat(window.isNew(far - DuplicateFilter.SIZE + 1)).isTrue();
-        assertThat(window.isNew(far - DuplicateFilter.SIZE)).isFalse();
+        assertThat(window.isNew(far - SequenceDedupWindow.SIZE + 1)).isTrue();
+        assertThat(window.isNew(far - SequenceDedupWindow.SIZE)).isFalse();
         assertThat(window.isNew(far)).isFalse();
     }
 
     @Test
     void forwardedProposalsAreTakenOnceALifeOfTheirSender() {
-        var here = new ForwardedProposalReceiver<String>(0);
+        var here = new ForwardedProposalDeduplicator<String>(0);
         here.lead(1);
         var twice = List.of(proposal("b", 1), proposal("b", 2));
         assertThat(here.fresh("b", 77, twice)).hasSize(2);
@@ -113,7 +113,7 @@ class ServicePartsTest {
 
     @Test
     void onlyWhoNeverLedATermSaysThatNothingWasTakenInIt() {
-        var here = new ForwardedProposalReceiver<String>(5);
+        var here = new ForwardedProposalDeduplicator<String>(5);
         assertThat(here.neverLed(5, 9))
                 .as("it may have led it in an earlier life")
                 .isFalse();
@@ -186,7 +186,7 @@ class ServicePartsTest {
 
     @Test
     void changesEndAsTheLeaderSeesThem() {
-        var changes = new AdminOperations();
+        var changes = new PendingAdminOperations();
         var refused = changes.begin(AB, Optional.of(new Answer.NotLeader(Optional.of("b"))));
         assertThat(refused.outcome()).isInstanceOf(Outcome.Failed.class);
         var starting = changes.begin(AB, Optional.empty());
@@ -206,7 +206,7 @@ class ServicePartsTest {
 
     @Test
     void transfersEndWhenAnybodyLeads() {
-        var changes = new AdminOperations();
+        var changes = new PendingAdminOperations();
         var taken = changes.begin("b", Optional.of(new Answer.Started()));
         changes.noticed(new Notice.LeadershipChanged(RoleName.FOLLOWER, 2, Optional.empty()), "a", "g");
         assertThat(taken.isDone()).isFalse();

@@ -38,7 +38,7 @@ class SlowStateMachineTest {
     private boolean goesOn;
     private long lastIndex;
     private ApplyAndEventQueue<byte[]> delivery;
-    private AdmissionControl admission;
+    private ApplyLagAdmissionControl admission;
 
     @BeforeEach
     void start() {
@@ -57,7 +57,7 @@ class SlowStateMachineTest {
                 () -> proposals,
                 () -> goesOn = true,
                 snapshot -> new Promise<>());
-        admission = new AdmissionControl(part, OPTIONS, delivery);
+        admission = new ApplyLagAdmissionControl(part, OPTIONS, delivery);
     }
 
     private void commit(int count) {

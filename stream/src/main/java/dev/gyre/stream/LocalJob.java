@@ -63,7 +63,7 @@ public final class LocalJob implements AutoCloseable {
     private final LocalHost host;
     private final LocalClient<JobMessage> client;
     private final Optional<DirectorySnapshots> directory;
-    private final JobMonitor course;
+    private final JobLifecycleLatches course;
     private final AtomicLong lastRequest = new AtomicLong();
     private volatile boolean isClosed;
 
@@ -158,7 +158,7 @@ public final class LocalJob implements AutoCloseable {
 
     private LocalJob(Job job, Settings settings) {
         this.job = job;
-        course = new JobMonitor(
+        course = new JobLifecycleLatches(
                 job.name(),
                 settings.maxWorkers,
                 settings.data.isPresent() || job.savepoint().isPresent());
@@ -242,7 +242,7 @@ public final class LocalJob implements AutoCloseable {
             throw new IllegalArgumentException("job \"" + job.name() + "\" has " + groups
                     + " key groups, and runs on as many workers at most, not on " + settings.workers);
         }
-        JobMonitor.checkSources(job);
+        JobLifecycleLatches.checkSources(job);
         var started = new LocalJob(job, settings);
         try {
             if (!started.course.awaitWorkers(PATIENCE)) {

@@ -8,7 +8,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.Vertex;
-import dev.gyre.stream.operator.HandlerOperator;
+import dev.gyre.stream.operator.PerWorkerHandlerOperator;
 import dev.gyre.stream.operator.Stateless;
 import java.time.Instant;
 import java.util.List;
@@ -144,7 +144,7 @@ public final class Stream<T> {
      * @param handlers makes one: for each worker, and when the graph is drawn
      */
     public <U> Stream<U> handle(String what, Supplier<? extends Handler<? super T, U>> handlers) {
-        return then(calling(what, Operators.of(HandlerOperator.class, handlers)));
+        return then(calling(what, Operators.of(PerWorkerHandlerOperator.class, handlers)));
     }
 
     /**

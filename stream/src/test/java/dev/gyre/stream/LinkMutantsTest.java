@@ -22,19 +22,19 @@ class LinkMutantsTest {
     @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
             OutLink          ¦ nextToSend = next;                                            ¦
             OutLink          ¦ `                outbox.restarted(itsIncarnation);`           ¦
-            SendWindow       ¦ lostEpoch = Math.max(lostEpoch, highestEpoch);                ¦
-            SendWindow       ¦ retained.clear();                                             ¦
-            SendWindow       ¦ return bytes <= channel.credit(isData) && bytes <= room;      ¦ return bytes <= channel.credit(isData);
-            SendWindow       ¦ return bytes <= channel.credit(isData) && bytes <= room;      ¦ return bytes <= room;
+            CreditSendWindow       ¦ lostEpoch = Math.max(lostEpoch, highestEpoch);                ¦
+            CreditSendWindow       ¦ retained.clear();                                             ¦
+            CreditSendWindow       ¦ return bytes <= channel.credit(isData) && bytes <= room;      ¦ return bytes <= channel.credit(isData);
+            CreditSendWindow       ¦ return bytes <= channel.credit(isData) && bytes <= room;      ¦ return bytes <= room;
             OutChannel       ¦ data.limit = Math.max(data.limit, credit.dataBytes());        ¦ data.limit += credit.dataBytes();
             RetransmitBuffer ¦ first() < before                                              ¦ first() <= before
             InLink           ¦ } else if (item.sequence() == next) {                         ¦ } else {
             InLink           ¦ Optional.ofNullable(early.remove(next))                       ¦ Optional.ofNullable(early.pollFirstEntry()).map(java.util.Map.Entry::getValue)
             InLink           ¦ isConnected && its.equals(connection())                       ¦ isConnected && its.generation() == generation
             InLink           ¦ ack(end > next ? end : 0, true);                              ¦ ack(end > next ? end : 0, false);
-            InLink           ¦ new ReceiveBuffer<>(context, peer, incarnation, lostEpoch)    ¦ new ReceiveBuffer<>(context, peer, incarnation, -1)
-            ReceiveBuffer    ¦ channel.refusedEpoch = Math.max(channel.refusedEpoch, epoch); ¦
-            ReceiveBuffer    ¦ channel.queue.clear();                                        ¦
+            InLink           ¦ new ChannelDeliveryQueues<>(context, peer, incarnation, lostEpoch)    ¦ new ChannelDeliveryQueues<>(context, peer, incarnation, -1)
+            ChannelDeliveryQueues    ¦ channel.refusedEpoch = Math.max(channel.refusedEpoch, epoch); ¦
+            ChannelDeliveryQueues    ¦ channel.queue.clear();                                        ¦
             InChannel        ¦ dataConsumed += bytes;                                        ¦ controlConsumed += bytes;
             """)
     void mistakeIsFound(String file, String code, @Nullable String bug) throws Exception {

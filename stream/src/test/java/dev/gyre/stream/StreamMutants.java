@@ -54,7 +54,7 @@ final class StreamMutants {
                     "        }\n        if (item instanceof Item.Marker"),
             new Mutant(
                     "consumed records are not granted again",
-                    "worker/EdgeRouter",
+                    "worker/CreditBasedItemTransport",
                     "send(sender, new Frame.Credit(generation, edge, more));",
                     ""),
             new Mutant(
@@ -127,7 +127,7 @@ final class StreamMutants {
                     "source.pass(new Item.Barrier(generation, snapshot)); source.step(source.wakeAt(), source::wakeAt); var own = source.partitions().positions();"),
             new Mutant(
                     "a part is reported and was not written",
-                    "worker/SnapshotObjects",
+                    "worker/SnapshotPartUploadAndCleanup",
                     "store.put(object, rest)",
                     "dev.gyre.core.Promise.of((dev.gyre.core.Outcome<dev.gyre.stream.snapshot.SnapshotStore.Stored>) new dev.gyre.core.Outcome.Ok<>("
                             + "new dev.gyre.stream.snapshot.SnapshotStore.Stored(object, 100L)))"),
@@ -138,7 +138,7 @@ final class StreamMutants {
                     "if (missingStages <= 1 &&"),
             new Mutant(
                     "what a worker had prepared when it left is dropped",
-                    "worker/InheritedCommits",
+                    "worker/DepartedWorkerCommittables",
                     "waiting.computeIfAbsent(sink, absent -> new ArrayList<>()).add(one)",
                     "sink.length()"),
             new Mutant(
@@ -178,7 +178,7 @@ final class StreamMutants {
     /** Found by whole jobs whose frames go in pieces. */
     static final List<Mutant> OF_PIECES = List.of(new Mutant(
             "pieces are joined in another order",
-            "worker/FrameAssembler",
+            "worker/FrameReassembler",
             "here.bytes.forEach(",
             "here.bytes.reversed().forEach("));
 
@@ -186,27 +186,27 @@ final class StreamMutants {
     static final List<Mutant> OF_STORES = List.of(
             new Mutant(
                     "what was left behind of snapshots stays",
-                    "worker/SnapshotObjects",
+                    "worker/SnapshotPartUploadAndCleanup",
                     "&& !kept.contains(name)",
                     "&& name.isEmpty()"),
             new Mutant(
                     "what a snapshot refers to is taken for left behind",
-                    "worker/SnapshotObjects",
+                    "worker/SnapshotPartUploadAndCleanup",
                     "&& !kept.contains(name)",
                     ""),
             new Mutant(
                     "what a part refers to is taken for left behind",
-                    "worker/SnapshotObjects",
+                    "worker/SnapshotPartUploadAndCleanup",
                     "kept.addAll(snapshot.objects())",
                     "snapshot.parts().forEach(part -> kept.add(part.object()))"),
             new Mutant(
                     "chunks are restored in another order",
-                    "snapshot/ReplicatedObject",
+                    "snapshot/ChunkedSnapshotObject",
                     "(int) ((offset + done) / chunkBytes)",
                     "(int) ((size - 1 - offset - done) / chunkBytes)"),
             new Mutant(
                     "a put is stored before it is sealed",
-                    "snapshot/OngoingUpload",
+                    "snapshot/OngoingRaftLogUpload",
                     "if (outcome instanceof Outcome.Ok) {\n            goOn();",
                     "if (outcome instanceof Outcome.Ok) {\n            end(outcome);"));
 
@@ -290,12 +290,12 @@ final class StreamMutants {
                     "Math.min(time, Long.MAX_VALUE - 1)"),
             new Mutant(
                     "what has finished since the last snapshot is not read again",
-                    "control/PartitionTable",
+                    "control/SourcePartitionTable",
                     "if (!wanted.contains(new PartitionId(name, partition))) {",
                     "if (false) {"),
             new Mutant(
                     "a job that reads on finds no new partitions",
-                    "control/PartitionTable",
+                    "control/SourcePartitionTable",
                     "source.closed = false;",
                     ""),
             new Mutant(

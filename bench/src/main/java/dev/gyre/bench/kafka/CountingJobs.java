@@ -37,7 +37,7 @@ final class CountingJobs {
     }
 
     /** @param folder for what the engine keeps on a disk */
-    record Task(Engine engine, TopicNames topics, String folder) implements ChildJvm.Task {
+    record Task(Engine engine, InputOutputTopics topics, String folder) implements ChildJvm.Task {
         @Override
         public void run(Consumer<Serializable> results) throws Exception {
             switch (engine) {
@@ -49,7 +49,7 @@ final class CountingJobs {
     }
 
     /** Counts from topic to topic; returns the counts, for more sinks. */
-    static Stream<Keyed<String, Long>> count(Job.Flow flow, TopicNames topics) {
+    static Stream<Keyed<String, Long>> count(Job.Flow flow, InputOutputTopics topics) {
         var counts = flow.source(
                         "in",
                         KafkaSource.topics(topics.servers(), topics.in())
@@ -61,13 +61,13 @@ final class CountingJobs {
                 "out",
                 KafkaSink.<String, Long>entries(
                                 topics.servers(), topics.out(), StringSerializer::new, LongSerializer::new)
-                        .property("batch.size", TopicNames.BATCH_BYTES)
-                        .property("linger.ms", TopicNames.LINGER_MILLIS));
+                        .property("batch.size", InputOutputTopics.BATCH_BYTES)
+                        .property("linger.ms", InputOutputTopics.LINGER_MILLIS));
         return counts;
     }
 
-    private static void gyre(TopicNames topics, Path folder) throws InterruptedException {
-        var settings = LocalJob.Settings.workers(TopicNames.PARTITIONS)
+    private static void gyre(InputOutputTopics topics, Path folder) throws InterruptedException {
+        var settings = LocalJob.Settings.workers(InputOutputTopics.PARTITIONS)
                 .snapshotEvery(COMMIT_EVERY)
                 .durableIn(folder);
         try (var running = LocalJob.start(Job.named("count", flow -> count(flow, topics)), settings)) {
@@ -76,7 +76,7 @@ final class CountingJobs {
     }
 
     /** State in memory, and no exchange, as the topic is keyed already. Its cache would leave counts out. */
-    private static void streams(TopicNames topics, String folder) throws InterruptedException {
+    private static void streams(InputOutputTopics topics, String folder) throws InterruptedException {
         var builder = new StreamsBuilder();
         builder.stream(topics.in(), Consumed.with(Serdes.String(), Serdes.ByteArray()))
                 .groupByKey()
@@ -90,9 +90,9 @@ final class CountingJobs {
         settings.setProperty("state.dir", folder);
         settings.setProperty("processing.guarantee", "exactly_once_v2");
         settings.setProperty("commit.interval.ms", Long.toString(COMMIT_EVERY.toMillis()));
-        settings.setProperty("num.stream.threads", Integer.toString(TopicNames.PARTITIONS));
-        settings.setProperty("batch.size", TopicNames.BATCH_BYTES);
-        settings.setProperty("linger.ms", TopicNames.LINGER_MILLIS);
+        settings.setProperty("num.stream.threads", Integer.toString(InputOutputTopics.PARTITIONS));
+        settings.setProperty("batch.size", InputOutputTopics.BATCH_BYTES);
+        settings.setProperty("linger.ms", InputOutputTopics.LINGER_MILLIS);
         try (var streams = new KafkaStreams(builder.build(), settings)) {
             streams.start();
             new CountDownLatch(1).await();

@@ -1,9 +1,9 @@
 package dev.gyre.bench.kafka;
 
-import dev.gyre.bench.BenchCommand;
+import dev.gyre.bench.AbstractBenchCommand;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.Scratch;
-import dev.gyre.bench.raft.Placement;
+import dev.gyre.bench.raft.ReplicaEndpoints;
 import dev.gyre.jdbc.JdbcSink;
 import dev.gyre.jdbc.testing.PostgresServer;
 import dev.gyre.net.NetClient;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         name = "bench/run kafka-kill",
         description =
                 "Counts from Kafka to Kafka and to PostgreSQL on three servers, which are killed and rescaled while the broker restarts.")
-public final class ExactlyOnceCrashCheck extends BenchCommand {
+public final class ExactlyOnceCrashCheck extends AbstractBenchCommand {
     private static final int KEYS = 100;
     private static final int RECORDS_A_SECOND = 500;
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -78,13 +78,13 @@ public final class ExactlyOnceCrashCheck extends BenchCommand {
         new ExactlyOnceCrashCheck().runAndExit(args);
     }
 
-    private static TopicNames topics(String brokers) {
-        return new TopicNames(brokers, "records", "counts");
+    private static InputOutputTopics topics(String brokers) {
+        return new InputOutputTopics(brokers, "records", "counts");
     }
 
     @Override
     public Integer call() throws IOException, InterruptedException, SQLException {
-        var placement = Placement.together();
+        var placement = ReplicaEndpoints.together();
         var places = placement.here().stream().map(placement::address).toList();
         try (var broker = new Broker();
                 var database = PostgresServer.start();
@@ -93,8 +93,8 @@ public final class ExactlyOnceCrashCheck extends BenchCommand {
                 var scratch = new Scratch();
                 var job = NetClient.to(String.join(",", places), JobControl.class)) {
             var topics = topics(broker.servers());
-            broker.create(topics.in(), TopicNames.PARTITIONS);
-            broker.create(topics.out(), TopicNames.PARTITIONS);
+            broker.create(topics.in(), InputOutputTopics.PARTITIONS);
+            broker.create(topics.out(), InputOutputTopics.PARTITIONS);
             sql.execute("CREATE TABLE counts (key text, count bigint)");
             try {
                 start(placement, List.of("-Dbrokers=" + broker.servers(), "-Djdbc=" + database.url()), scratch.dir());
@@ -106,7 +106,7 @@ public final class ExactlyOnceCrashCheck extends BenchCommand {
         }
     }
 
-    private void start(Placement placement, List<String> properties, Path folder) throws IOException {
+    private void start(ReplicaEndpoints placement, List<String> properties, Path folder) throws IOException {
         var options = new ArrayList<>(List.of("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
         options.addAll(properties);
         var peers = placement.peers();
@@ -176,7 +176,7 @@ public final class ExactlyOnceCrashCheck extends BenchCommand {
         return audit;
     }
 
-    private boolean isExact(TopicNames topics, Statement sql) throws SQLException, InterruptedException {
+    private boolean isExact(InputOutputTopics topics, Statement sql) throws SQLException, InterruptedException {
         long expected = (long) seconds * RECORDS_A_SECOND;
         long deadline = System.nanoTime() + CATCH_UP.toNanos();
         for (boolean isBehind = true; isBehind && System.nanoTime() - deadline < 0; ) {

@@ -24,14 +24,15 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 final class FlinkCounter {
     private FlinkCounter() {}
 
-    static void run(TopicNames topics, Path folder) throws Exception {
+    static void run(InputOutputTopics topics, Path folder) throws Exception {
         var configuration = new Configuration();
         configuration.set(PipelineOptions.OBJECT_REUSE, true);
         configuration.set(RestartStrategyOptions.RESTART_STRATEGY, "disable");
         configuration.set(CheckpointingOptions.CHECKPOINTING_INTERVAL, CountingJobs.COMMIT_EVERY);
         configuration.set(
                 CheckpointingOptions.CHECKPOINTS_DIRECTORY, folder.toUri().toString());
-        var environment = StreamExecutionEnvironment.createLocalEnvironment(TopicNames.PARTITIONS, configuration);
+        var environment =
+                StreamExecutionEnvironment.createLocalEnvironment(InputOutputTopics.PARTITIONS, configuration);
         var source = KafkaSource.<Tuple2<String, Long>>builder()
                 .setBootstrapServers(topics.servers())
                 .setTopics(topics.in())
@@ -43,8 +44,8 @@ final class FlinkCounter {
                 .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE)
                 .setTransactionalIdPrefix(topics.out())
                 .setProperty("transaction.timeout.ms", "600000")
-                .setProperty("batch.size", TopicNames.BATCH_BYTES)
-                .setProperty("linger.ms", TopicNames.LINGER_MILLIS)
+                .setProperty("batch.size", InputOutputTopics.BATCH_BYTES)
+                .setProperty("linger.ms", InputOutputTopics.LINGER_MILLIS)
                 .setRecordSerializer((count, context, time) -> new ProducerRecord<>(
                         topics.out(),
                         count.f0.getBytes(StandardCharsets.UTF_8),

@@ -1,6 +1,6 @@
 package dev.gyre.bench.kafka;
 
-import dev.gyre.bench.BenchCommand;
+import dev.gyre.bench.AbstractBenchCommand;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.kafka.CountingJobs.Engine;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "bench/run kafka",
         description =
                 "Counts records of 200 bytes by 10,000 keys, from topic to topic, exactly once; engines in turn on one broker.")
-public final class KafkaBench extends BenchCommand {
+public final class KafkaBench extends AbstractBenchCommand {
     private static final int KEYS = 10_000;
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
@@ -56,15 +56,15 @@ public final class KafkaBench extends BenchCommand {
         System.out.printf("%s; writing %,d records%n", ChildJvm.machine(), records);
         try (var broker = new Broker();
                 var scratch = new Scratch()) {
-            var input = new TopicNames(broker.servers(), "records", "");
-            broker.create(input.in(), TopicNames.PARTITIONS);
+            var input = new InputOutputTopics(broker.servers(), "records", "");
+            broker.create(input.in(), InputOutputTopics.PARTITIONS);
             fill(input);
             countInALoop(input);
             for (int round = 1; round <= rounds; round++) {
                 for (var engine : engines) {
                     var name = engine.name().toLowerCase(Locale.ROOT);
-                    var topics = new TopicNames(input.servers(), input.in(), name + round);
-                    broker.create(topics.out(), TopicNames.PARTITIONS);
+                    var topics = new InputOutputTopics(input.servers(), input.in(), name + round);
+                    broker.create(topics.out(), InputOutputTopics.PARTITIONS);
                     measure(
                             name,
                             new CountingJobs.Task(engine, topics, scratch.next().toString()));
@@ -78,7 +78,7 @@ public final class KafkaBench extends BenchCommand {
         return 0;
     }
 
-    private void fill(TopicNames topics) {
+    private void fill(InputOutputTopics topics) {
         var random = new SplittableRandom(1);
         var value = new byte[200];
         try (var producer = topics.producer()) {
@@ -91,12 +91,12 @@ public final class KafkaBench extends BenchCommand {
     }
 
     /** The bound: it writes nothing, and keeps nothing. */
-    private void countInALoop(TopicNames topics) {
+    private void countInALoop(InputOutputTopics topics) {
         long begin = System.nanoTime();
         var counts = new HashMap<String, Integer>();
         try (var consumer = topics.consumer(topics.in(), new ByteArrayDeserializer())) {
             for (int read = 0; read < records && System.nanoTime() - begin < PATIENCE.toNanos(); ) {
-                var batch = consumer.poll(TopicNames.POLL);
+                var batch = consumer.poll(InputOutputTopics.POLL);
                 batch.forEach(record -> counts.merge(record.key(), 1, Integer::sum));
                 read += batch.count();
             }
@@ -116,7 +116,7 @@ public final class KafkaBench extends BenchCommand {
                 if (!process.isAlive() || System.nanoTime() - begin > PATIENCE.toNanos()) {
                     throw new IOException(topics.out() + " has ended or hangs, after " + committed + " counts");
                 }
-                Thread.sleep(TopicNames.POLL);
+                Thread.sleep(InputOutputTopics.POLL);
                 long now = consumer.endOffsets(consumer.assignment()).values().stream()
                         .mapToLong(end -> end)
                         .sum();

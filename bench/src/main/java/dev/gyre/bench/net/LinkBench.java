@@ -1,8 +1,8 @@
 package dev.gyre.bench.net;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.MeasuredInterval;
-import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.IntervalStats;
+import dev.gyre.bench.OwnAndForeignCpuMeter;
 import dev.gyre.bench.PairedRatio;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
@@ -28,7 +28,7 @@ public final class LinkBench {
     /** Each echo that comes back is sent again. */
     record Load(int bytes, int outstanding) implements Serializable {}
 
-    private record Rate(double rate, double others) implements MeasuredInterval {}
+    private record Rate(double rate, double others) implements IntervalStats {}
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Echo(byte[] bytes) {}
@@ -78,7 +78,7 @@ public final class LinkBench {
             }
             ChildJvm.warmUp(WARM_UP, WINDOW, results, Thread::sleep);
             for (int i = 0; i < WINDOWS; i++) {
-                var others = new OtherProcesses();
+                var others = new OwnAndForeignCpuMeter();
                 long before = bytes.get();
                 long begin = System.nanoTime();
                 Thread.sleep(WINDOW);

@@ -1,13 +1,13 @@
 package dev.gyre.bench.net;
 
-import dev.gyre.bench.BenchCommand;
+import dev.gyre.bench.AbstractBenchCommand;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.PairedRatio;
-import dev.gyre.bench.raft.Placement;
+import dev.gyre.bench.raft.ReplicaEndpoints;
+import dev.gyre.bench.stream.ExpectedOutput;
 import dev.gyre.bench.stream.Feed;
 import dev.gyre.bench.stream.OutputDigest;
 import dev.gyre.bench.stream.OutputTally;
-import dev.gyre.bench.stream.Reference;
 import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.flink.FlinkSales;
 import dev.gyre.bench.stream.gyre.GyreSales;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench/run stream-tcp",
         description = "W1 with string keys and five fields: on two processes, on two threads, on Flink and on Jet.")
-public final class StreamOverTcp extends BenchCommand {
+public final class StreamOverTcp extends AbstractBenchCommand {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     /** The processes of a contender are out of step by less than this. */
@@ -84,7 +84,7 @@ public final class StreamOverTcp extends BenchCommand {
             for (var contender : contenders) {
                 var name = contender.name().toLowerCase(Locale.ROOT);
                 var all = measure(contender);
-                var expected = Reference.of(Workload.SUM, new long[] {all.first, all.second});
+                var expected = ExpectedOutput.of(Workload.SUM, new long[] {all.first, all.second});
                 if (!expected.equals(new OutputDigest(all.records, all.checksum))) {
                     System.out.println("!!! WRONG: " + name + " gives " + all + ", not " + expected);
                     return 1;
@@ -102,7 +102,7 @@ public final class StreamOverTcp extends BenchCommand {
     }
 
     private Share measure(Contender contender) throws IOException, InterruptedException, ExecutionException {
-        var ports = Placement.together().ports();
+        var ports = ReplicaEndpoints.together().ports();
         var warmUp = Duration.ofSeconds(warmUpSeconds);
         var window = Duration.ofSeconds(seconds);
         var tasks = IntStream.range(0, contender == Contender.PROCESSES || contender == Contender.JET ? 2 : 1)

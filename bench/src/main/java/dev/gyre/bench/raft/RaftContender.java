@@ -17,6 +17,7 @@ public record RaftContender(String name, String settings, Starter starter) {
          *
          * @param dir an empty folder for whatever it keeps; deleted by the caller
          */
-        Group start(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws Exception;
+        GroupUnderTest start(DurabilityMode mode, TimeoutPreset timing, Path dir, ReplicaEndpoints placement)
+                throws Exception;
     }
 }

@@ -25,8 +25,8 @@ public final class Feed {
     }
 
     /** Opens a partition for one thread at a time. */
-    public static Partition open(int index, long position) {
-        return new Partition(current, index, position);
+    public static FeedPartitionCursor open(int index, long position) {
+        return new FeedPartitionCursor(current, index, position);
     }
 
     /** What is fed. */

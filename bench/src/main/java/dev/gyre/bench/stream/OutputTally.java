@@ -36,7 +36,7 @@ public final class OutputTally {
     /** The number of records of a key in a window. */
     public void window(long endMillis, long key, long count) {
         records += count;
-        checksum += Reference.hash(endMillis, key, count);
+        checksum += ExpectedOutput.hash(endMillis, key, count);
         if (isPaced) {
             long due = Feed.startNanos() + TimeUnit.MILLISECONDS.toNanos(endMillis);
             latencies.recordValue(Math.clamp(System.nanoTime() - due, 0, LONGEST_LATENCY_NANOS));
@@ -74,6 +74,6 @@ public final class OutputTally {
                 sums[key] = Math.max(sums[key], tally.last[key]);
             }
         }
-        return new OutputDigest(records, checksum + Reference.hashOfSums(sums));
+        return new OutputDigest(records, checksum + ExpectedOutput.hashOfSums(sums));
     }
 }

@@ -2,8 +2,8 @@ package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.worker.ForeignEngineExchangeStage;
-import dev.gyre.stream.worker.ForeignEngineStage;
+import dev.gyre.stream.worker.ExternallyHostedExchangeStage;
+import dev.gyre.stream.worker.ExternallyHostedStage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,8 +18,8 @@ import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.jspecify.annotations.Nullable;
 
 /** The operators behind an exchange or a union, with their state by key group. It has an input of Flink's for each edge, so that the end of one is told from that of another. */
-@SuppressWarnings("serial") // see StageOperator
-final class ExchangeStageOperator extends StageOperator<ForeignEngineExchangeStage>
+@SuppressWarnings("serial") // see AbstractStageOperator
+final class ExchangeStageOperator extends AbstractStageOperator<ExternallyHostedExchangeStage>
         implements MultipleInputStreamOperator<StageMessage>, BoundedMultiInput {
     @SuppressWarnings("rawtypes") // as Flink has it
     private final List<Input> inputs = new ArrayList<>();
@@ -34,12 +34,13 @@ final class ExchangeStageOperator extends StageOperator<ForeignEngineExchangeSta
     }
 
     @Override
-    ForeignEngineExchangeStage make(Job job, Plan.StagePlan own, ForeignEngineStage.Site site) {
-        return new ForeignEngineExchangeStage(job.plan(), own, job.types(), site, this::send);
+    ExternallyHostedExchangeStage make(Job job, Plan.StagePlan own, ExternallyHostedStage.Site site) {
+        return new ExternallyHostedExchangeStage(job.plan(), own, job.types(), site, this::send);
     }
 
     @Override
-    void restore(ForeignEngineExchangeStage made, ForeignEngineStage.Site site, StateInitializationContext context) {
+    void restore(
+            ExternallyHostedExchangeStage made, ExternallyHostedStage.Site site, StateInitializationContext context) {
         var state =
                 new KeyGroupState(context.getKeyedStateStore(), this::setCurrentKey, site.assignment(), site.worker());
         groups = state;

@@ -1,7 +1,7 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
-import dev.gyre.stream.worker.ForeignEngineSourceStage;
+import dev.gyre.stream.worker.ExternallyHostedSourceStage;
 import java.time.Duration;
 import java.util.TreeMap;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
@@ -108,7 +108,7 @@ public final class FlinkJobs {
 
     private Transformation<StageMessage> source(JobStage stage) {
         var name = stage.root().name();
-        long drift = ForeignEngineSourceStage.maxDrift(job.plan(), stage.plan());
+        long drift = ExternallyHostedSourceStage.maxDrift(job.plan(), stage.plan());
         var times = WatermarkStrategy.<StageMessage>noWatermarks();
         if (drift < Long.MAX_VALUE) {
 

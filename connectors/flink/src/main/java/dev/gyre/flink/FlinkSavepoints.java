@@ -68,10 +68,10 @@ public final class FlinkSavepoints {
     private static StateBootstrapTransformation<Long> keyed(
             StageWithSavepoint stored, StreamExecutionEnvironment environment) {
         int groups = stored.job().plan().groups();
-        int[] keys = KeyGroupMapping.of(groups);
+        int[] keys = FlinkKeysForKeyGroups.of(groups);
         return OperatorTransformation.bootstrapWith(environment.fromSequence(0, groups - 1L))
                 .setMaxParallelism(groups)
                 .keyBy(group -> keys[group.intValue()], Types.INT)
-                .transform(new KeyedStateBootstrap(stored));
+                .transform(new GyreToFlinkStateBootstrap(stored));
     }
 }

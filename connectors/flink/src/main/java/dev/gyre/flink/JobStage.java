@@ -4,7 +4,7 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
-import dev.gyre.stream.worker.ForeignEngineStage;
+import dev.gyre.stream.worker.ExternallyHostedStage;
 import java.io.Serializable;
 import java.util.List;
 import java.util.stream.Stream;
@@ -44,7 +44,7 @@ record JobStage(PerProcessJob shared, int index) implements Serializable {
      * The name under which Flink finds the state of its operators in a checkpoint. It stays as long as the names that the user has given do. Where no operator has state, the stage's number tells it from others.
      */
     String uid() {
-        var keyed = ForeignEngineStage.keyed(job().plan(), plan());
+        var keyed = ExternallyHostedStage.keyed(job().plan(), plan());
         return job().name() + "/" + (keyed.isEmpty() ? index + " " + root().name() : keyed.getFirst());
     }
 

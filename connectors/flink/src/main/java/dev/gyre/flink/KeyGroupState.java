@@ -2,7 +2,7 @@ package dev.gyre.flink;
 
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.worker.ForeignEngineStage;
+import dev.gyre.stream.worker.ExternallyHostedStage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -15,10 +15,10 @@ import org.apache.flink.api.common.typeutils.base.LongSerializer;
 import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
 
 /**
- * The key groups of a stage in Flink's keyed state, so in whatever state backend the user has chosen. For Flink, a key is one of our key groups, and its value the group's state as bytes; {@link KeyGroupMapping} sees to it that Flink has it in
+ * The key groups of a stage in Flink's keyed state, so in whatever state backend the user has chosen. For Flink, a key is one of our key groups, and its value the group's state as bytes; {@link FlinkKeysForKeyGroups} sees to it that Flink has it in
  * its own key group of the same number.
  */
-final class KeyGroupState implements ForeignEngineStage.GroupStore {
+final class KeyGroupState implements ExternallyHostedStage.GroupStore {
     private final KeyedStateStore store;
     private final Consumer<Object> selector;
     private final Assignment assignment;
@@ -33,7 +33,7 @@ final class KeyGroupState implements ForeignEngineStage.GroupStore {
         this.selector = selector;
         this.assignment = assignment;
         this.worker = worker;
-        this.keys = KeyGroupMapping.of(assignment.groups());
+        this.keys = FlinkKeysForKeyGroups.of(assignment.groups());
         this.time = store.getState(timeDescriptor());
     }
 

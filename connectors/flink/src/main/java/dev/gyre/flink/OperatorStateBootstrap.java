@@ -39,7 +39,7 @@ final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
     @Override
     public void initializeState(FunctionInitializationContext context) throws Exception {
         var descriptor = kind == Kind.PREPARED
-                ? PreparedOutput.descriptor()
+                ? PreparedOutputCodec.descriptor()
                 // by this name Flink's SourceOperator finds the splits of its reader
                 : new ListStateDescriptor<>("SourceReaderState", BytePrimitiveArraySerializer.INSTANCE);
         var list = context.getOperatorStateStore().getListState(descriptor);

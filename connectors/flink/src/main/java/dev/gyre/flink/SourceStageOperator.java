@@ -2,8 +2,8 @@ package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.worker.ForeignEngineSourceStage;
-import dev.gyre.stream.worker.ForeignEngineStage;
+import dev.gyre.stream.worker.ExternallyHostedSourceStage;
+import dev.gyre.stream.worker.ExternallyHostedStage;
 import org.apache.flink.streaming.api.operators.BoundedOneInput;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
@@ -13,8 +13,8 @@ import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.streaming.runtime.watermarkstatus.WatermarkStatus;
 
 /** The operators right behind a source, in the task that reads it. */
-@SuppressWarnings("serial") // see StageOperator
-final class SourceStageOperator extends StageOperator<ForeignEngineSourceStage>
+@SuppressWarnings("serial") // see AbstractStageOperator
+final class SourceStageOperator extends AbstractStageOperator<ExternallyHostedSourceStage>
         implements OneInputStreamOperator<StageMessage, StageMessage>, BoundedOneInput {
     private static final long NANOS_A_MILLI = 1_000_000;
 
@@ -25,8 +25,8 @@ final class SourceStageOperator extends StageOperator<ForeignEngineSourceStage>
     }
 
     @Override
-    ForeignEngineSourceStage make(Job job, Plan.StagePlan own, ForeignEngineStage.Site site) {
-        return new ForeignEngineSourceStage(job.plan(), own, job.types(), site, this::send);
+    ExternallyHostedSourceStage make(Job job, Plan.StagePlan own, ExternallyHostedStage.Site site) {
+        return new ExternallyHostedSourceStage(job.plan(), own, job.types(), site, this::send);
     }
 
     @Override

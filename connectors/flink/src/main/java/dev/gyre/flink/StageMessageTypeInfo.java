@@ -24,6 +24,6 @@ final class StageMessageTypeInfo extends GenericTypeInfo<StageMessage> {
 
     @Override
     public String toString() {
-        return "Cargo";
+        return "StageMessage";
     }
 }

@@ -5,8 +5,8 @@ import dev.gyre.core.Promise;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.exchange.Assignment;
-import dev.gyre.stream.worker.ForeignEngineRestoredState;
 import dev.gyre.stream.worker.SavepointFolder;
+import dev.gyre.stream.worker.SnapshotForExternalHost;
 import java.io.Serializable;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,19 +31,19 @@ record StageWithSavepoint(JobStage stage, String folder) implements Serializable
     }
 
     /** Reads on the thread that calls, which does what the store brings back. */
-    private ForeignEngineRestoredState read(Assignment assignment, int reader) throws InterruptedException {
+    private SnapshotForExternalHost read(Assignment assignment, int reader) throws InterruptedException {
         var loop = new LinkedBlockingQueue<Runnable>();
-        var outcome = new CompletableFuture<ForeignEngineRestoredState>();
+        var outcome = new CompletableFuture<SnapshotForExternalHost>();
         var store = new SavepointFolder(Path.of(folder)).store(work -> {
             var read = new Promise<byte[]>();
             loop.add(() -> read.complete(Outcome.attempt(work)));
             return read;
         });
-        ForeignEngineRestoredState.read(
+        SnapshotForExternalHost.read(
                 job().plan(),
                 job().types(),
                 store,
-                new ForeignEngineRestoredState.Share(snapshot(), assignment, reader),
+                new SnapshotForExternalHost.Share(snapshot(), assignment, reader),
                 outcome::complete,
                 outcome::completeExceptionally);
         while (!outcome.isDone()) {
@@ -53,21 +53,21 @@ record StageWithSavepoint(JobStage stage, String folder) implements Serializable
     }
 
     /** The share of one of several subtasks: its key groups, and what it has to show of the output that sinks have prepared. */
-    ForeignEngineRestoredState readShare(TaskInfo task) throws InterruptedException {
+    SnapshotForExternalHost readShare(TaskInfo task) throws InterruptedException {
         var all = IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList();
         return read(Assignment.of(0, job().plan().groups(), all), task.getIndexOfThisSubtask());
     }
 
     /** How far sources were read, and no key group. */
-    ForeignEngineRestoredState readPositions() throws InterruptedException {
+    SnapshotForExternalHost readPositions() throws InterruptedException {
         return read(Assignment.of(0, job().plan().groups(), List.of(0)), 1);
     }
 
     /** What sinks of the stage have prepared, as its operator keeps it. */
-    List<byte[]> prepared(ForeignEngineRestoredState state) {
+    List<byte[]> prepared(SnapshotForExternalHost state) {
         var entries = new ArrayList<byte[]>();
         for (var sink : stage.sinks()) {
-            state.prepared(sink).forEach(one -> entries.add(PreparedOutput.toBytes(job().types(), sink, one)));
+            state.prepared(sink).forEach(one -> entries.add(PreparedOutputCodec.toBytes(job().types(), sink, one)));
         }
         return entries;
     }

@@ -20,7 +20,7 @@ final class AppendWriter<T> implements Sink.Writer<T> {
     /** Of rows between two snapshots: they are in memory, and then in the snapshot. */
     private static final long MAX_BYTES = 256L << 20;
 
-    private final RowWriter<T> table;
+    private final TableRowWriter<T> table;
     private final CommitTable commits;
     private final ConnectionThread session;
     private final String name = UUID.randomUUID().toString();
@@ -56,7 +56,7 @@ final class AppendWriter<T> implements Sink.Writer<T> {
 
     private record Writing(Batch batch, Future<?> done) {}
 
-    AppendWriter(DataSource database, RowWriter<T> table, Sink.Context context) {
+    AppendWriter(DataSource database, TableRowWriter<T> table, Sink.Context context) {
         this.table = table;
         this.commits = CommitTable.beside(table.table());
         this.session = new ConnectionThread(database, table.table(), true);

@@ -1,6 +1,6 @@
 package dev.gyre.jdbc;
 
-import dev.gyre.jdbc.RowWriter.Column;
+import dev.gyre.jdbc.TableRowWriter.Column;
 import dev.gyre.stream.api.Sink;
 import java.util.List;
 import java.util.Optional;
@@ -40,18 +40,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcSink<T> implements Sink<T> {
     private final DataSource database;
-    private final RowWriter<T> table;
+    private final TableRowWriter<T> table;
     /** See {@link UpsertWriter}. */
     private final Queue<Future<?>> leftBehind = new ConcurrentLinkedQueue<>();
 
-    private JdbcSink(DataSource database, RowWriter<T> table) {
+    private JdbcSink(DataSource database, TableRowWriter<T> table) {
         this.database = database;
         this.table = table;
     }
 
     private static <T> JdbcSink<T> of(DataSource database, String table, List<Column<T>> keys, List<Column<T>> others) {
         var name = new TableName(Optional.empty(), table);
-        return new JdbcSink<>(database, new RowWriter<>(name, keys, others, Optional.empty()));
+        return new JdbcSink<>(database, new TableRowWriter<>(name, keys, others, Optional.empty()));
     }
 
     /**
@@ -84,12 +84,14 @@ public final class JdbcSink<T> implements Sink<T> {
             throw new IllegalArgumentException("rows are appended to " + table.table()
                     + " whatever their keys are: give \"" + name + "\" with column(…), or use upserts(…)");
         }
-        return with(new RowWriter<>(table.table(), more(table.keys(), name, value), table.others(), table.statement()));
+        return with(new TableRowWriter<>(
+                table.table(), more(table.keys(), name, value), table.others(), table.statement()));
     }
 
     /** Another column. */
     public JdbcSink<T> column(String name, Function<? super T, ? extends @Nullable Object> value) {
-        return with(new RowWriter<>(table.table(), table.keys(), more(table.others(), name, value), table.statement()));
+        return with(new TableRowWriter<>(
+                table.table(), table.keys(), more(table.others(), name, value), table.statement()));
     }
 
     private static <T> List<Column<T>> more(
@@ -101,7 +103,7 @@ public final class JdbcSink<T> implements Sink<T> {
     /** The same table in a schema. */
     public JdbcSink<T> schema(String name) {
         var inSchema = new TableName(Optional.of(name), table.table().name());
-        return with(new RowWriter<>(inSchema, table.keys(), table.others(), table.statement()));
+        return with(new TableRowWriter<>(inSchema, table.keys(), table.others(), table.statement()));
     }
 
     /**
@@ -110,10 +112,10 @@ public final class JdbcSink<T> implements Sink<T> {
      * @param sql has a {@code ?} for each column: those of the key first, each in the order in which they were given
      */
     public JdbcSink<T> statement(String sql) {
-        return with(new RowWriter<>(table.table(), table.keys(), table.others(), Optional.of(sql)));
+        return with(new TableRowWriter<>(table.table(), table.keys(), table.others(), Optional.of(sql)));
     }
 
-    private JdbcSink<T> with(RowWriter<T> other) {
+    private JdbcSink<T> with(TableRowWriter<T> other) {
         return new JdbcSink<>(database, other);
     }
 

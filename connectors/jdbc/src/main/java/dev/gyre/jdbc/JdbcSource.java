@@ -32,7 +32,7 @@ public final class JdbcSource<T> implements Source<T> {
     private static final Duration LAG = Duration.ofSeconds(1);
 
     private final DataSource database;
-    private final TableScan<T> scan;
+    private final TableScanSettings<T> scan;
 
     /**
      * Makes a record of a row.
@@ -49,7 +49,7 @@ public final class JdbcSource<T> implements Source<T> {
         T read(ResultSet row) throws SQLException;
     }
 
-    private JdbcSource(DataSource database, TableScan<T> scan) {
+    private JdbcSource(DataSource database, TableScanSettings<T> scan) {
         this.database = database;
         this.scan = scan;
     }
@@ -61,14 +61,14 @@ public final class JdbcSource<T> implements Source<T> {
      */
     public static <T> JdbcSource<T> of(DataSource database, String table, String column, RowReader<T> reader) {
         var name = new TableName(Optional.empty(), table);
-        return new JdbcSource<>(database, new TableScan<>(name, column, 1, LAG, Optional.empty(), reader));
+        return new JdbcSource<>(database, new TableScanSettings<>(name, column, 1, LAG, Optional.empty(), reader));
     }
 
     /** The same table in a schema. */
     public JdbcSource<T> schema(String name) {
         var table = new TableName(Optional.of(name), scan.table().name());
-        return with(
-                new TableScan<>(table, scan.column(), scan.partitions(), scan.lag(), scan.following(), scan.reader()));
+        return with(new TableScanSettings<>(
+                table, scan.column(), scan.partitions(), scan.lag(), scan.following(), scan.reader()));
     }
 
     /**
@@ -80,7 +80,8 @@ public final class JdbcSource<T> implements Source<T> {
         if (count < 1) {
             throw new IllegalArgumentException("a table is read in at least 1 partition, not in " + count);
         }
-        return with(new TableScan<>(scan.table(), scan.column(), count, scan.lag(), scan.following(), scan.reader()));
+        return with(new TableScanSettings<>(
+                scan.table(), scan.column(), count, scan.lag(), scan.following(), scan.reader()));
     }
 
     /**
@@ -92,7 +93,7 @@ public final class JdbcSource<T> implements Source<T> {
         if (longest.isNegative()) {
             throw new IllegalArgumentException("rows are there some time after they got their value, not " + longest);
         }
-        return with(new TableScan<>(
+        return with(new TableScanSettings<>(
                 scan.table(), scan.column(), scan.partitions(), longest, scan.following(), scan.reader()));
     }
 
@@ -105,11 +106,11 @@ public final class JdbcSource<T> implements Source<T> {
         if (every.isNegative() || every.isZero()) {
             throw new IllegalArgumentException("a table is looked at again after a time above zero, not " + every);
         }
-        return with(new TableScan<>(
+        return with(new TableScanSettings<>(
                 scan.table(), scan.column(), scan.partitions(), scan.lag(), Optional.of(every), scan.reader()));
     }
 
-    private JdbcSource<T> with(TableScan<T> other) {
+    private JdbcSource<T> with(TableScanSettings<T> other) {
         return new JdbcSource<>(database, other);
     }
 
@@ -122,7 +123,7 @@ public final class JdbcSource<T> implements Source<T> {
     /** {@inheritDoc} @throws dev.gyre.stream.api.PermanentFailure when the position is that of another table, column or number of partitions */
     @Override
     public Partition<T> open(String name, Optional<Object> position) {
-        long read = position.map(scan::valueAt).orElse(PartitionRowReader.NOTHING);
-        return new TablePartition<>(database, scan, Integer.parseInt(name), read);
+        long read = position.map(scan::valueAt).orElse(PartitionRowFetcher.NOTHING);
+        return new TablePartitionReader<>(database, scan, Integer.parseInt(name), read);
     }
 }

@@ -22,7 +22,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     /** Rows that gather while others are on their way; then the worker waits. A few batches of it: more would not be faster. */
     private static final int MAX_ROWS = 10_000;
 
-    private final RowWriter<T> table;
+    private final TableRowWriter<T> table;
     private final ConnectionThread session;
     private final Queue<Future<?>> leftBehind;
     private LinkedHashMap<List<Object>, List<@Nullable Object>> next = new LinkedHashMap<>();
@@ -34,7 +34,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     private long prepared;
 
     /** @param leftBehind what writers of this sink had on its way when they were closed: this one begins behind that */
-    UpsertWriter(DataSource database, RowWriter<T> table, Queue<Future<?>> leftBehind) {
+    UpsertWriter(DataSource database, TableRowWriter<T> table, Queue<Future<?>> leftBehind) {
         this.table = table;
         this.session = new ConnectionThread(database, table.table(), false);
         this.leftBehind = leftBehind;

@@ -14,10 +14,10 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
 
     private final RecordEncoder<T> maker;
     private final String topic;
-    private final ProducerThread sender;
+    private final AtLeastOnceProducerThread sender;
     private final PackedRecords packed = new PackedRecords();
     /** In the order in which they were sent: those in front that are acknowledged are dropped when somebody asks. */
-    private final ArrayDeque<ProducerThread.Sent> sent = new ArrayDeque<>();
+    private final ArrayDeque<AtLeastOnceProducerThread.Sent> sent = new ArrayDeque<>();
 
     private long sentBytes;
     private long number;
@@ -28,7 +28,10 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
 
     /** @param left what others had not been told to be there */
     AtLeastOnceWriter(
-            RecordEncoder<T> maker, String topic, ProducerThread sender, Collection<SnapshotRecordBatch> left) {
+            RecordEncoder<T> maker,
+            String topic,
+            AtLeastOnceProducerThread sender,
+            Collection<SnapshotRecordBatch> left) {
         this.maker = maker;
         this.topic = topic;
         this.sender = sender;
@@ -86,7 +89,7 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
             return Optional.empty();
         }
         return Optional.of(SnapshotRecordBatch.toState(
-                sent.stream().map(ProducerThread.Sent::batch).toList()));
+                sent.stream().map(AtLeastOnceProducerThread.Sent::batch).toList()));
     }
 
     @Override

@@ -112,8 +112,8 @@ final class ConsumerThread {
         isOver = true;
         var partitions = feeds.keySet().toString();
         feeds.values()
-                .forEach(feed ->
-                        feed.fail(FailureClassifier.of("partitions " + partitions + " cannot be read", brokers, e)));
+                .forEach(feed -> feed.fail(
+                        ClientExceptionTranslator.of("partitions " + partitions + " cannot be read", brokers, e)));
     }
 
     /** Does what was asked for since. Whether there is anything to read. */

@@ -150,10 +150,11 @@ public final class KafkaSink<T> implements Sink<T> {
         context.prepared().forEach(one -> left.addAll(SnapshotRecordBatch.ofState(one)));
         var maker = new RecordEncoder<T>(makers.get(), settings.maxBytes());
         if (!settings.isExact) {
-            return new AtLeastOnceWriter<>(maker, settings.topic, new ProducerThread(settings.brokers), left);
+            return new AtLeastOnceWriter<>(
+                    maker, settings.topic, new AtLeastOnceProducerThread(settings.brokers), left);
         }
         var name = settings.prefix + "-" + Uuid.randomUuid();
-        var committer = new TransactionCommitter(settings.brokers, settings.topic, name, settings.unknown, left);
-        return new TransactionalWriter<>(maker, settings.topic, name, committer);
+        var committer = new BatchCommitterThread(settings.brokers, settings.topic, name, settings.unknown, left);
+        return new WriteAheadSinkWriter<>(maker, settings.topic, name, committer);
     }
 }

@@ -79,10 +79,10 @@ final class PartitionLister {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | CompletionException e) {
             underWay = null;
-            failed(FailureClassifier.of(topics + " cannot be listed", brokers, e));
+            failed(ClientExceptionTranslator.of(topics + " cannot be listed", brokers, e));
         }
         if (known == null) {
-            throw FailureClassifier.of(
+            throw ClientExceptionTranslator.of(
                     topics + " cannot be listed",
                     brokers,
                     new org.apache.kafka.common.errors.TimeoutException("the question is under way"));

@@ -24,7 +24,8 @@ record RecordEncoder<T>(Function<? super T, ProducerRecord<byte[], byte[]>> func
         }
         if (bytes > maxBytes) {
             throw new RecordTooLargeException(
-                    FailureClassifier.name(made) + " is larger than max.request.size allows, which is " + maxBytes
+                    ClientExceptionTranslator.name(made) + " is larger than max.request.size allows, which is "
+                            + maxBytes
                             + ": set that property at the sink, and max.message.bytes at the topic; or let such records go with onError(…)");
         }
         boolean hasTime = made.timestamp() != null || time < 0;

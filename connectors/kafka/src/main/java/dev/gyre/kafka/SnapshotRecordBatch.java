@@ -8,7 +8,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 /**
  * Records that belong to one snapshot, or to none, of one writer.
  *
- * @param ledger the {@link CommittedBatchLedger} that tells whether they are written; empty: nobody does, and they are written again after a crash
+ * @param ledger the {@link LedgeredBatchProducer} that tells whether they are written; empty: nobody does, and they are written again after a crash
  * @param number rises in a ledger, from 1 on
  * @param topic where the ledger's mark is
  * @param pieces see {@link PackedRecords}

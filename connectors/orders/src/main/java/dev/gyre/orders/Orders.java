@@ -141,7 +141,7 @@ public final class Orders {
 
     private static void runOnFlink(String brokers, String jdbc, Connection tables)
             throws IOException, SQLException, InterruptedException {
-        try (var flink = new OnFlink(brokers, jdbc, SNAPSHOT_EVERY)) {
+        try (var flink = new FlinkMiniClusterRunner(brokers, jdbc, SNAPSHOT_EVERY)) {
             System.out.println("the job:    " + flink.cluster().getRestAddress().join() + "/jobs/overview");
             var board = new RevenueTablePrinter(System.out);
             while (true) {

@@ -99,7 +99,7 @@ class OrdersTest {
             statement.execute(RevenueJob.TABLES);
             broker.create(RevenueJob.TOPIC, PARTITIONS);
             var first = send(broker.servers(), 0, ORDERS / 2);
-            try (var flink = new OnFlink(broker.servers(), server.url(), Duration.ofMillis(200))) {
+            try (var flink = new FlinkMiniClusterRunner(broker.servers(), server.url(), Duration.ofMillis(200))) {
                 Awaitility.await().atMost(PATIENCE).until(() -> broken(connection) == ORDERS / 2 - first.orders());
                 flink.cluster().terminateTaskManager(0).get();
                 var second = send(broker.servers(), ORDERS / 2, ORDERS);

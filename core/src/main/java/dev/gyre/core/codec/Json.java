@@ -27,7 +27,7 @@ public final class Json {
             .addModule(new ParameterNamesModule())
             .addModule(new Jdk8Module())
             .addModule(new JavaTimes())
-            .accessorNaming(new RecordFieldIntrospector())
+            .accessorNaming(new RecordComponentsOnlyNaming())
             .annotationIntrospector(
                     AnnotationIntrospector.pair(RequiredUnlessNullable.beforeJacksons(), new SealedTypeIntrospector()))
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)

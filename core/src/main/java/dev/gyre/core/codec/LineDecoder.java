@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * the work on a message. For one thread, but for {@link #useRoutes}.
  */
 public final class LineDecoder {
-    private final EnvelopeScanner scanner = new EnvelopeScanner();
+    private final IncomingHeaderScanner scanner = new IncomingHeaderScanner();
     private volatile Function<String, @Nullable PayloadTypes<?>> routes = type -> null;
 
     /**

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A message that came as a line. Handed from the thread that reads lines to the node's thread, and changed by neither after. */
 public final class LineMessage implements IncomingMessage {
-    private final Envelope envelope;
+    private final IncomingHeader envelope;
     private @Nullable PayloadTypes<?> boundTypes;
     private @Nullable Object bound;
     private @Nullable MalformedPayload misfit;
     private byte[] body = {};
 
-    LineMessage(Envelope envelope) {
+    LineMessage(IncomingHeader envelope) {
         this.envelope = envelope;
     }
 

@@ -66,9 +66,11 @@ public final class PayloadType<M> {
         try {
             return payloadClass.cast(own.readValue(json, from, length));
         } catch (JsonMappingException e) {
-            throw new MalformedPayload("a \"" + name() + "\" message does not fit: " + JsonErrors.explain(e));
+            throw new MalformedPayload(
+                    "a \"" + name() + "\" message does not fit: " + JacksonErrorExplainer.explain(e));
         } catch (JsonProcessingException e) {
-            throw new MalformedPayload("the body of a \"" + name() + "\" message is no JSON: " + JsonErrors.explain(e));
+            throw new MalformedPayload(
+                    "the body of a \"" + name() + "\" message is no JSON: " + JacksonErrorExplainer.explain(e));
         } catch (IOException e) {
             throw new MalformedPayload("the body of a \"" + name() + "\" message is unreadable: " + e.getMessage());
         }

@@ -3,14 +3,14 @@ package dev.gyre.core.host;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
-import dev.gyre.core.host.realtime.RealFile;
+import dev.gyre.core.host.realtime.ForceableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /** A file of a {@link DirectoryStorage}. Its size is kept here, for asking the system costs a call. */
-final class DirectoryStorageFile implements RealFile {
+final class DirectoryStorageFile implements ForceableFile {
     private final DirectoryStorage storage;
     private final Path path;
     private final FileChannel channel;

@@ -109,7 +109,7 @@ public final class LocalHost implements AutoCloseable {
      * @throws IllegalStateException when a node of this id runs already, the service could not be made, or the host is closed
      */
     public <M, S> void start(String id, Class<M> payloads, ServiceFactory<M, S> factory, String... arguments) {
-        awaitReady(begin(id, new NodeProgram<>(PayloadTypes.of(payloads), factory, List.of(arguments))));
+        awaitReady(begin(id, new NodeLaunchSpec<>(PayloadTypes.of(payloads), factory, List.of(arguments))));
     }
 
     /** Starts a node whose service needs nothing of its context. */
@@ -122,7 +122,7 @@ public final class LocalHost implements AutoCloseable {
      * Starts all nodes of the cluster, with the same service. As {@link #start} for each, but they are made at the same time.
      */
     public <M, S> void startAll(Class<M> payloads, ServiceFactory<M, S> factory, String... arguments) {
-        var program = new NodeProgram<>(PayloadTypes.of(payloads), factory, List.of(arguments));
+        var program = new NodeLaunchSpec<>(PayloadTypes.of(payloads), factory, List.of(arguments));
         var nodes = nodeIds.stream().map(id -> begin(id, program)).toList();
         nodes.forEach(LocalHost::awaitReady);
     }
@@ -132,14 +132,14 @@ public final class LocalHost implements AutoCloseable {
         startAll(payloads, (ServiceFactory<M, S>) node -> factory.get(), arguments);
     }
 
-    private <M, S> LocalNode<M, S> begin(String id, NodeProgram<M, S> program) {
+    private <M, S> LocalNode<M, S> begin(String id, NodeLaunchSpec<M, S> program) {
         if (!nodeIds.contains(id) && !id.startsWith("c")) {
             throw new IllegalArgumentException(id + " is neither one of " + nodeIds + " nor a client, like c1");
         }
         return begin(id, false, program, settings);
     }
 
-    private <M, S> LocalNode<M, S> begin(String id, boolean isClient, NodeProgram<M, S> program, LocalSettings own) {
+    private <M, S> LocalNode<M, S> begin(String id, boolean isClient, NodeLaunchSpec<M, S> program, LocalSettings own) {
         synchronized (lifecycle) {
             if (isClosed) {
                 throw new IllegalStateException("the host is closed: " + id + " cannot start");
@@ -177,7 +177,7 @@ public final class LocalHost implements AutoCloseable {
             return (event, out) -> {}; // replies to calls do not come here, and nothing else is for a client
         };
         var id = "client-" + lastClient.incrementAndGet();
-        var program = new NodeProgram<>(types, receiver, List.of());
+        var program = new NodeLaunchSpec<>(types, receiver, List.of());
         var node = begin(id, true, program, settings.inboxOf(LocalClient.INBOX_MESSAGES));
         awaitReady(node);
         var client = new LocalClient<>(types, node, network.join(), () -> end(node, LocalNode::stop));

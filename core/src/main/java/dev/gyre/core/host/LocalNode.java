@@ -15,7 +15,7 @@ final class LocalNode<M, S> {
     static final String THREAD_PREFIX = "gyre-local-";
 
     private final String id;
-    private final NodeProgram<M, S> program;
+    private final NodeLaunchSpec<M, S> program;
     private final LocalSettings settings;
     private final LocalHost host;
     private final Inbox<LocalMessage> inbox;
@@ -24,7 +24,7 @@ final class LocalNode<M, S> {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
     /** @param isClient whether what cannot be delivered comes back to it as an error */
-    LocalNode(String id, boolean isClient, NodeProgram<M, S> program, LocalSettings settings, LocalHost host) {
+    LocalNode(String id, boolean isClient, NodeLaunchSpec<M, S> program, LocalSettings settings, LocalHost host) {
         this.id = id;
         this.program = program;
         this.settings = settings;

@@ -43,7 +43,7 @@ public final class StdioHost<M, S> {
 
     private static final Logger log = LoggerFactory.getLogger(StdioHost.class);
 
-    private final NodeProgram<M, S> program;
+    private final NodeLaunchSpec<M, S> program;
     private Optional<Path> data = Optional.empty();
     private volatile @Nullable StdioInbox running;
 
@@ -56,7 +56,7 @@ public final class StdioHost<M, S> {
      * @throws IllegalArgumentException when the payloads are not a sealed interface of records, or one has a component that no wire can carry
      */
     public StdioHost(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
-        this.program = new NodeProgram<>(PayloadTypes.of(payloads).requireWire(), factory, List.copyOf(arguments));
+        this.program = new NodeLaunchSpec<>(PayloadTypes.of(payloads).requireWire(), factory, List.copyOf(arguments));
     }
 
     /**

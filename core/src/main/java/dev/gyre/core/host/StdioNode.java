@@ -8,8 +8,8 @@ import dev.gyre.core.codec.LineDecoder;
 import dev.gyre.core.codec.LineMessage;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
-import dev.gyre.core.host.realtime.LazyStorage;
 import dev.gyre.core.host.realtime.RealTimeNode;
+import dev.gyre.core.host.realtime.StorageOpener;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,16 +29,16 @@ final class StdioNode<M, S> {
     private static final long MAX_EARLY_BYTES = StdioInbox.MAX_BYTES;
 
     private static final Logger log = LoggerFactory.getLogger(StdioNode.class);
-    private static final PayloadTypes<InitHandshake> HANDSHAKE = PayloadTypes.of(InitHandshake.class);
+    private static final PayloadTypes<InitHandshakeMessage> HANDSHAKE = PayloadTypes.of(InitHandshakeMessage.class);
 
-    private final NodeProgram<M, S> program;
+    private final NodeLaunchSpec<M, S> program;
     private final Optional<Path> data;
     private final StdioInbox inbox;
     private final StdioTransport port;
     private final List<LineMessage> early = new ArrayList<>();
     private long earlyBytes;
 
-    StdioNode(NodeProgram<M, S> program, Optional<Path> data, StdioInbox inbox, StdioTransport port) {
+    StdioNode(NodeLaunchSpec<M, S> program, Optional<Path> data, StdioInbox inbox, StdioTransport port) {
         this.program = program;
         this.data = data;
         this.inbox = inbox;
@@ -57,7 +57,7 @@ final class StdioNode<M, S> {
                         return StdioHost.EXIT_OK;
                     }
                     inbox.door().park(Long.MAX_VALUE, inbox.door()::isStopping);
-                } else if (!message.type().equals(InitHandshake.INIT)) {
+                } else if (!message.type().equals(InitHandshakeMessage.INIT)) {
                     keep(message);
                 } else {
                     var init = read(message);
@@ -83,9 +83,9 @@ final class StdioNode<M, S> {
     }
 
     /** Who the node is; nothing if the message does not tell, which it is answered with. */
-    private Optional<InitHandshake.Init> read(LineMessage message) {
+    private Optional<InitHandshakeMessage.Init> read(LineMessage message) {
         try {
-            var init = (InitHandshake.Init) message.payload(HANDSHAKE);
+            var init = (InitHandshakeMessage.Init) message.payload(HANDSHAKE);
             if (init.nodeIds().contains(init.nodeId())) {
                 return Optional.of(init);
             }
@@ -101,7 +101,8 @@ final class StdioNode<M, S> {
         port.refuse(init, code, text);
     }
 
-    private int live(LineMessage message, InitHandshake.Init init, LineDecoder decoder) throws InterruptedException {
+    private int live(LineMessage message, InitHandshakeMessage.Init init, LineDecoder decoder)
+            throws InterruptedException {
         port.begin(init.nodeId());
         var setup = new RealTimeNode.Setup(init.nodeId(), init.nodeIds(), program.arguments(), "gyre-", Duration.ZERO);
         try (var node = new RealTimeNode(setup, inbox.door(), port, disk(init.nodeId()))) {
@@ -110,7 +111,11 @@ final class StdioNode<M, S> {
             }
             decoder.useRoutes(node::protocolOf);
             port.sendFirst(() -> port.send(
-                    message.src(), OptionalLong.empty(), message.msgId(), new InitHandshake.InitOk(), HANDSHAKE));
+                    message.src(),
+                    OptionalLong.empty(),
+                    message.msgId(),
+                    new InitHandshakeMessage.InitOk(),
+                    HANDSHAKE));
             port.takeFirst(early);
             node.live();
             return StdioHost.EXIT_OK;
@@ -135,7 +140,7 @@ final class StdioNode<M, S> {
         }
     }
 
-    private LazyStorage disk(String nodeId) {
+    private StorageOpener disk(String nodeId) {
         return (syncs, loop) -> data.<Storage>map(
                         folder -> new DirectoryStorage(folder.resolve(Storage.checkName(nodeId)), syncs, loop))
                 .orElseGet(MemoryStorage::new);

@@ -75,7 +75,7 @@ final class StdioTransport implements Transport {
         for (var message = pollAny(); message != null; message = pollAny()) {
             if (isLeaving) {
                 log.debug("{}: dropped: the node ends", message.where());
-            } else if (message.type().equals(InitHandshake.INIT)) {
+            } else if (message.type().equals(InitHandshakeMessage.INIT)) {
                 refuse(message, ErrorCode.PRECONDITION_FAILED, "this node has its id already");
             } else {
                 return message;

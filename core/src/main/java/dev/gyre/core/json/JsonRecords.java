@@ -5,9 +5,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.MalformedPayload;
+import dev.gyre.core.codec.PayloadNullAndMutationCheck;
 import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.codec.PayloadTypes;
-import dev.gyre.core.codec.RecordValueInspector;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +78,7 @@ public final class JsonRecords<R> {
      * @throws IllegalArgumentException when it is none of these, or cannot be written
      */
     public ObjectNode toTree(R value) {
-        RecordValueInspector.requireAllComplete(value);
+        PayloadNullAndMutationCheck.requireAllComplete(value);
         try {
             var tree = Json.MAPPER
                     .createObjectNode()

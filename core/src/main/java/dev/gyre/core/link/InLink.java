@@ -11,9 +11,9 @@ final class InLink<P> {
     /** So many credits fit well into the smallest sensible frame. */
     private static final int CREDITS_AN_ACK = 256;
 
-    private final LinkContext<P> context;
+    private final LinkOutputCollector<P> context;
     private final String peer;
-    private ReceiveBuffer<P> inbox;
+    private ChannelDeliveryQueues<P> inbox;
     private long senderIncarnation;
     private long generation;
     private boolean isConnected;
@@ -27,10 +27,10 @@ final class InLink<P> {
     private long ackNanos = Long.MAX_VALUE;
     private long heardNanos = Long.MIN_VALUE;
 
-    InLink(LinkContext<P> context, String peer) {
+    InLink(LinkOutputCollector<P> context, String peer) {
         this.context = context;
         this.peer = peer;
-        this.inbox = new ReceiveBuffer<>(context, peer, 0, -1);
+        this.inbox = new ChannelDeliveryQueues<>(context, peer, 0, -1);
     }
 
     void hello(LinkFrame.Hello<P> hello, long now) {
@@ -83,7 +83,7 @@ final class InLink<P> {
     private void newLife(long incarnation) {
         long lostEpoch = inbox.highestEpoch();
         boolean isFirst = senderIncarnation == 0;
-        inbox = new ReceiveBuffer<>(context, peer, incarnation, lostEpoch);
+        inbox = new ChannelDeliveryQueues<>(context, peer, incarnation, lostEpoch);
         senderIncarnation = incarnation;
         generation = 0;
         next = 1;

@@ -26,7 +26,7 @@ public final class Links<P> {
     /** The version of the frames. */
     public static final int PROTOCOL = 1;
 
-    private final LinkContext<P> context;
+    private final LinkOutputCollector<P> context;
     private final TreeMap<String, OutLink<P>> out = new TreeMap<>();
     private final TreeMap<String, InLink<P>> in = new TreeMap<>();
     private long now;
@@ -54,7 +54,7 @@ public final class Links<P> {
      */
     public Links(
             Self self, LinkSettings settings, Payloads<P> payloads, AddressBook addresses, RandomGenerator random) {
-        context = new LinkContext<>(self, settings, payloads, addresses, random);
+        context = new LinkOutputCollector<>(self, settings, payloads, addresses, random);
     }
 
     /**
@@ -152,7 +152,8 @@ public final class Links<P> {
         return outcomes;
     }
 
-    private Sent outTo(String peer, String channel, Stamp stamp, long nowNanos, Function<SendWindow<P>, Sent> add) {
+    private Sent outTo(
+            String peer, String channel, Stamp stamp, long nowNanos, Function<CreditSendWindow<P>, Sent> add) {
         checkName("channel", channel);
         now = nowNanos;
         var known = out.get(peer);

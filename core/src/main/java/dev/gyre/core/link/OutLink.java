@@ -5,7 +5,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sending half of a link: makes connections, and puts on them what its {@link SendWindow} has accepted, again if need be. The owner of all transitions:
+ * The sending half of a link: makes connections, and puts on them what its {@link CreditSendWindow} has accepted, again if need be. The owner of all transitions:
  *
  * <pre>
  * IDLE ─ first send ─► CONNECTING ─ Welcome ─► UP ─ all acknowledged after close ─► IDLE
@@ -19,10 +19,10 @@ final class OutLink<P> {
 
     private static final int MAX_RESEND_DOUBLINGS = 4;
 
-    private final LinkContext<P> context;
+    private final LinkOutputCollector<P> context;
     private final String peer;
     private final ReconnectBackoff connecting;
-    private final SendWindow<P> outbox;
+    private final CreditSendWindow<P> outbox;
     private final RetransmitBuffer<P> retained;
     private Sending state = Sending.IDLE;
     private boolean isClosing;
@@ -35,16 +35,16 @@ final class OutLink<P> {
     private long resendNanos;
     private int resends;
 
-    OutLink(LinkContext<P> context, String peer) {
+    OutLink(LinkOutputCollector<P> context, String peer) {
         this.context = context;
         this.peer = peer;
         this.connecting = new ReconnectBackoff(context.settings, context.random);
-        this.outbox = new SendWindow<>(context, peer);
+        this.outbox = new CreditSendWindow<>(context, peer);
         this.retained = outbox.retained();
     }
 
     /** Sends what an action adds to the window, unless nothing with that stamp can be sent in that channel. */
-    Sent send(String channel, Stamp stamp, long now, Function<SendWindow<P>, Sent> add) {
+    Sent send(String channel, Stamp stamp, long now, Function<CreditSendWindow<P>, Sent> add) {
         var obstacle = obstacle(channel, stamp, now);
         if (obstacle != null) {
             return obstacle;

@@ -87,7 +87,7 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
 
     @Override
     public Storage storage() {
-        return new ExceptionGuardedStorage(node, node.port.storage());
+        return new CallbackGuardedStorage(node, node.port.storage());
     }
 
     @Override

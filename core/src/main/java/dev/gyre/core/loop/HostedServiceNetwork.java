@@ -5,8 +5,8 @@ import dev.gyre.core.Network;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Request;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.codec.PayloadNullAndMutationCheck;
 import dev.gyre.core.codec.PayloadTypes;
-import dev.gyre.core.codec.RecordValueInspector;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -81,7 +81,7 @@ final class HostedServiceNetwork<M> implements Network<M> {
     /** Nodes refuse payloads that are not complete. Clients may be written otherwise: to them a null goes as something that is not there. */
     private static void requireComplete(String dest, Object payload) {
         if (!dest.startsWith("c")) {
-            RecordValueInspector.requireComplete(payload);
+            PayloadNullAndMutationCheck.requireComplete(payload);
         }
     }
 

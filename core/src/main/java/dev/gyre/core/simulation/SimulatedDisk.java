@@ -37,8 +37,8 @@ final class SimulatedDisk {
     private final Consumer<String> observer;
     private final Set<Sync> underWay = new LinkedHashSet<>();
     private final List<NameChange> unsynced = new ArrayList<>();
-    private SortedMap<String, SimulatedFile> seen = new TreeMap<>();
-    private final SortedMap<String, SimulatedFile> durable = new TreeMap<>();
+    private SortedMap<String, SimulatedFileContents> seen = new TreeMap<>();
+    private final SortedMap<String, SimulatedFileContents> durable = new TreeMap<>();
     private long namesSettled;
     private double slowness = 1;
     private boolean isFull;
@@ -47,7 +47,7 @@ final class SimulatedDisk {
     /** A change of the names in the folder. */
     @FunctionalInterface
     private interface NameChange {
-        void applyTo(SortedMap<String, SimulatedFile> names);
+        void applyTo(SortedMap<String, SimulatedFileContents> names);
     }
 
     /** From a start of the node to its end: {@link #crash} ends it for the disk. */
@@ -100,7 +100,8 @@ final class SimulatedDisk {
      * @param where which one, from 0 to 1: a part of all bytes that are on the disk
      */
     void corrupt(double where) {
-        long total = durable.values().stream().mapToLong(SimulatedFile::size).sum();
+        long total =
+                durable.values().stream().mapToLong(SimulatedFileContents::size).sum();
         double target = where * total;
         for (var entry : durable.entrySet()) {
             long size = entry.getValue().size();
@@ -115,7 +116,7 @@ final class SimulatedDisk {
 
     /** The power goes. */
     void crash() {
-        var fate = SimulatedFile.Fate.draw(random);
+        var fate = SimulatedFileContents.Fate.draw(random);
         int kept = switch (fate) {
             case KEEP -> unsynced.size();
             case DROP -> 0;
@@ -175,9 +176,9 @@ final class SimulatedDisk {
         }
     }
 
-    private SimulatedFile create(String name) {
+    private SimulatedFileContents create(String name) {
         checkRoom(name, 0);
-        var made = new SimulatedFile();
+        var made = new SimulatedFileContents();
         change(names -> names.put(name, made));
         return made;
     }
@@ -194,7 +195,7 @@ final class SimulatedDisk {
     }
 
     /** Writes to a file; when there is no room, a part of what makes it grow. */
-    void write(String name, SimulatedFile file, long position, byte[] bytes) {
+    void write(String name, SimulatedFileContents file, long position, byte[] bytes) {
         if (isFull && position + bytes.length > file.size()) {
             int fits = random.nextInt(bytes.length + 1);
             file.write(position, Arrays.copyOf(bytes, fits));
@@ -210,12 +211,12 @@ final class SimulatedDisk {
         }
     }
 
-    Promise<Storage.Synced> sync(String name, SimulatedFile file, Life life) {
+    Promise<Storage.Synced> sync(String name, SimulatedFileContents file, Life life) {
         return sync(name, file.mark(), file::settle, mark -> file.fail(mark, random), life);
     }
 
     /** Work on a file: all of it happens at one moment, as late as a sync ends, and is synced then. A crash before that keeps, drops or tears each of its writes. */
-    <T> Promise<T> work(String name, SimulatedFile file, Supplier<Outcome<T>> work, Life life) {
+    <T> Promise<T> work(String name, SimulatedFileContents file, Supplier<Outcome<T>> work, Life life) {
         var promise = new Promise<T>();
         begin(() -> life.run(() -> {
             var done = work.get();

@@ -1,6 +1,6 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.codec.RecordValueInspector;
+import dev.gyre.core.codec.PayloadNullAndMutationCheck;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -137,7 +137,7 @@ public final class SimulatedNetwork {
             observer.dropped(number, letter, "loss");
             return;
         }
-        var sentPayload = RecordValueInspector.frozen(letter.payload());
+        var sentPayload = PayloadNullAndMutationCheck.frozen(letter.payload());
         Runnable delivery = () -> {
             requireUnchanged(letter, sentPayload);
             deliver(number, letter);
@@ -153,7 +153,7 @@ public final class SimulatedNetwork {
      * a wire shows.
      */
     private static void requireUnchanged(Letter letter, @Nullable Object sentPayload) {
-        var component = RecordValueInspector.changed(letter.payload(), sentPayload);
+        var component = PayloadNullAndMutationCheck.changed(letter.payload(), sentPayload);
         if (component.isPresent()) {
             throw new IllegalStateException("\"" + component.get() + "\" of the payload "
                     + letter.payload().getClass().getName() + " was changed after it was sent (" + letter

@@ -11,10 +11,10 @@ final class SimulatedStorageFile implements StorageFile {
     private final SimulatedDisk disk;
     private final SimulatedDisk.Life life;
     private final String name;
-    private final SimulatedFile file;
+    private final SimulatedFileContents file;
     private boolean isClosed;
 
-    SimulatedStorageFile(SimulatedDisk disk, SimulatedDisk.Life life, String name, SimulatedFile file) {
+    SimulatedStorageFile(SimulatedDisk disk, SimulatedDisk.Life life, String name, SimulatedFileContents file) {
         this.disk = disk;
         this.life = life;
         this.name = name;
@@ -75,7 +75,7 @@ final class SimulatedStorageFile implements StorageFile {
         isClosed = true;
     }
 
-    private SimulatedFile open() {
+    private SimulatedFileContents open() {
         if (isClosed) {
             throw new IllegalStateException("file " + name + " is closed");
         }

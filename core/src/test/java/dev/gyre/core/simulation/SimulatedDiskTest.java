@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class SimulatedDiskTest {
-    private static final int SECTOR = SimulatedFile.SECTOR_BYTES;
+    private static final int SECTOR = SimulatedFileContents.SECTOR_BYTES;
 
     private final Timeline timeline = new Timeline();
     private final List<String> told = new ArrayList<>();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Broadcasts elements to all nodes. A {@link Log} has all elements, and a {@link Link} per neighbour tracks which of them the neighbour has
+ * Broadcasts elements to all nodes. A {@link ElementLog} has all elements, and a {@link NeighbourReplicator} per neighbour tracks which of them the neighbour has
  * received. New elements are sent at once. If the last batch was sent a moment ago, they are collected for the next one: so a quiet node
  * has a low latency, and a busy one sends few messages.
  *
@@ -57,15 +57,15 @@ public final class BroadcastNode implements Service<BroadcastNode.Msg, Broadcast
         record Flush() implements Signal {}
 
         /** It is time to retry a neighbour that did not answer. */
-        record Retry(Link link) implements Signal {}
+        record Retry(NeighbourReplicator link) implements Signal {}
     }
 
     private final NodeContext<Msg, Signal> node;
     private final Network<Msg> network;
     private final Options options;
     private final DurableElementFile disk;
-    private final Log log = new Log();
-    private final Map<String, Link> links = new LinkedHashMap<>();
+    private final ElementLog log = new ElementLog();
+    private final Map<String, NeighbourReplicator> links = new LinkedHashMap<>();
     /** Runs during the pause after a batch. */
     private final Timer pause;
 
@@ -125,7 +125,7 @@ public final class BroadcastNode implements Service<BroadcastNode.Msg, Broadcast
         network.useNeighbours(neighbours);
         links.keySet().retainAll(network.neighbours());
         for (var neighbour : network.neighbours()) {
-            links.computeIfAbsent(neighbour, id -> new Link(id, log, node, this::offer));
+            links.computeIfAbsent(neighbour, id -> new NeighbourReplicator(id, log, node, this::offer));
         }
         offer();
     }

@@ -29,8 +29,8 @@ public final class KvNode extends ReplicatedNode<KvMsg, KvStore> {
     public KvNode(NodeContext<KvMsg, RaftEvent<Command<KvMsg>>> node) {
         super(node, KvMsg.class, KvStore.class, new KvStore(new TreeMap<>()), options -> members(node, options));
         node.<Operation, Void, Service<Operation, Void>>embed(Operation.class, part -> this::operate);
-        node.<Copying, Long, BackupDownloadService>embed(
-                Copying.class, part -> new BackupDownloadService(part, this::copyOfState));
+        node.<Copying, Long, BackupProviderService>embed(
+                Copying.class, part -> new BackupProviderService(part, this::copyOfState));
     }
 
     private static RaftOptions<Command<KvMsg>> members(NodeContext<?, ?> node, RaftOptions<Command<KvMsg>> options) {

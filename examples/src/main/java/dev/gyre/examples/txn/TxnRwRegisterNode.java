@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Committed values.</b> A transaction sees its own writes while it runs. Others see only the last write to each register, after the
  * transaction has ended (no G1b), and nothing of a transaction that was refused (no G1a).
  *
- * <p><b>Replication.</b> The writes of a transaction are sent to each other replica, a {@link Peer}, until it acknowledges them.
+ * <p><b>Replication.</b> The writes of a transaction are sent to each other replica, a {@link PeerReplicator}, until it acknowledges them.
  */
 public final class TxnRwRegisterNode implements Service<TxnRwRegisterNode.Msg, TxnRwRegisterNode.Signal> {
     /** The messages of this node. */
@@ -87,13 +87,13 @@ public final class TxnRwRegisterNode implements Service<TxnRwRegisterNode.Msg, T
 
     private final Network<Msg> network;
     private final SortedMap<Long, Version> registers = new TreeMap<>();
-    private final List<Peer> peers;
+    private final List<PeerReplicator> peers;
     private long time;
 
     /** A replica that starts without values. */
     public TxnRwRegisterNode(NodeContext<Msg, Signal> node) {
         network = node.network();
-        peers = network.neighbours().stream().map(Peer::new).toList();
+        peers = network.neighbours().stream().map(PeerReplicator::new).toList();
         node.timers().every(REPLICATION_PERIOD, Signal.REPLICATE);
     }
 

@@ -60,7 +60,7 @@ public final class WordCountNode {
         }
     }
 
-    private static Job job(Paced<String> lines, Path output) {
+    private static Job job(RateLimitedSource<String> lines, Path output) {
         return Job.named(
                 "word-count",
                 flow -> flow.source("lines", lines)
@@ -80,15 +80,15 @@ public final class WordCountNode {
         var options = Flags.orExit(args, Options::read);
         var source =
                 Files.isDirectory(options.input()) ? TextFiles.in(options.input()) : TextFiles.file(options.input());
-        List<Paced<String>> here = new ArrayList<>();
+        List<RateLimitedSource<String>> here = new ArrayList<>();
         ClusterJob.run(
                 node -> {
-                    var lines = new Paced<>(source, node::nowNanos, options.linesASecond());
+                    var lines = new RateLimitedSource<>(source, node::nowNanos, options.linesASecond());
                     here.add(lines);
                     return job(lines, options.output());
                 },
                 ClusterJob.Settings.workers(options.workers()),
-                () -> here.stream().mapToLong(Paced::count).sum(),
+                () -> here.stream().mapToLong(RateLimitedSource::count).sum(),
                 args);
     }
 }

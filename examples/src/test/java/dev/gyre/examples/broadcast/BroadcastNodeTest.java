@@ -222,10 +222,13 @@ final class BroadcastNodeTest {
             retryN0(node);
         }
         assertThat(timeouts)
-                .startsWith(Link.PATIENCE_MIN, Link.PATIENCE_MIN.multipliedBy(2), Link.PATIENCE_MAX)
-                .endsWith(Link.PATIENCE_MAX, Link.PATIENCE_MAX);
-        verify(retryTimers.getFirst()).reset(Link.PATIENCE_MIN.multipliedBy(2));
-        verify(retryTimers.getFirst(), times(9)).reset(Link.PATIENCE_MAX);
+                .startsWith(
+                        NeighbourReplicator.PATIENCE_MIN,
+                        NeighbourReplicator.PATIENCE_MIN.multipliedBy(2),
+                        NeighbourReplicator.PATIENCE_MAX)
+                .endsWith(NeighbourReplicator.PATIENCE_MAX, NeighbourReplicator.PATIENCE_MAX);
+        verify(retryTimers.getFirst()).reset(NeighbourReplicator.PATIENCE_MIN.multipliedBy(2));
+        verify(retryTimers.getFirst(), times(9)).reset(NeighbourReplicator.PATIENCE_MAX);
     }
 
     @Test
@@ -258,13 +261,15 @@ final class BroadcastNodeTest {
     @Test
     void longBacklogGoesInSeveralBatches() {
         var node = new BroadcastNode(context, LINE);
-        var many = LongStream.range(0, Link.BATCH_MAX + 1).boxed().toList();
+        var many =
+                LongStream.range(0, NeighbourReplicator.BATCH_MAX + 1).boxed().toList();
 
         step(node, from("n0", new Msg.Share(many)));
         flush(node);
         flush(node);
 
-        assertThat(sentTo("n2")).containsExactly(new Msg.Share(many.subList(0, Link.BATCH_MAX)), share(10_000L));
+        assertThat(sentTo("n2"))
+                .containsExactly(new Msg.Share(many.subList(0, NeighbourReplicator.BATCH_MAX)), share(10_000L));
         assertThat(sentTo("n0")).isEmpty();
     }
 

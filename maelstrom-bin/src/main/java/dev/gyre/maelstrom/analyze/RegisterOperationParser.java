@@ -15,7 +15,7 @@ import dev.gyre.maelstrom.edn.EdnValue;
 import dev.gyre.maelstrom.edn.EdnValue.Listing;
 import dev.gyre.maelstrom.edn.EdnValue.Vector;
 import dev.gyre.maelstrom.store.UnreadableFile;
-import dev.gyre.maelstrom.workload.Operations;
+import dev.gyre.maelstrom.workload.CheckerOperationMapper;
 import java.util.List;
 
 /**
@@ -32,7 +32,8 @@ record RegisterOperationParser(boolean keyed)
             return PerKey.check(history, ofKey -> Linearizability.check(new NilRegisterModel(), ofKey));
         }
         var all = history.stream()
-                .map(operation -> Operations.with(operation, operation.input().input(), operation.outcome()))
+                .map(operation ->
+                        CheckerOperationMapper.with(operation, operation.input().input(), operation.outcome()))
                 .toList();
         return Linearizability.check(new NilRegisterModel(), all);
     }

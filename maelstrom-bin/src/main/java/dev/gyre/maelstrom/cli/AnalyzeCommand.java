@@ -124,9 +124,9 @@ final class AnalyzeCommand extends Subcommand {
     private TestSettings settings(RunArguments arguments, Path folder) {
         var nodeArguments = arguments.nodeArguments();
         return arguments.command().equals("test")
-                ? StoredFlags.parse(new TestCommand(console, store, nodeArguments), arguments, folder)
+                ? ReplayFlagsCodec.parse(new TestCommand(console, store, nodeArguments), arguments, folder)
                         .judged()
-                : StoredFlags.parse(new SimulateCommand(console, store, nodeArguments), arguments, folder)
+                : ReplayFlagsCodec.parse(new SimulateCommand(console, store, nodeArguments), arguments, folder)
                         .judged();
     }
 

@@ -6,8 +6,8 @@ import dev.gyre.maelstrom.demo.Demo;
 import dev.gyre.maelstrom.demo.DemoFailure;
 import dev.gyre.maelstrom.demo.TextInput;
 import dev.gyre.maelstrom.demo.WordCountNodes;
+import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessDriver;
-import dev.gyre.maelstrom.process.ProcessHost;
 import dev.gyre.maelstrom.process.ServerNetwork;
 import dev.gyre.maelstrom.store.StoreFolder;
 import java.io.IOException;
@@ -103,7 +103,7 @@ final class DemoCommand extends Subcommand {
         var timeline = new Timeline();
         var latency = Latency.constant(Duration.ZERO);
         try (var network = transport.isTcp() ? new ServerNetwork(Demo.NODES, latency) : null;
-                var host = new ProcessHost(spec, Optional.ofNullable(network))) {
+                var host = new ProcessClusterHost(spec, Optional.ofNullable(network))) {
             var driver = new ProcessDriver(host.events(), timeline, console.progressEveryNanos());
             var demo = new Demo(
                     timeline,

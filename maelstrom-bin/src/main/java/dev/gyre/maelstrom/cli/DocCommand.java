@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.ErrorCode;
-import dev.gyre.maelstrom.workload.ProtocolDescription;
+import dev.gyre.maelstrom.workload.WorkloadRpcDiscovery;
 import dev.gyre.maelstrom.workload.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,7 +97,7 @@ final class DocCommand extends Subcommand {
                 new StringBuilder("# Workloads\n\nEach request is an example; below it is the shape of its reply.\n");
         for (var name : Workloads.names()) {
             text.append("\n## ").append(name).append("\n");
-            ProtocolDescription.of(name)
+            WorkloadRpcDiscovery.of(name)
                     .values()
                     .forEach(rpc -> text.append("\n    ")
                             .append(rpc.request())

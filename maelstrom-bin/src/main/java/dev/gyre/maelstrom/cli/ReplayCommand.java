@@ -62,13 +62,13 @@ final class ReplayCommand extends Subcommand {
         return switch (arguments.command()) {
             case "simulate" -> {
                 var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
-                var report = StoredFlags.parse(simulate, arguments, folder).replay(logs, folder);
+                var report = ReplayFlagsCodec.parse(simulate, arguments, folder).replay(logs, folder);
                 console.print(compare(folder, report));
                 yield report;
             }
             case "test" -> {
                 var test = new TestCommand(console, store, arguments.nodeArguments());
-                var report = StoredFlags.parse(test, arguments, folder).replay(logs);
+                var report = ReplayFlagsCodec.parse(test, arguments, folder).replay(logs);
                 console.print(
                         "The seed fixed what clients did and which faults struck, not how the machine scheduled the"
                                 + " processes. " + verdicts(folder, report));

@@ -40,6 +40,6 @@ final class ShrinkCommand extends Subcommand {
                             + ", which cannot be repeated exactly; find the fault with maelstrom simulate, and shrink that run");
         }
         var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
-        return StoredFlags.parse(simulate, arguments, folder).shrink(folder);
+        return ReplayFlagsCodec.parse(simulate, arguments, folder).shrink(folder);
     }
 }

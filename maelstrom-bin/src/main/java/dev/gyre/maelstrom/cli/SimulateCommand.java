@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.maelstrom.result.FaultFreeStats;
+import dev.gyre.maelstrom.result.FaultFreeOutcomeCounts;
 import dev.gyre.maelstrom.result.Results;
 import dev.gyre.maelstrom.shrink.RunNarrative;
 import dev.gyre.maelstrom.shrink.Script;
@@ -60,7 +60,7 @@ final class SimulateCommand extends Subcommand {
     private final TestFlags flags = new TestFlags();
 
     @Mixin
-    private final UserServiceFlags service = new UserServiceFlags();
+    private final UserNodeClassFlags service = new UserNodeClassFlags();
 
     @Option(
             names = "--seeds",
@@ -78,14 +78,14 @@ final class SimulateCommand extends Subcommand {
     }
 
     /** One seed's run, judged. */
-    private record Judged(long seed, Results results, FaultFreeStats calm, double simulatedSeconds) {}
+    private record Judged(long seed, Results results, FaultFreeOutcomeCounts calm, double simulatedSeconds) {}
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         FlagParsers.atLeastOne("--seeds", seeds);
         long first = flags.seed().orElse(1L);
         quieten(flags.logsNodes());
-        var nodes = SimulatedNodes.of(flags, service, nodeArguments);
+        var nodes = ProgramToSimulate.of(flags, service, nodeArguments);
         flags.simulated(nodes.name(), first);
         int cores = Runtime.getRuntime().availableProcessors();
         long from = System.nanoTime();
@@ -99,11 +99,11 @@ final class SimulateCommand extends Subcommand {
         }
     }
 
-    private Judged judge(SimulatedNodes nodes, long seed) {
+    private Judged judge(ProgramToSimulate nodes, long seed) {
         var settings = flags.simulated(nodes.name(), seed);
         var outcome = settings.subject(nodes.program()).run(Optional.empty());
         return new Judged(
-                seed, outcome.results(), FaultFreeStats.of(outcome.run()), outcome.nanos() / NANOS_PER_SECOND);
+                seed, outcome.results(), FaultFreeOutcomeCounts.of(outcome.run()), outcome.nanos() / NANOS_PER_SECOND);
     }
 
     /** Must come before the nodes are looked up: that makes one of them, and the first logger fixes the level. */
@@ -113,10 +113,10 @@ final class SimulateCommand extends Subcommand {
         }
     }
 
-    private int report(SimulatedNodes nodes, List<Future<Judged>> runs, long fromNanos, ExecutorService pool)
+    private int report(ProgramToSimulate nodes, List<Future<Judged>> runs, long fromNanos, ExecutorService pool)
             throws IOException, InterruptedException {
         double simulated = 0;
-        var calm = FaultFreeStats.NONE;
+        var calm = FaultFreeOutcomeCounts.NONE;
         int unjudged = 0;
         nextProgressNanos = fromNanos + console.progressEveryNanos();
         for (int i = 0; i < runs.size(); i++) {
@@ -158,7 +158,7 @@ final class SimulateCommand extends Subcommand {
     }
 
     /** A failing seed runs again, and this time everything of it is written down. */
-    private int failed(SimulatedNodes nodes, Judged judged, int before) throws IOException {
+    private int failed(ProgramToSimulate nodes, Judged judged, int before) throws IOException {
         var settings = flags.simulated(nodes.name(), judged.seed);
         var report = record(settings, nodes, Optional.empty());
         judged.results.sentences().forEach(console::print);
@@ -181,7 +181,7 @@ final class SimulateCommand extends Subcommand {
         return conclude(judged.results.validity());
     }
 
-    private TestRunner.Report record(TestSettings settings, SimulatedNodes nodes, Optional<Script> script)
+    private TestRunner.Report record(TestSettings settings, ProgramToSimulate nodes, Optional<Script> script)
             throws IOException {
         var runner = new TestRunner(store, console);
         return runner.simulate(settings, arguments(settings), nodes.program(), script, runner.newFolder(settings));
@@ -189,7 +189,7 @@ final class SimulateCommand extends Subcommand {
 
     private RunArguments arguments(TestSettings settings) {
         var parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
-        return StoredFlags.of(parsed, settings.plan().random().seed(), nodeArguments);
+        return ReplayFlagsCodec.of(parsed, settings.plan().random().seed(), nodeArguments);
     }
 
     /**
@@ -199,7 +199,7 @@ final class SimulateCommand extends Subcommand {
      * @return empty if it does not fail each time
      */
     private Optional<TestRunner.Report> shrink(
-            Path folder, TestSettings settings, SimulatedNodes nodes, Optional<Script> script) throws IOException {
+            Path folder, TestSettings settings, ProgramToSimulate nodes, Optional<Script> script) throws IOException {
         nextProgressNanos = System.nanoTime() + console.progressEveryNanos();
         var shrunk = Shrinker.shrink(settings.subject(nodes.program()), script, (smallest, runs) -> {
             if (isProgressDue()) {
@@ -224,7 +224,7 @@ final class SimulateCommand extends Subcommand {
     /** Makes the one run that the flags name smaller. */
     int shrink(Path folder) throws IOException {
         quieten(flags.logsNodes());
-        var nodes = SimulatedNodes.of(flags, service, nodeArguments);
+        var nodes = ProgramToSimulate.of(flags, service, nodeArguments);
         var settings = flags.simulated(nodes.name(), flags.seed().orElse(0L));
         var report = shrink(folder, settings, nodes, script(folder));
         if (report.isEmpty()) {
@@ -246,7 +246,7 @@ final class SimulateCommand extends Subcommand {
         var script = script(folder);
         long seed = flags.seed().orElse(0L);
         quieten(logging.logStderr);
-        var nodes = SimulatedNodes.of(flags, service, nodeArguments);
+        var nodes = ProgramToSimulate.of(flags, service, nodeArguments);
         try {
             return record(flags.simulated(nodes.name(), seed).with(logging), nodes, script);
         } catch (IllegalArgumentException e) {

@@ -29,13 +29,13 @@ abstract class Subcommand implements Callable<Integer> {
 
     /** Prints results, and returns their exit code. */
     int conclude(Results results) {
-        console.print(ReportPrinter.text(results));
+        console.print(ResultsFormatter.text(results));
         return ExitCode.of(results.validity());
     }
 
     /** Prints a verdict, and returns its exit code. */
     int conclude(Validity validity) {
-        console.print(ReportPrinter.verdict(validity));
+        console.print(ResultsFormatter.verdict(validity));
         return ExitCode.of(validity);
     }
 }

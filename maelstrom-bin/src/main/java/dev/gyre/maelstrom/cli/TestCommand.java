@@ -77,7 +77,7 @@ final class TestCommand extends Subcommand {
                 console.note("run " + (i + 1) + " of " + flags.testCount());
             }
             var report = runOnce(seed + i);
-            console.print(ReportPrinter.text(report.results()));
+            console.print(ResultsFormatter.text(report.results()));
             validity = report.results().validity();
         }
         return ExitCode.of(validity);
@@ -132,7 +132,7 @@ final class TestCommand extends Subcommand {
         int nodes = settings.plan().nodes().size();
         console.note(settings.workload() + " on " + Phrases.count(nodes, "node") + ", --seed " + seed);
         var arguments =
-                StoredFlags.of(Objects.requireNonNull(spec).commandLine().getParseResult(), seed, nodeArguments());
+                ReplayFlagsCodec.of(Objects.requireNonNull(spec).commandLine().getParseResult(), seed, nodeArguments());
         var report = new TestRunner(store, console).test(settings, arguments, placement());
         console.note("see " + report.folder().resolve("index.html"));
         return report;

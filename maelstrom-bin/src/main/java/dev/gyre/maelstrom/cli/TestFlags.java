@@ -37,7 +37,7 @@ final class TestFlags {
     private String workload = "";
 
     @Mixin
-    private final NodeFlags nodes = new NodeFlags();
+    private final NodeNameFlags nodes = new NodeNameFlags();
 
     @Option(
             names = "--time-limit",

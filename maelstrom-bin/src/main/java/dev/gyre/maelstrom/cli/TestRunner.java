@@ -3,16 +3,16 @@ package dev.gyre.maelstrom.cli;
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.engine.BuiltInServices;
+import dev.gyre.maelstrom.engine.ClusterHost;
 import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.engine.NodeEvent;
-import dev.gyre.maelstrom.engine.NodeHost;
 import dev.gyre.maelstrom.engine.Run;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.engine.RunResult;
 import dev.gyre.maelstrom.journal.JournalEntry;
-import dev.gyre.maelstrom.process.ExternalNodeHost;
+import dev.gyre.maelstrom.process.ExternalClusterHost;
+import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessDriver;
-import dev.gyre.maelstrom.process.ProcessHost;
 import dev.gyre.maelstrom.process.ProcessSpec;
 import dev.gyre.maelstrom.process.ServerNetwork;
 import dev.gyre.maelstrom.result.Results;
@@ -93,7 +93,7 @@ record TestRunner(Path store, Console console) {
         var title = settings.workload() + ", "
                 + Phrases.count(settings.plan().nodes().size(), "node");
         files.write(run, results, title, describe(settings));
-        files.note(ReportPrinter.text(results));
+        files.note(ResultsFormatter.text(results));
         return results;
     }
 
@@ -113,7 +113,7 @@ record TestRunner(Path store, Console console) {
             throws IOException, InterruptedException {
         BuiltInServices.warmUp();
         if (placement instanceof NodeConnectionMode.Elsewhere(var places)) {
-            try (var host = new ExternalNodeHost(places)) {
+            try (var host = new ExternalClusterHost(places)) {
                 return drive(settings, workload, host, host.events(), observer);
             }
         }
@@ -124,7 +124,7 @@ record TestRunner(Path store, Console console) {
         var plan = settings.plan();
         boolean isNetwork = placement instanceof NodeConnectionMode.OnSockets;
         try (var network = isNetwork ? new ServerNetwork(plan.nodes(), plan.latency()) : null;
-                var host = new ProcessHost(spec, Optional.ofNullable(network))) {
+                var host = new ProcessClusterHost(spec, Optional.ofNullable(network))) {
             var result = drive(settings, workload, host, host.events(), observer);
             if (settings.leavesNodes()) {
                 host.leave().forEach((node, pid) -> console.note(node + " is left to itself: process " + pid));
@@ -136,7 +136,7 @@ record TestRunner(Path store, Console console) {
     private <I, O> RunResult<I, O> drive(
             TestSettings settings,
             Workload<I, O> workload,
-            NodeHost host,
+            ClusterHost host,
             BlockingQueue<NodeEvent> events,
             RunObserver observer)
             throws InterruptedException {

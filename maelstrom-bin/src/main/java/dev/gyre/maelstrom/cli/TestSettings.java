@@ -2,8 +2,8 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.result.Availability;
-import dev.gyre.maelstrom.shrink.RunToShrink;
 import dev.gyre.maelstrom.shrink.Script;
+import dev.gyre.maelstrom.shrink.ScriptRunner;
 import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.workload.Workloads;
 import java.util.List;
@@ -41,7 +41,7 @@ record TestSettings(
     }
 
     /** The test as a simulation. */
-    RunToShrink subject(Program<?, ?> program) {
-        return new RunToShrink(plan, workload, options, program, availability);
+    ScriptRunner subject(Program<?, ?> program) {
+        return new ScriptRunner(plan, workload, options, program, availability);
     }
 }

@@ -6,8 +6,8 @@ import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.demo.WordCountNodes.Status;
+import dev.gyre.maelstrom.engine.ClusterHost;
 import dev.gyre.maelstrom.engine.NodeEvent;
-import dev.gyre.maelstrom.engine.NodeHost;
 import dev.gyre.maelstrom.engine.NodeLifecycle;
 import dev.gyre.maelstrom.engine.Nodes;
 import dev.gyre.maelstrom.engine.Problems;
@@ -91,7 +91,7 @@ public final class Demo {
      * @param host runs the nodes, which are told where the input and the output are
      * @param teller is told the story, a line at a time
      */
-    public Demo(Timeline timeline, NodeHost host, Driver driver, Consumer<String> teller) {
+    public Demo(Timeline timeline, ClusterHost host, Driver driver, Consumer<String> teller) {
         this.timeline = timeline;
         this.driver = driver;
         this.teller = teller;

@@ -46,7 +46,7 @@ public final class BuiltInServices {
     private static <M, S> void attach(
             BuiltIn<M, S> builtIn, Timeline timeline, SimulatedNetwork network, RandomStreams random) {
         var identity = new Identity(builtIn.id, List.of(builtIn.id), List.of());
-        var door = new ServiceJsonAdapter(network::send);
+        var door = new LenientServiceAdapter(network::send);
         var service = new SimulatedNode.Builder<>(
                         identity, builtIn.payloads, builtIn.factory, random, BuiltInServices::failed)
                 .on(timeline, door::answer);
@@ -66,7 +66,7 @@ public final class BuiltInServices {
                 timeline,
                 Latency.exponential(Duration.ZERO),
                 random.fork("latency"),
-                new MessageTracer(timeline, new RunObserver() {}));
+                new NetworkEventRecorder(timeline, new RunObserver() {}));
         attach(timeline, network, random);
         network.attach("n0", letter -> Json.write(letter.toBody()));
         for (int i = 0; i < WARM_UP_ROUNDS; i++) {

@@ -2,7 +2,7 @@ package dev.gyre.maelstrom.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gyre.maelstrom.nemesis.Strike;
+import dev.gyre.maelstrom.nemesis.ScheduledFault;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,7 +14,7 @@ import java.util.List;
  * @param faults in order of time
  * @param requests in order of time
  */
-public record FaultAndRequestSchedule(List<Strike> faults, List<Request> requests) {
+public record FaultAndRequestSchedule(List<ScheduledFault> faults, List<Request> requests) {
     /** Keeps copies. */
     public FaultAndRequestSchedule {
         faults = List.copyOf(faults);

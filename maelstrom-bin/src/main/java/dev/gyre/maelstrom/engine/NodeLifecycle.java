@@ -29,7 +29,7 @@ public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
     static final long INIT_TIMEOUT_NANOS = 10_000_000_000L;
 
     private final List<String> nodes;
-    private final NodeHost host;
+    private final ClusterHost host;
     private final SimulatedNetwork network;
     private final ClientConnection.Factory clients;
     /** Is told the node and the reason why the run cannot continue. */
@@ -63,7 +63,7 @@ public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
 
     NodeLifecycle(
             List<String> nodes,
-            NodeHost host,
+            ClusterHost host,
             SimulatedNetwork network,
             ClientConnection.Factory clients,
             BiConsumer<String, String> failures) {

@@ -13,7 +13,7 @@ public final class Nodes {
     private static final int SHOWN_MAX = 2_000;
 
     private final Timeline timeline;
-    private final NodeHost host;
+    private final ClusterHost host;
     private final SimulatedNetwork network;
     private final ClientConnection.Factory clients;
     private final NodeLifecycle cluster;
@@ -29,7 +29,7 @@ public final class Nodes {
      */
     public Nodes(
             List<String> ids,
-            NodeHost host,
+            ClusterHost host,
             Timeline timeline,
             SimulatedNetwork network,
             Problems problems,

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Run<I, O> {
     private final RunPlan plan;
-    private final NodeHost host;
+    private final ClusterHost host;
     private final Workload<I, O> workload;
     private final Timeline timeline;
     private final RunObserver observer;
-    private final MessageTracer traffic;
+    private final NetworkEventRecorder traffic;
     private final SimulatedNetwork network;
     private final Problems problems;
     private final Nodes nodes;
@@ -49,13 +49,13 @@ public final class Run<I, O> {
      * @param timeline at 0
      * @param host runs the nodes
      */
-    public Run(RunPlan plan, Workload<I, O> workload, Timeline timeline, NodeHost host, RunObserver observer) {
+    public Run(RunPlan plan, Workload<I, O> workload, Timeline timeline, ClusterHost host, RunObserver observer) {
         this.plan = plan;
         this.host = host;
         this.workload = workload;
         this.timeline = timeline;
         this.observer = observer;
-        traffic = new MessageTracer(timeline, observer);
+        traffic = new NetworkEventRecorder(timeline, observer);
         if (host.connectsNodes()) {
             traffic.counts().leaveOutServers();
         }
@@ -176,13 +176,13 @@ public final class Run<I, O> {
         operations.start();
     }
 
-    private OperationSource operations() {
+    private OperationScheduler operations() {
         if (schedule.isPresent()) {
-            return new ScheduledOperations<>(
+            return new ReplayOperationScheduler<>(
                     timeline, workers, workload, schedule.get().requests());
         }
         var generator = workload.generator(plan.random().fork("operations"));
-        return new OperationDispatcher<>(
+        return new RandomOperationScheduler<>(
                 timeline, workers, generator, plan.random().fork("pauses"), plan.load());
     }
 

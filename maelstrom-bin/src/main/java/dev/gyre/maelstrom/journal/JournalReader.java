@@ -39,14 +39,14 @@ public final class JournalReader implements AutoCloseable {
                 truncated = line.size() > 0;
                 return Optional.empty();
             }
-            if (line.size() == JournalFormat.LINE_MAX_BYTES) {
+            if (line.size() == JournalEntryCodec.LINE_MAX_BYTES) {
                 throw new IOException(
-                        where() + " is longer than " + JournalFormat.LINE_MAX_BYTES + " bytes; is this a journal?");
+                        where() + " is longer than " + JournalEntryCodec.LINE_MAX_BYTES + " bytes; is this a journal?");
             }
             line.write(next);
         }
         try {
-            return Optional.of(JournalFormat.decode(line.toByteArray()));
+            return Optional.of(JournalEntryCodec.decode(line.toByteArray()));
         } catch (IOException | IllegalArgumentException e) {
             throw new IOException(where() + " is not a journal entry: " + e.getMessage(), e);
         }

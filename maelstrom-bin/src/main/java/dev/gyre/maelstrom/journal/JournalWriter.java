@@ -42,10 +42,10 @@ public final class JournalWriter implements AutoCloseable {
      * @throws IOException if the disk does not take it
      */
     public synchronized void append(JournalEntry entry) throws IOException {
-        byte[] line = JournalFormat.encode(entry);
-        if (line.length > JournalFormat.LINE_MAX_BYTES) {
+        byte[] line = JournalEntryCodec.encode(entry);
+        if (line.length > JournalEntryCodec.LINE_MAX_BYTES) {
             throw new IllegalArgumentException("message " + entry.messageId() + " from " + entry.src() + " takes "
-                    + line.length + " bytes in the journal, more than " + JournalFormat.LINE_MAX_BYTES
+                    + line.length + " bytes in the journal, more than " + JournalEntryCodec.LINE_MAX_BYTES
                     + "; limit the size of messages");
         }
         out.write(line);

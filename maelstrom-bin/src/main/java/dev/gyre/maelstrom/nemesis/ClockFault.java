@@ -32,10 +32,10 @@ final class ClockFault implements Fault {
         if (parts.length != 3) {
             throw new IllegalArgumentException("the fault clock strikes one clock, such as n0:1200:1.03, not " + what);
         }
-        RandomFaultChoices.checkNodes(name(), List.of(parts[0]), target.nodes());
+        FaultArguments.checkNodes(name(), List.of(parts[0]), target.nodes());
         var victim = parts[0];
-        var jump = Duration.ofMillis((long) RandomFaultChoices.number(name(), parts[1]));
-        double rate = RandomFaultChoices.number(name(), parts[2]);
+        var jump = Duration.ofMillis((long) FaultArguments.number(name(), parts[1]));
+        double rate = FaultArguments.number(name(), parts[2]);
         target.simulated(victim).ifPresent(node -> node.skew(jump, rate));
         return String.format(Locale.ROOT, "of %s: %d ms ahead, rate %.3f", victim, jump.toMillis(), rate);
     }

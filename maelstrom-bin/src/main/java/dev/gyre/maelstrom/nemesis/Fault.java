@@ -14,7 +14,7 @@ public interface Fault {
     /**
      * Draws what to strike.
      *
-     * @return such as {@code [n0, n2]} for nodes or {@code [n0>n2]} for links; see {@link Strike#what}
+     * @return such as {@code [n0, n2]} for nodes or {@code [n0>n2]} for links; see {@link ScheduledFault#what}
      */
     List<String> draw(List<String> nodes, RandomGenerator random);
 

@@ -40,7 +40,7 @@ record LinkFault(String name, LinkFault.OnLink hit, LinkFault.OnLink mend) imple
         var links = new ArrayList<Link>();
         int count = 1 + random.nextInt(nodes.size());
         while (links.size() < count) {
-            var ends = RandomFaultChoices.shuffled(nodes, random);
+            var ends = FaultArguments.shuffled(nodes, random);
             links.add(new Link(ends.get(0), ends.get(1)));
         }
         return links.stream().distinct().map(Link::toString).toList();
@@ -49,12 +49,12 @@ record LinkFault(String name, LinkFault.OnLink hit, LinkFault.OnLink mend) imple
     @Override
     public String strike(FaultTarget target, List<String> what) {
         if (what.isEmpty()) {
-            return RandomFaultChoices.NO_LINKS;
+            return FaultArguments.NO_LINKS;
         }
         var victims = what.stream().map(link -> Link.of(name, link)).toList();
-        victims.forEach(link -> RandomFaultChoices.checkNodes(name, List.of(link.src, link.dest), target.nodes()));
+        victims.forEach(link -> FaultArguments.checkNodes(name, List.of(link.src, link.dest), target.nodes()));
         victims.forEach(link -> hit.apply(target.network(), link.src, link.dest));
-        return RandomFaultChoices.group(what);
+        return FaultArguments.group(what);
     }
 
     @Override

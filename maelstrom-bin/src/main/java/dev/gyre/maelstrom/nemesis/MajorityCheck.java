@@ -12,7 +12,7 @@ final class MajorityCheck {
 
     private MajorityCheck() {}
 
-    static boolean isLeft(FaultTarget target, Collection<Strike> inForce) {
+    static boolean isLeft(FaultTarget target, Collection<ScheduledFault> inForce) {
         var working = new TreeSet<>(target.nodes());
         for (var strike : inForce) {
             if (OF_NODES.contains(strike.fault())) {

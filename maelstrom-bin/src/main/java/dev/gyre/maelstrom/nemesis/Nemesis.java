@@ -31,9 +31,9 @@ public final class Nemesis {
     private final Consumer<Step> observer;
     private final List<Cycle> cycles = new ArrayList<>();
     private final List<Blow> blows = new ArrayList<>();
-    private final List<Strike> strikes = new ArrayList<>();
+    private final List<ScheduledFault> strikes = new ArrayList<>();
     private final Map<String, String> active = new TreeMap<>();
-    private final SortedMap<String, Strike> inForce = new TreeMap<>();
+    private final SortedMap<String, ScheduledFault> inForce = new TreeMap<>();
     private long beganNanos;
     private boolean isStopped;
     private boolean hasMajority = true;
@@ -89,7 +89,7 @@ public final class Nemesis {
      * @param given in order of time; a kind strikes again only when it was repaired
      * @throws IllegalArgumentException if there is no such fault, it cannot strike what it is to strike, or two of a kind overlap
      */
-    public void follow(List<Strike> given) {
+    public void follow(List<ScheduledFault> given) {
         beganNanos = timeline.nowNanos();
         var kinds = new TreeMap<String, Blow>();
         var repaired = new TreeMap<String, Long>();
@@ -101,7 +101,7 @@ public final class Nemesis {
             }
             repaired.put(strike.fault(), strike.untilNanos());
             at(strike.fromNanos(), () -> blow.begin(strike.what()));
-            if (strike.untilNanos() != Strike.END) {
+            if (strike.untilNanos() != ScheduledFault.END) {
                 at(strike.untilNanos(), blow::end);
             }
         }
@@ -168,7 +168,7 @@ public final class Nemesis {
     }
 
     /** What has struck, in order: another run can follow it. */
-    public List<Strike> strikes() {
+    public List<ScheduledFault> strikes() {
         return List.copyOf(strikes);
     }
 
@@ -193,7 +193,7 @@ public final class Nemesis {
             }
             var description = fault.strike(target, what);
             strike = strikes.size();
-            strikes.add(new Strike(fault.name(), what, timeline.nowNanos() - beganNanos, Strike.END));
+            strikes.add(new ScheduledFault(fault.name(), what, timeline.nowNanos() - beganNanos, ScheduledFault.END));
             inForce.put(fault.name(), strikes.getLast());
             active.put(fault.name(), description);
             observer.accept(new Step(fault.name(), true, description));

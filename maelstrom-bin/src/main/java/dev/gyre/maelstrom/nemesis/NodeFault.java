@@ -9,7 +9,7 @@ record NodeFault(String name, BiConsumer<FaultTarget, String> hit, BiConsumer<Fa
         implements Fault {
     @Override
     public List<String> draw(List<String> all, RandomGenerator random) {
-        var nodes = RandomFaultChoices.shuffled(all, random);
+        var nodes = FaultArguments.shuffled(all, random);
         int count = nodes.size();
         int struck = switch (random.nextInt(8)) {
             case 0 -> count;
@@ -22,10 +22,10 @@ record NodeFault(String name, BiConsumer<FaultTarget, String> hit, BiConsumer<Fa
 
     @Override
     public String strike(FaultTarget target, List<String> what) {
-        RandomFaultChoices.checkNodes(name, what, target.nodes());
+        FaultArguments.checkNodes(name, what, target.nodes());
 
         what.forEach(node -> hit.accept(target, node));
-        return RandomFaultChoices.group(what);
+        return FaultArguments.group(what);
     }
 
     @Override

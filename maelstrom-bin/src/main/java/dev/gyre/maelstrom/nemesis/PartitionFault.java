@@ -19,17 +19,17 @@ public final class PartitionFault implements Fault {
         var shapes = PartitionShape.values();
         var what = new ArrayList<String>();
         what.add(shapes[random.nextInt(shapes.length)].label());
-        what.addAll(RandomFaultChoices.shuffled(nodes, random));
+        what.addAll(FaultArguments.shuffled(nodes, random));
         return what;
     }
 
     @Override
     public String strike(FaultTarget target, List<String> what) {
         if (what.size() < 3) {
-            return RandomFaultChoices.NO_LINKS;
+            return FaultArguments.NO_LINKS;
         }
         var nodes = what.subList(1, what.size());
-        RandomFaultChoices.checkNodes(name(), nodes, target.nodes());
+        FaultArguments.checkNodes(name(), nodes, target.nodes());
         return PartitionShape.labelled(what.getFirst())
                 .apply(nodes, (src, dest) -> target.network().cut(name(), src, dest));
     }

@@ -55,7 +55,7 @@ enum PartitionShape {
                 cut.accept(other, one);
             }
         }
-        return RandomFaultChoices.group(left) + " | " + RandomFaultChoices.group(right);
+        return FaultArguments.group(left) + " | " + FaultArguments.group(right);
     }
 
     /** In a circle, each node hears the majority around it. Of an even majority one side is longer, so some cuts are one-way. */
@@ -74,7 +74,7 @@ enum PartitionShape {
                     cut.accept(other, nodes.get(i));
                 }
             }
-            heard.add(nodes.get(i) + " hears " + RandomFaultChoices.group(near));
+            heard.add(nodes.get(i) + " hears " + FaultArguments.group(near));
         }
         Collections.sort(heard);
         return String.join(", ", heard);

@@ -16,7 +16,7 @@ record RandomMessageFault(String name, ObjDoubleConsumer<SimulatedNetwork> set) 
 
     @Override
     public String strike(FaultTarget target, List<String> what) {
-        double share = what.size() == 1 ? RandomFaultChoices.number(name, what.getFirst()) : -1;
+        double share = what.size() == 1 ? FaultArguments.number(name, what.getFirst()) : -1;
         if (!(share >= 0 && share <= 1)) {
             throw new IllegalArgumentException(
                     "the fault " + name + " strikes a share of messages, from 0 to 1, not " + what);

@@ -100,8 +100,9 @@ final class TcpProxy implements AutoCloseable {
             caller.setTcpNoDelay(true);
             callee.setTcpNoDelay(true);
             var first = Json.write(hello.put("port", relays.applyAsInt(src))) + "\n";
-            new ProxyPipe(src, node, caller, callee, links, latency).start(first.getBytes(StandardCharsets.UTF_8));
-            new ProxyPipe(node, src, callee, caller, links, latency).start(new byte[0]);
+            new FaultInjectingTcpRelay(src, node, caller, callee, links, latency)
+                    .start(first.getBytes(StandardCharsets.UTF_8));
+            new FaultInjectingTcpRelay(node, src, callee, caller, links, latency).start(new byte[0]);
         } catch (IOException | ExecutionException | RuntimeException e) {
             close(caller); // as when nobody listens
         } catch (InterruptedException e) {

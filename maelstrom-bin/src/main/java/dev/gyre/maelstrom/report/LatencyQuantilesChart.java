@@ -24,7 +24,7 @@ public final class LatencyQuantilesChart {
         List<OperationView> served = operations.stream()
                 .filter(operation -> operation.kind() == Kind.OK)
                 .toList();
-        var panels = ChartPanel.ofLatencies(served);
+        var panels = ChartPanelData.ofLatencies(served);
         long endNanos = OperationsByFunction.endNanos(operations);
         var buckets = new TimeBuckets(endNanos, served.size() / Math.max(1, panels.size()));
 

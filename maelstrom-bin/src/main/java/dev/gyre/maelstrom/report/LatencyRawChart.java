@@ -22,7 +22,7 @@ public final class LatencyRawChart {
 
     /** The chart as an SVG document. */
     public static String render(List<OperationView> operations, List<FaultWindow> faults) {
-        var panels = ChartPanel.ofLatencies(operations);
+        var panels = ChartPanelData.ofLatencies(operations);
         var heading = new PlotHeading(
                 "Latency of each operation",
                 "By the time of invocation. Of an unknown operation: how long its client waited.",

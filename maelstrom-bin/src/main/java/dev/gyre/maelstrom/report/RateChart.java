@@ -23,8 +23,8 @@ public final class RateChart {
         SequencedMap<String, List<OperationView>> groups = OperationsByFunction.group(operations);
         long endNanos = OperationsByFunction.endNanos(operations);
         var chart = new RateChart(new TimeBuckets(endNanos, operations.size() / Math.max(1, groups.size())));
-        var panels = new ArrayList<ChartPanel>();
-        groups.forEach((f, group) -> panels.add(new ChartPanel(f, group, scale(chart.rates(group)))));
+        var panels = new ArrayList<ChartPanelData>();
+        groups.forEach((f, group) -> panels.add(new ChartPanelData(f, group, scale(chart.rates(group)))));
         var heading = new PlotHeading(
                 "Rate of operations",
                 "Completions a second, in windows of " + NumberFormats.duration(chart.buckets.widthNanos()) + ".",

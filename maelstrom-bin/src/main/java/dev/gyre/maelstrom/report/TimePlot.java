@@ -28,13 +28,13 @@ final class TimePlot {
             + ";font-size:11px}.end{text-anchor:end}.middle{text-anchor:middle}"
             + "path{fill:none;stroke-linecap:round;stroke-linejoin:round}.point:hover{stroke-width:7}";
 
-    private final List<ChartPanel> panels;
+    private final List<ChartPanelData> panels;
     private final AxisScale.Linear time;
     private final double panelHeight;
     private final MarkupWriter svg;
 
     /** Draws the background for a run that ended at this time. Without panels, it shows a note that there is no data. */
-    TimePlot(PlotHeading heading, long endNanos, List<ChartPanel> panels, List<FaultWindow> faults) {
+    TimePlot(PlotHeading heading, long endNanos, List<ChartPanelData> panels, List<FaultWindow> faults) {
         this.panels = panels;
         time = AxisScale.Linear.upTo(endNanos / NANOS_PER_SECOND, TIME_MARKS);
         panelHeight = panels.size() <= 1 ? 280 : panels.size() == 2 ? 180 : 140;
@@ -122,7 +122,7 @@ final class TimePlot {
     }
 
     private void drawPanel(int index, String axis) {
-        ChartPanel panel = panels.get(index);
+        ChartPanelData panel = panels.get(index);
         double top = panelTop(index);
         svg.open("text", "x", LEFT, "y", top - 10);
         svg.open("tspan", "class", "panel")

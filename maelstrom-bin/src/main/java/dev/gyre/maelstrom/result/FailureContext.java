@@ -76,7 +76,7 @@ final class FailureContext {
                 case Outcome.Failed<?>(RpcError why) -> why;
                 case Outcome.Unknown<?>(RpcError why) -> why;
             };
-            if (error != null && !FaultFreeStats.REFUSALS.contains(error.code())) {
+            if (error != null && !FaultFreeOutcomeCounts.REFUSALS.contains(error.code())) {
                 var text = String.valueOf(error.getMessage());
                 var kind = kinds.computeIfAbsent(
                         text, absent -> NUMBER.matcher(absent).replaceAll("#"));

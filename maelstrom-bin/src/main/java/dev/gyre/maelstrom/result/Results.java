@@ -57,7 +57,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         }
         var available = availability(stats, required, wrong);
         if (run.events().stream().anyMatch(event -> event.isNemesis())) {
-            available.put(OUTSIDE_FAULTS, FaultFreeStats.of(run).toMap());
+            available.put(OUTSIDE_FAULTS, FaultFreeOutcomeCounts.of(run).toMap());
         }
 
         if (!run.hadMajority()) {
@@ -78,7 +78,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         if (!errors.isEmpty()) {
             map.put("errors", errors);
         }
-        var rescales = RescaleStats.of(run.events());
+        var rescales = RescaleOutcomeCounts.of(run.events());
         if (!rescales.isEmpty()) {
             map.put("rescales", rescales);
         }

@@ -3,7 +3,7 @@ package dev.gyre.maelstrom.shrink;
 import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
 import dev.gyre.maelstrom.engine.FaultAndRequestSchedule.Request;
 import dev.gyre.maelstrom.engine.RunPlan;
-import dev.gyre.maelstrom.nemesis.Strike;
+import dev.gyre.maelstrom.nemesis.ScheduledFault;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,7 +47,7 @@ public record Script(
         return new Script(nodes, workers, timeLimitNanos, rescales, other);
     }
 
-    Script withFaults(List<Strike> faults) {
+    Script withFaults(List<ScheduledFault> faults) {
         return with(new FaultAndRequestSchedule(faults, schedule.requests()));
     }
 
@@ -99,7 +99,8 @@ public record Script(
     Script until(long limitNanos) {
         var faults = schedule.faults().stream()
                 .filter(strike -> strike.fromNanos() < limitNanos)
-                .map(strike -> strike.untilNanos() < limitNanos ? strike : strike.at(strike.fromNanos(), Strike.END))
+                .map(strike ->
+                        strike.untilNanos() < limitNanos ? strike : strike.at(strike.fromNanos(), ScheduledFault.END))
                 .toList();
         var requests = schedule.requests().stream()
                 .filter(request -> request.atNanos() < limitNanos)
@@ -112,7 +113,7 @@ public record Script(
         var moments = new ArrayList<Long>();
         for (var strike : schedule.faults()) {
             moments.add(strike.fromNanos());
-            if (strike.untilNanos() != Strike.END) {
+            if (strike.untilNanos() != ScheduledFault.END) {
                 moments.add(strike.untilNanos());
             }
         }
@@ -138,6 +139,6 @@ public record Script(
     }
 
     private static long moved(long nanos, long fromNanos, long byNanos) {
-        return nanos >= fromNanos && nanos != Strike.END ? nanos - byNanos : nanos;
+        return nanos >= fromNanos && nanos != ScheduledFault.END ? nanos - byNanos : nanos;
     }
 }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
 import dev.gyre.maelstrom.engine.FaultAndRequestSchedule.Request;
 import dev.gyre.maelstrom.json.Json;
-import dev.gyre.maelstrom.nemesis.Strike;
+import dev.gyre.maelstrom.nemesis.ScheduledFault;
 import dev.gyre.maelstrom.text.Phrases;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,9 +45,9 @@ public final class ScriptFile {
         return objects.stream().map(object -> "\n  " + Json.write(object)).collect(Collectors.joining(","));
     }
 
-    private static ObjectNode fault(Strike strike) {
+    private static ObjectNode fault(ScheduledFault strike) {
         var object = Json.object().put("fault", strike.fault()).put("from", strike.fromNanos());
-        if (strike.untilNanos() != Strike.END) {
+        if (strike.untilNanos() != ScheduledFault.END) {
             object.put("until", strike.untilNanos());
         }
         strike.what().forEach(object.putArray("what")::add);
@@ -83,12 +83,12 @@ public final class ScriptFile {
         }
         var nodes = new ArrayList<String>();
         array(script, "nodes").forEach(node -> nodes.add(text(node, "a node")));
-        var faults = new ArrayList<Strike>();
+        var faults = new ArrayList<ScheduledFault>();
         for (var fault : array(script, "faults")) {
             var what = new ArrayList<String>();
             array(fault, "what").forEach(one -> what.add(text(one, "\"what\" of a fault")));
-            long until = fault.has("until") ? number(fault, "until") : Strike.END;
-            faults.add(new Strike(text(fault.path("fault"), "\"fault\""), what, number(fault, "from"), until));
+            long until = fault.has("until") ? number(fault, "until") : ScheduledFault.END;
+            faults.add(new ScheduledFault(text(fault.path("fault"), "\"fault\""), what, number(fault, "from"), until));
         }
         var requests = new ArrayList<Request>();
         for (var request : array(script, "operations")) {

@@ -6,8 +6,8 @@ import dev.gyre.core.simulation.MessageStory;
 import dev.gyre.core.simulation.Reduction;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.journal.JournalEntry;
-import dev.gyre.maelstrom.nemesis.Strike;
-import dev.gyre.maelstrom.shrink.RunToShrink.Outcome;
+import dev.gyre.maelstrom.nemesis.ScheduledFault;
+import dev.gyre.maelstrom.shrink.ScriptRunner.Outcome;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +26,7 @@ public final class Shrinker {
     /** Pauses that mean nothing become this long: long enough that messages between nodes arrive in most runs. */
     private static final long PAUSE_NANOS = 1_000_000;
 
-    private final RunToShrink subject;
+    private final ScriptRunner subject;
     private final FailureSignature reason;
     private final BiConsumer<Script, Integer> progress;
     /** Scripts whose runs do not fail for this reason. */
@@ -34,7 +34,7 @@ public final class Shrinker {
 
     private int runs;
 
-    private Shrinker(RunToShrink subject, FailureSignature reason, BiConsumer<Script, Integer> progress) {
+    private Shrinker(ScriptRunner subject, FailureSignature reason, BiConsumer<Script, Integer> progress) {
         this.subject = subject;
         this.reason = reason;
         this.progress = progress;
@@ -58,7 +58,7 @@ public final class Shrinker {
      * @return empty if the run does not fail, or not when it is repeated from its script: then it is not deterministic
      */
     public static Optional<Shrunk> shrink(
-            RunToShrink subject, Optional<Script> from, BiConsumer<Script, Integer> progress) {
+            ScriptRunner subject, Optional<Script> from, BiConsumer<Script, Integer> progress) {
         var before = subject.run(from);
         var reason = FailureSignature.of(before.results());
         if (reason.isEmpty()) {
@@ -147,7 +147,7 @@ public final class Shrinker {
         return replaced(script, index, strike.on(fewest));
     }
 
-    private static Script replaced(Script script, int index, Strike strike) {
+    private static Script replaced(Script script, int index, ScheduledFault strike) {
         var faults = new ArrayList<>(script.schedule().faults());
         faults.set(index, strike);
         return script.withFaults(faults);

@@ -42,7 +42,7 @@ public final class Simulator {
             Program<?, ?> program,
             RunObserver observer) {
         var timeline = new Timeline();
-        var host = new SimulatedHost(program, plan.nodes(), timeline, plan.random());
+        var host = new SimulatedClusterHost(program, plan.nodes(), timeline, plan.random());
         var run = new Run<>(plan, workload, timeline, host, observer);
         schedule.ifPresent(run::follow);
         host.connect(run::accept);

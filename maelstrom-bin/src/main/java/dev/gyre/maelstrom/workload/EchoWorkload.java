@@ -70,7 +70,7 @@ final class EchoWorkload implements Workload<JsonNode, JsonNode> {
 
     private static Operation<JsonNode, JsonNode> due(Operation<JsonNode, JsonNode> operation) {
         return operation.outcome() instanceof Outcome.Unknown<JsonNode>(RpcError error)
-                ? Operations.with(operation, operation.input(), new Outcome.Failed<>(error))
+                ? CheckerOperationMapper.with(operation, operation.input(), new Outcome.Failed<>(error))
                 : operation;
     }
 }

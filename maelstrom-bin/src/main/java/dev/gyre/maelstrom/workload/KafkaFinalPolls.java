@@ -47,9 +47,9 @@ final class KafkaFinalPolls implements Generator<KafkaAction> {
             return Optional.of(action);
         }
 
-        void ended(Outcome<KafkaRequestReply> outcome) {
+        void ended(Outcome<AnsweredKafkaRequest> outcome) {
             boolean fruit = false;
-            if (outcome instanceof Outcome.Ok<KafkaRequestReply>(var answer)
+            if (outcome instanceof Outcome.Ok<AnsweredKafkaRequest>(var answer)
                     && answer.reply() instanceof KafkaReply.Polled(var entries)) {
                 for (var log : entries.entrySet()) {
                     for (var entry : log.getValue()) {
@@ -83,7 +83,7 @@ final class KafkaFinalPolls implements Generator<KafkaAction> {
     }
 
     /** Called with the outcome of each operation of a worker. Ignored until the final polls. */
-    void ended(int worker, Outcome<KafkaRequestReply> outcome) {
+    void ended(int worker, Outcome<AnsweredKafkaRequest> outcome) {
         var reader = readers.get(worker);
         if (reader != null) {
             reader.ended(outcome);

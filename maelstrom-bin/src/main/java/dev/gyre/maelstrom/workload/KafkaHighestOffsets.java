@@ -14,7 +14,7 @@ final class KafkaHighestOffsets {
     private final SortedMap<String, Long> polled = new TreeMap<>();
     private final SequencedSet<String> unseen = new TreeSet<>();
 
-    void note(KafkaRequestReply answer) {
+    void note(AnsweredKafkaRequest answer) {
         if (answer.asked() instanceof KafkaRequest.Send(var key, long message)
                 && answer.reply() instanceof KafkaReply.Sent(long offset)) {
             noteEnd(key, offset);

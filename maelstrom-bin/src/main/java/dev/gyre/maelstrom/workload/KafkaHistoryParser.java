@@ -33,24 +33,24 @@ final class KafkaHistoryParser {
         };
     }
 
-    static KafkaRequestReply answer(KafkaRequest request, StoredHistoryEvent answer) throws MalformedReply {
+    static AnsweredKafkaRequest answer(KafkaRequest request, StoredHistoryEvent answer) throws MalformedReply {
         return switch (request) {
             case KafkaRequest.Send send -> {
                 var pair = operation(answer, 3).get(2);
                 if (!pair.isArray() || pair.size() != 2) {
                     throw answer.wrong("[[\"send\", key, [offset, message]]]");
                 }
-                yield new KafkaRequestReply(send, new KafkaReply.Sent(answer.number(pair.get(0))));
+                yield new AnsweredKafkaRequest(send, new KafkaReply.Sent(answer.number(pair.get(0))));
             }
             case KafkaRequest.Poll poll -> {
                 var logs = operation(answer, 2).get(1);
                 if (!ReplySchema.Kind.MESSAGES.accepts(logs)) {
                     throw answer.wrong("[[\"poll\", {key: [[offset, message], …]}]]");
                 }
-                yield new KafkaRequestReply(
+                yield new AnsweredKafkaRequest(
                         new KafkaRequest.Poll(offsets(answer)), new KafkaReply.Polled(entries(logs)));
             }
-            default -> new KafkaRequestReply(request, new KafkaReply.Done());
+            default -> new AnsweredKafkaRequest(request, new KafkaReply.Done());
         };
     }
 

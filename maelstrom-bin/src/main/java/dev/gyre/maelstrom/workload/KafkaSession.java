@@ -25,7 +25,7 @@ import java.util.TreeMap;
  *
  * <p>It advances only when an operation has succeeded, so after a failure it requests the same again.
  */
-final class KafkaSession implements Session<KafkaAction, KafkaRequestReply> {
+final class KafkaSession implements Session<KafkaAction, AnsweredKafkaRequest> {
     private static final ReplySchema SEND_OK = ReplySchema.of("send_ok", "offset", ReplySchema.Kind.INTEGER);
     private static final ReplySchema POLL_OK = ReplySchema.of("poll_ok", "msgs", ReplySchema.Kind.MESSAGES);
     private static final ReplySchema COMMIT_OK = ReplySchema.of("commit_offsets_ok");
@@ -35,7 +35,7 @@ final class KafkaSession implements Session<KafkaAction, KafkaRequestReply> {
     private SortedMap<String, Long> places = new TreeMap<>();
 
     @Override
-    public Step<KafkaRequestReply> begin(KafkaAction action) {
+    public Step<AnsweredKafkaRequest> begin(KafkaAction action) {
         return switch (action.request()) {
             case Send send -> send(send);
             case Assign assign -> assign(assign);
@@ -44,25 +44,25 @@ final class KafkaSession implements Session<KafkaAction, KafkaRequestReply> {
         };
     }
 
-    private static Step<KafkaRequestReply> send(Send send) {
+    private static Step<AnsweredKafkaRequest> send(Send send) {
         var request = Json.body("send").put("key", send.key()).put("msg", send.message());
         return Step.call(
                 request,
                 SEND_OK,
-                reply -> new KafkaRequestReply(
+                reply -> new AnsweredKafkaRequest(
                         send, new KafkaReply.Sent(reply.required("offset").longValue())));
     }
 
-    private Step<KafkaRequestReply> assign(Assign assign) {
+    private Step<AnsweredKafkaRequest> assign(Assign assign) {
         var request = Json.body("list_committed_offsets");
         assign.keys().forEach(request.putArray("keys")::add);
         return Step.call(request, COMMITTED, reply -> {
             places = places(assign.keys(), (ObjectNode) reply.required("offsets"));
-            return new KafkaRequestReply(assign, new KafkaReply.Done());
+            return new AnsweredKafkaRequest(assign, new KafkaReply.Done());
         });
     }
 
-    private Step<KafkaRequestReply> poll(SortedMap<String, Long> from) {
+    private Step<AnsweredKafkaRequest> poll(SortedMap<String, Long> from) {
         places = from.isEmpty() ? places : new TreeMap<>(from);
         var poll = new Poll(places);
         return new Step.Ask<>(
@@ -96,8 +96,8 @@ final class KafkaSession implements Session<KafkaAction, KafkaRequestReply> {
         return entries;
     }
 
-    private Step<KafkaRequestReply> commit(Poll poll, SortedMap<String, List<LogEntry>> entries) {
-        var answer = new KafkaRequestReply(poll, new KafkaReply.Polled(entries));
+    private Step<AnsweredKafkaRequest> commit(Poll poll, SortedMap<String, List<LogEntry>> entries) {
+        var answer = new AnsweredKafkaRequest(poll, new KafkaReply.Polled(entries));
         if (entries.isEmpty()) {
             return new Step.Done<>(answer);
         }

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * {@code kafka}: logs that clients send to and poll. {@link KafkaGenerator} chooses the operations, {@link KafkaSession} is a client, and
  * {@link KafkaFinalPolls} ends the run. On the wire, keys are strings and messages are integers.
  */
-final class KafkaWorkload implements Workload<KafkaAction, KafkaRequestReply> {
+final class KafkaWorkload implements Workload<KafkaAction, AnsweredKafkaRequest> {
     /** From where a poll reads. */
     static final String OFFSETS = "offsets";
     /** Whether polls may begin anywhere after an assignment. */
@@ -46,7 +46,7 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaRequestReply> {
     }
 
     @Override
-    public Session<KafkaAction, KafkaRequestReply> session() {
+    public Session<KafkaAction, AnsweredKafkaRequest> session() {
         return new KafkaSession();
     }
 
@@ -56,14 +56,14 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaRequestReply> {
     }
 
     @Override
-    public void ended(int worker, KafkaAction action, Outcome<KafkaRequestReply> outcome) {
+    public void ended(int worker, KafkaAction action, Outcome<AnsweredKafkaRequest> outcome) {
         boolean served = outcome instanceof Outcome.Ok;
         if (outcome instanceof Outcome.Unknown || (action.newClient() && !served)) {
             assigned.clear(worker);
         } else if (served && action.request() instanceof KafkaRequest.Assign) {
             assigned.set(worker);
         }
-        if (outcome instanceof Outcome.Ok<KafkaRequestReply>(var answer)) {
+        if (outcome instanceof Outcome.Ok<AnsweredKafkaRequest>(var answer)) {
             logs.note(answer);
         }
         finalPolls.ended(worker, outcome);
@@ -102,7 +102,7 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaRequestReply> {
 
     /** As in Maelstrom: {@code [["send", k, [offset, m]]]}, or {@code [["poll", {k: [[offset, m], …]}]]}. */
     @Override
-    public JsonNode outputValue(KafkaAction action, KafkaRequestReply answer) {
+    public JsonNode outputValue(KafkaAction action, AnsweredKafkaRequest answer) {
         if (answer.asked() instanceof KafkaRequest.Send(var key, long message)
                 && answer.reply() instanceof KafkaReply.Sent(long offset)) {
             return nested(array().add("send").add(key).add(array().add(offset).add(message)));
@@ -139,7 +139,7 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaRequestReply> {
 
     /** The offsets from which a client has polled. They are known to the client alone. */
     @Override
-    public ObjectNode outputDetails(KafkaRequestReply answer) {
+    public ObjectNode outputDetails(AnsweredKafkaRequest answer) {
         return inputDetails(new KafkaAction(answer.asked(), false));
     }
 
@@ -149,21 +149,21 @@ final class KafkaWorkload implements Workload<KafkaAction, KafkaRequestReply> {
     }
 
     @Override
-    public KafkaRequestReply readOutput(KafkaAction action, StoredHistoryEvent answer) throws MalformedReply {
+    public AnsweredKafkaRequest readOutput(KafkaAction action, StoredHistoryEvent answer) throws MalformedReply {
         return KafkaHistoryParser.answer(action.request(), answer);
     }
 
     @Override
-    public CheckResult check(List<Operation<KafkaAction, KafkaRequestReply>> history) {
+    public CheckResult check(List<Operation<KafkaAction, AnsweredKafkaRequest>> history) {
         return new KafkaChecker()
                 .check(history.stream().map(KafkaWorkload::judged).toList());
     }
 
     /** The operation for the checker: a successful poll includes the offsets from which it read. */
-    private static Operation<KafkaRequest, KafkaReply> judged(Operation<KafkaAction, KafkaRequestReply> operation) {
-        var asked = operation.outcome() instanceof Outcome.Ok<KafkaRequestReply>(var answer)
+    private static Operation<KafkaRequest, KafkaReply> judged(Operation<KafkaAction, AnsweredKafkaRequest> operation) {
+        var asked = operation.outcome() instanceof Outcome.Ok<AnsweredKafkaRequest>(var answer)
                 ? answer.asked()
                 : operation.input().request();
-        return Operations.with(operation, asked, operation.outcome().map(KafkaRequestReply::reply));
+        return CheckerOperationMapper.with(operation, asked, operation.outcome().map(AnsweredKafkaRequest::reply));
     }
 }

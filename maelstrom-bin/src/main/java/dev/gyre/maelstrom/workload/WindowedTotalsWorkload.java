@@ -117,6 +117,7 @@ final class WindowedTotalsWorkload extends TotalsWorkload<WindowOutput> {
             case CounterInput.Add(long value) -> new WindowInput.Add(value);
             case CounterInput.Read(boolean isFinal) -> new WindowInput.Read(isFinal);
         };
-        return Operations.with(operation, new Keyed<>(operation.input().key(), input), operation.outcome());
+        return CheckerOperationMapper.with(
+                operation, new Keyed<>(operation.input().key(), input), operation.outcome());
     }
 }

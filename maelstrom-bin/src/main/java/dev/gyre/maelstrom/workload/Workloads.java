@@ -17,18 +17,21 @@ public final class Workloads {
     private static final SequencedMap<String, Function<Settings, Workload<?, ?>>> BY_NAME = new TreeMap<>();
 
     static {
-        BY_NAME.put("broadcast", settings -> SetWorkload.broadcast(settings.nodes, settings.topology));
+        BY_NAME.put("broadcast", settings -> BroadcastAndGSetWorkload.broadcast(settings.nodes, settings.topology));
         BY_NAME.put("echo", settings -> new EchoWorkload(settings.clients().nodesStayUp()));
         BY_NAME.put("g-counter", settings -> CounterWorkload.gCounter());
-        BY_NAME.put("g-set", settings -> SetWorkload.gSet());
+        BY_NAME.put("g-set", settings -> BroadcastAndGSetWorkload.gSet());
         BY_NAME.put("kafka", KafkaWorkload::new);
         BY_NAME.put("keyed-totals", KeyedTotalsWorkload::new);
         BY_NAME.put("lin-kv", LinKvWorkload::new);
         BY_NAME.put("lin-mutex", settings -> new LinMutexWorkload());
         BY_NAME.put("pn-counter", settings -> CounterWorkload.pnCounter());
         BY_NAME.put(
-                "txn-list-append", settings -> new TxnWorkload<>(new ListAppendDialect(settings.models()), settings));
-        BY_NAME.put("txn-rw-register", settings -> new TxnWorkload<>(new RegisterDialect(settings.models()), settings));
+                "txn-list-append",
+                settings -> new TxnWorkload<>(new ListAppendTxnDialect(settings.models()), settings));
+        BY_NAME.put(
+                "txn-rw-register",
+                settings -> new TxnWorkload<>(new RwRegisterTxnDialect(settings.models()), settings));
         BY_NAME.put("unique-ids", settings -> new UniqueIdsWorkload());
         BY_NAME.put("windowed-totals", WindowedTotalsWorkload::new);
     }

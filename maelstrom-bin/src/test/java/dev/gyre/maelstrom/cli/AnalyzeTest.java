@@ -55,7 +55,7 @@ class AnalyzeTest extends CommandLineTest {
             """)
     void historiesOfJepsenAreJudged(String lines, int code, String said) throws Exception {
         assertThat(analyze(jepsen(lines))).as(err() + out()).isEqualTo(code);
-        assertThat(out()).endsWith((code == 0 ? ReportPrinter.GOOD : ReportPrinter.BAD) + "\n");
+        assertThat(out()).endsWith((code == 0 ? ResultsFormatter.GOOD : ResultsFormatter.BAD) + "\n");
         if (said != null) {
             assertThat(out()).contains(said);
         }

@@ -35,7 +35,7 @@ class ReplayTest extends CommandLineTest {
         assertThat(out())
                 .contains("Seed 7 failed; the 0 seeds before it passed.")
                 .contains("\nmaelstrom replay " + store().resolve("echo").resolve(latest().getFileName()) + "\n")
-                .endsWith(ReportPrinter.BAD + "\n")
+                .endsWith(ResultsFormatter.BAD + "\n")
                 .doesNotContain("not deterministic");
         assertThat(Files.readAllLines(latest().resolve("history.jsonl"))).hasSizeGreaterThan(10);
     }
@@ -49,7 +49,7 @@ class ReplayTest extends CommandLineTest {
         assertThat(out())
                 .startsWith("The history is the same, line by line. The verdict is the same.\n")
                 .contains("wrongPlease echo")
-                .endsWith(ReportPrinter.BAD + "\n");
+                .endsWith(ResultsFormatter.BAD + "\n");
         assertThat(latest()).isNotEqualTo(first);
 
         // a replay can be replayed, is what is replayed without a name, and may show more
@@ -103,7 +103,7 @@ class ReplayTest extends CommandLineTest {
         assertThat(out())
                 .startsWith("The seed fixed what clients did and which faults struck, not how the machine scheduled the"
                         + " processes. The verdict is the same.\n")
-                .endsWith(ReportPrinter.GOOD + "\n");
+                .endsWith(ResultsFormatter.GOOD + "\n");
         assertThat(err()).contains("echo on 1 node, --seed 3");
         assertThat(latest()).isNotEqualTo(first);
     }

@@ -42,7 +42,7 @@ class ShrinkCommandTest extends CommandLineTest {
         assertThat(latest().resolve("shrunk")).doesNotExist();
 
         assertThat(command("shrink")).isOne();
-        assertThat(out()).startsWith("Shrunk from 2 nodes, ").endsWith(ReportPrinter.BAD + "\n");
+        assertThat(out()).startsWith("Shrunk from 2 nodes, ").endsWith(ResultsFormatter.BAD + "\n");
         assertThat(latest().resolve("shrunk").resolve("script.json")).exists();
     }
 

@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Timeline;
+import dev.gyre.maelstrom.engine.ClusterHost;
 import dev.gyre.maelstrom.engine.NodeEvent;
-import dev.gyre.maelstrom.engine.NodeHost;
 import dev.gyre.maelstrom.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Nodes that speak the protocol of word counts and count nothing, in virtual time: they tell of lines that they read at a rate,
  * recover when they are killed, rescale when they are asked, and in the end write the totals that they were given.
  */
-final class FakeJob implements NodeHost {
+final class FakeJob implements ClusterHost {
     private static final long TICK_NANOS = 10_000_000;
     private static final long DETECTION_NANOS = 1_500_000_000;
     private static final long COMMIT_NANOS = 400_000_000;

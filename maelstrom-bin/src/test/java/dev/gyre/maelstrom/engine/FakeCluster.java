@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Nodes in this JVM, under a run's own virtual time. Each takes a millisecond to think. */
-final class FakeCluster implements NodeHost {
+final class FakeCluster implements ClusterHost {
     static final long THINKING_NANOS = 1_000_000;
 
     private final Timeline timeline;

@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A node that is killed and starts again, as its peers and the journal see it. It is started, and never says a word. */
-class NodeLifecycleTest implements NodeHost, SimulatedNetwork.Observer {
+class NodeLifecycleTest implements ClusterHost, SimulatedNetwork.Observer {
     private final Timeline timeline = new Timeline();
     private final SimulatedNetwork network =
             new SimulatedNetwork(timeline, Latency.constant(Duration.ZERO), new RandomStreams(1).fork("network"), this);

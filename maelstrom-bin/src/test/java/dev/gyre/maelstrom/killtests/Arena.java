@@ -3,7 +3,7 @@ package dev.gyre.maelstrom.killtests;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.maelstrom.engine.NodeEvent;
 import dev.gyre.maelstrom.json.Json;
-import dev.gyre.maelstrom.process.ProcessHost;
+import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessSpec;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +28,7 @@ final class Arena implements AutoCloseable {
     private static final long START_MAX_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final List<String> nodes;
-    private final ProcessHost host;
+    private final ProcessClusterHost host;
     private final long beganNanos = System.nanoTime();
     private final Map<String, Life> lives = new TreeMap<>();
     private final Map<String, Mailbox> mailboxes = new LinkedHashMap<>();
@@ -58,7 +58,7 @@ final class Arena implements AutoCloseable {
 
     Arena(List<String> nodes, ProcessSpec spec) {
         this.nodes = nodes;
-        this.host = new ProcessHost(spec);
+        this.host = new ProcessClusterHost(spec);
     }
 
     List<String> nodes() {

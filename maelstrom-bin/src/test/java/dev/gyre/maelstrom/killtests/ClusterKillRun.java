@@ -8,8 +8,8 @@ import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.engine.Nodes;
 import dev.gyre.maelstrom.engine.Problems;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessDriver;
-import dev.gyre.maelstrom.process.ProcessHost;
 import dev.gyre.maelstrom.process.ProcessSpec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,7 @@ final class ClusterKillRun {
 
     private final Timeline timeline = new Timeline();
     private final Consumer<String> progress;
-    private final ProcessHost host;
+    private final ProcessClusterHost host;
     private final ProcessDriver driver;
     private final Nodes nodes;
     private final Questioner questioner;
@@ -85,7 +85,7 @@ final class ClusterKillRun {
         var random = new RandomStreams(settings.seed());
         var network = new SimulatedNetwork(
                 timeline, Latency.constant(Duration.ZERO), random.fork("latency"), new SimulatedNetwork.Observer() {});
-        host = new ProcessHost(new ProcessSpec(
+        host = new ProcessClusterHost(new ProcessSpec(
                 settings.command(),
                 folder,
                 Files.createDirectories(folder.resolve("node-logs")),

@@ -6,7 +6,7 @@ import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.nemesis.Faults;
 import dev.gyre.maelstrom.result.Results;
-import dev.gyre.maelstrom.shrink.RunToShrink;
+import dev.gyre.maelstrom.shrink.ScriptRunner;
 import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.simulate.Programs;
 import dev.gyre.maelstrom.workload.Topology;
@@ -64,7 +64,7 @@ final class Bed {
     }
 
     /** A program with a seed. */
-    static RunToShrink subject(String workload, Program<?, ?> program, long seed) {
+    static ScriptRunner subject(String workload, Program<?, ?> program, long seed) {
         var streams = new RandomStreams(seed);
         var kinds = streams.fork("kinds");
         var faults = faults(workload).stream()
@@ -86,6 +86,6 @@ final class Bed {
                 new Workloads.Clients(WORKERS, RATE, LATENCY_NANOS),
                 new Workloads.Keys(10, 16, 4),
                 EnumSet.of(model));
-        return new RunToShrink(plan, workload, settings, program, Optional.empty());
+        return new ScriptRunner(plan, workload, settings, program, Optional.empty());
     }
 }

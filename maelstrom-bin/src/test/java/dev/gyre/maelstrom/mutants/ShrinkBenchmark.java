@@ -1,8 +1,8 @@
 package dev.gyre.maelstrom.mutants;
 
 import dev.gyre.maelstrom.shrink.RunNarrative;
-import dev.gyre.maelstrom.shrink.RunToShrink;
 import dev.gyre.maelstrom.shrink.ScriptFile;
+import dev.gyre.maelstrom.shrink.ScriptRunner;
 import dev.gyre.maelstrom.shrink.Shrinker;
 import dev.gyre.maelstrom.shrink.Shrinker.Shrunk;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ public final class ShrinkBenchmark {
     /** Finds a mutant, and makes its run smaller. */
     static Case shrink(Mutant mutant) {
         int seeds = Hunt.of(mutant, 1, SEEDS_MAX).seeds().orElseThrow();
-        RunToShrink subject = Bed.subject(mutant.workload(), mutant.program(), seeds);
+        ScriptRunner subject = Bed.subject(mutant.workload(), mutant.program(), seeds);
         var shrunk =
                 Shrinker.shrink(subject, Optional.empty(), (script, runs) -> {}).orElseThrow();
         var stored = ScriptFile.read(ScriptFile.write(shrunk.after().script()));

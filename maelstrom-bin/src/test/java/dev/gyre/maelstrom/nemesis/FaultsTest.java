@@ -164,7 +164,8 @@ class FaultsTest implements FaultTarget, SimulatedNetwork.Observer {
         long lostAt = -1;
         while (timeline.runNext(1_000 * interval)) {
             var struck = List.of(
-                    new Strike("kill", List.copyOf(down), 0, 0), new Strike("pause", List.copyOf(paused), 0, 0));
+                    new ScheduledFault("kill", List.copyOf(down), 0, 0),
+                    new ScheduledFault("pause", List.copyOf(paused), 0, 0));
             if (MajorityCheck.isLeft(this, struck)) {
                 lostAt = -1;
             } else {

@@ -24,7 +24,7 @@ class PartitionShapeTest {
         }
 
         String apply(PartitionShape shape, int seed) {
-            return shape.apply(RandomFaultChoices.shuffled(nodes, new SplittableRandom(seed)), this::cut);
+            return shape.apply(FaultArguments.shuffled(nodes, new SplittableRandom(seed)), this::cut);
         }
 
         private void cut(String src, String dest) {

@@ -11,7 +11,7 @@ class LineTest {
     @Test
     void aLineHasTheNetworksIdAndTheBodyUnchanged() throws Exception {
         var body = Json.parse("{\"type\":\"x\",\"big\":123456789012345678901234567890,\"small\":1.10,\"e\":\"ü\"}");
-        assertThat(ProcessHost.line(4, Letter.ofBody("n0", "n1", (ObjectNode) body)))
+        assertThat(ProcessClusterHost.line(4, Letter.ofBody("n0", "n1", (ObjectNode) body)))
                 .isEqualTo("{\"id\":4,\"src\":\"n0\",\"dest\":\"n1\",\"body\":"
                         + "{\"type\":\"x\",\"big\":123456789012345678901234567890,\"small\":1.10,\"e\":\"ü\"}}");
     }

@@ -11,7 +11,7 @@ import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.nemesis.Faults;
-import dev.gyre.maelstrom.nemesis.Strike;
+import dev.gyre.maelstrom.nemesis.ScheduledFault;
 import dev.gyre.maelstrom.workload.Topology;
 import dev.gyre.maelstrom.workload.Workload;
 import dev.gyre.maelstrom.workload.Workloads;
@@ -86,11 +86,11 @@ class ScheduleTest {
 
     @Test
     void scheduleThatDoesNotFitSaysWhere() {
-        refuses(new Strike("flood", List.of("n0"), 0, 1), "there is no fault \"flood\"");
-        refuses(new Strike("kill", List.of("n7"), 0, 1), "strikes \"n7\", but the nodes are [n0 n1 n2]");
-        refuses(new Strike("partition", List.of("halves", "n0", "n1"), 0, 1), "no shape \"halves\"");
-        refuses(new Strike("clog", List.of("n0"), 0, 1), "links such as n0>n1");
-        refuses(new Strike("loss", List.of("much"), 0, 1), "a number, not \"much\"");
+        refuses(new ScheduledFault("flood", List.of("n0"), 0, 1), "there is no fault \"flood\"");
+        refuses(new ScheduledFault("kill", List.of("n7"), 0, 1), "strikes \"n7\", but the nodes are [n0 n1 n2]");
+        refuses(new ScheduledFault("partition", List.of("halves", "n0", "n1"), 0, 1), "no shape \"halves\"");
+        refuses(new ScheduledFault("clog", List.of("n0"), 0, 1), "links such as n0>n1");
+        refuses(new ScheduledFault("loss", List.of("much"), 0, 1), "a number, not \"much\"");
         refuses(request(6, "read"), "operation 0 of the schedule is for worker 6");
         refuses(request(0, "dance"), "operation 0 of the schedule cannot be read");
     }
@@ -102,7 +102,7 @@ class ScheduleTest {
                 List.of(new FaultAndRequestSchedule.Request(0, worker, false, function, value, Json.object())));
     }
 
-    private static void refuses(Strike strike, String problem) {
+    private static void refuses(ScheduledFault strike, String problem) {
         refuses(new FaultAndRequestSchedule(List.of(strike), List.of()), problem);
     }
 

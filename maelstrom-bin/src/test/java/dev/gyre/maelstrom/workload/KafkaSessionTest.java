@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class KafkaSessionTest {
     private final KafkaSession session = new KafkaSession();
-    private Step.@Nullable Ask<KafkaRequestReply> pending;
+    private Step.@Nullable Ask<AnsweredKafkaRequest> pending;
 
     private String begin(KafkaRequest request) {
         return asked(session.begin(new KafkaAction(request, false)));
@@ -30,16 +30,18 @@ class KafkaSessionTest {
         return asked(Objects.requireNonNull(pending).next(reply(reply)));
     }
 
-    private KafkaRequestReply end(String reply) throws Exception {
-        return ((Step.Done<KafkaRequestReply>) Objects.requireNonNull(pending).next(reply(reply))).output();
+    private AnsweredKafkaRequest end(String reply) throws Exception {
+        return ((Step.Done<AnsweredKafkaRequest>)
+                        Objects.requireNonNull(pending).next(reply(reply)))
+                .output();
     }
 
     private static ObjectNode reply(String text) throws Exception {
         return ((ObjectNode) Json.parse(text)).put("in_reply_to", 1);
     }
 
-    private String asked(Step<KafkaRequestReply> step) {
-        pending = (Step.Ask<KafkaRequestReply>) step;
+    private String asked(Step<AnsweredKafkaRequest> step) {
+        pending = (Step.Ask<AnsweredKafkaRequest>) step;
         return pending.body().toString();
     }
 
@@ -54,7 +56,7 @@ class KafkaSessionTest {
 
         assertThat(begin(send)).isEqualTo("{\"type\":\"send\",\"key\":\"7\",\"msg\":12}");
         assertThat(end("{\"type\":\"send_ok\",\"offset\":1000}"))
-                .isEqualTo(new KafkaRequestReply(send, new KafkaReply.Sent(1000)));
+                .isEqualTo(new AnsweredKafkaRequest(send, new KafkaReply.Sent(1000)));
     }
 
     @Test

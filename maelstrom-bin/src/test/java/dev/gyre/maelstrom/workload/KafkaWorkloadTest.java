@@ -18,18 +18,18 @@ import org.junit.jupiter.api.Test;
 
 class KafkaWorkloadTest {
     private final KafkaWorkload workload = new KafkaWorkload(new Workloads.Settings(List.of("n0"), Topology.GRID));
-    private final List<Operation<KafkaAction, KafkaRequestReply>> history = new ArrayList<>();
+    private final List<Operation<KafkaAction, AnsweredKafkaRequest>> history = new ArrayList<>();
 
     private static KafkaAction action(KafkaRequest request) {
         return new KafkaAction(request, false);
     }
 
-    private static KafkaRequestReply sent(long message, long offset) {
-        return new KafkaRequestReply(new KafkaRequest.Send("1", message), new KafkaReply.Sent(offset));
+    private static AnsweredKafkaRequest sent(long message, long offset) {
+        return new AnsweredKafkaRequest(new KafkaRequest.Send("1", message), new KafkaReply.Sent(offset));
     }
 
     /** A poll of key 1 from an offset on, that saw messages whose offsets are their numbers. */
-    private static KafkaRequestReply polled(long from, long... messages) {
+    private static AnsweredKafkaRequest polled(long from, long... messages) {
         SortedMap<String, Long> asked = new TreeMap<>();
         asked.put("1", from);
         var entries = new ArrayList<LogEntry>();
@@ -38,10 +38,10 @@ class KafkaWorkloadTest {
         }
         var seen = new TreeMap<String, List<LogEntry>>();
         seen.put("1", entries);
-        return new KafkaRequestReply(new KafkaRequest.Poll(asked), new KafkaReply.Polled(seen));
+        return new AnsweredKafkaRequest(new KafkaRequest.Poll(asked), new KafkaReply.Polled(seen));
     }
 
-    private void happened(int process, KafkaRequestReply answer) {
+    private void happened(int process, AnsweredKafkaRequest answer) {
         var asked = answer.asked() instanceof KafkaRequest.Poll ? new KafkaRequest.Poll() : answer.asked();
         history.add(new Operation<>(
                 history.size(), process, action(asked), history.size(), new Outcome.Ok<>(answer), history.size()));
@@ -75,7 +75,7 @@ class KafkaWorkloadTest {
         assertThat(workload.outputValue(send, sent(9, 4))).hasToString("[[\"send\",\"1\",[4,9]]]");
         assertThat(workload.inputValue(poll)).hasToString("[[\"poll\"]]");
         assertThat(workload.outputValue(poll, polled(0, 3, 5))).hasToString("[[\"poll\",{\"1\":[[3,3],[5,5]]}]]");
-        assertThat(workload.outputValue(assign, new KafkaRequestReply(assign.request(), new KafkaReply.Done())))
+        assertThat(workload.outputValue(assign, new AnsweredKafkaRequest(assign.request(), new KafkaReply.Done())))
                 .hasToString("[\"1\",\"2\"]");
         assertThat(List.of(workload.function(send), workload.function(poll), workload.function(assign)))
                 .containsExactly("send", "poll", "assign");
@@ -124,7 +124,7 @@ class KafkaWorkloadTest {
         assertThat(workload.finalGenerator().orElseThrow().next(0)).isEmpty();
     }
 
-    private void end(KafkaRequestReply answer) {
+    private void end(AnsweredKafkaRequest answer) {
         workload.ended(0, action(answer.asked()), new Outcome.Ok<>(answer));
     }
 }

@@ -151,7 +151,7 @@ class ProportionsTest {
         for (int key = 100; key < 120; key++) {
             var send = new KafkaAction(new KafkaRequest.Send(Integer.toString(key), 1), false);
             kafka.workload.ended(
-                    0, send, new Outcome.Ok<>(new KafkaRequestReply(send.request(), new KafkaReply.Sent(key))));
+                    0, send, new Outcome.Ok<>(new AnsweredKafkaRequest(send.request(), new KafkaReply.Sent(key))));
         }
         int all = 0;
         for (int i = 0; i < 3_000; i++) { // no assignment is ever granted
@@ -182,7 +182,7 @@ class ProportionsTest {
                 workload.ended(
                         worker,
                         action,
-                        new Outcome.Ok<>(new KafkaRequestReply(action.request(), new KafkaReply.Done())));
+                        new Outcome.Ok<>(new AnsweredKafkaRequest(action.request(), new KafkaReply.Done())));
             }
         }
     }

@@ -93,14 +93,14 @@ class WorkloadsTest {
     /** {@code maelstrom doc} is made of it. */
     @Test
     void theProtocolOfEachWorkloadIsKnown() {
-        assertThat(ProtocolDescription.of("broadcast").sequencedKeySet())
+        assertThat(WorkloadRpcDiscovery.of("broadcast").sequencedKeySet())
                 .containsExactly("broadcast", "read", "topology");
-        assertThat(ProtocolDescription.of("kafka").sequencedKeySet())
+        assertThat(WorkloadRpcDiscovery.of("kafka").sequencedKeySet())
                 .containsExactly("commit_offsets", "list_committed_offsets", "poll", "send");
-        assertThat(ProtocolDescription.of("echo").firstEntry().getValue().reply())
+        assertThat(WorkloadRpcDiscovery.of("echo").firstEntry().getValue().reply())
                 .isEqualTo("{\"type\": \"echo_ok\", \"in_reply_to\": …, \"echo\": any value}");
         assertThat(Workloads.names())
-                .allSatisfy(name -> assertThat(ProtocolDescription.of(name))
+                .allSatisfy(name -> assertThat(WorkloadRpcDiscovery.of(name))
                         .isNotEmpty()
                         .allSatisfy((type, rpc) -> assertThat(rpc.reply()).contains("\"type\": \"" + type + "_ok\"")));
     }

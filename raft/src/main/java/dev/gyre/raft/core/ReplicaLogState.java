@@ -13,7 +13,7 @@ final class ReplicaLogState<E> {
     private final MembershipHistory memberships;
     private final DurabilityTracker durability;
     private final DeposedLeaderProposals tenures = new DeposedLeaderProposals();
-    private final PendingWrite<E> draft = new PendingWrite<>();
+    private final StepWriteBuilder<E> draft = new StepWriteBuilder<>();
 
     private Snapshot snapshot;
     private long commitIndex;
@@ -53,7 +53,7 @@ final class ReplicaLogState<E> {
         return log;
     }
 
-    PendingWrite<E> draft() {
+    StepWriteBuilder<E> draft() {
         return draft;
     }
 

@@ -57,10 +57,10 @@ public final class Sessions<A> {
 
     /** No sessions yet: what a state machine starts with, at all replicas with the same settings. */
     public Sessions(SessionSettings settings, AnswerCodec<A> codec) {
-        this(new SessionFormat.Stored(settings, 0, 0, new LinkedHashMap<>()), codec);
+        this(new SessionSnapshotFormat.Stored(settings, 0, 0, new LinkedHashMap<>()), codec);
     }
 
-    private Sessions(SessionFormat.Stored stored, AnswerCodec<A> codec) {
+    private Sessions(SessionSnapshotFormat.Stored stored, AnswerCodec<A> codec) {
         this.codec = codec;
         this.settings = stored.settings();
         this.timeNanos = stored.timeNanos();
@@ -75,7 +75,7 @@ public final class Sessions<A> {
      *     answer in them
      */
     public static <A> Sessions<A> restore(byte[] bytes, AnswerCodec<A> codec) {
-        var stored = SessionFormat.read(bytes);
+        var stored = SessionSnapshotFormat.read(bytes);
         stored.sessions()
                 .forEach((id, session) -> session.answers().forEach((sequence, answer) -> {
                     try {
@@ -92,7 +92,8 @@ public final class Sessions<A> {
 
     /** All there is, as bytes: the same at all replicas that have applied the same entries. */
     public byte[] toBytes() {
-        return SessionFormat.write(new SessionFormat.Stored(settings, timeNanos, lastRegistered, sessions));
+        return SessionSnapshotFormat.write(
+                new SessionSnapshotFormat.Stored(settings, timeNanos, lastRegistered, sessions));
     }
 
     /**

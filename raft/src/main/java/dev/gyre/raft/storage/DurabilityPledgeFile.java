@@ -47,7 +47,7 @@ final class DurabilityPledgeFile {
         if (storage.list().contains(NAME)) {
             try (var file = storage.open(NAME)) {
                 for (int slot = 0; slot < SLOTS; slot++) {
-                    var found = read(Storages.read(file, (long) slot * SLOT_BYTES, SLOT_BYTES));
+                    var found = read(ReadAndSyncHelpers.read(file, (long) slot * SLOT_BYTES, SLOT_BYTES));
                     latest = found.number() > latest.number() ? found : latest;
                 }
             }
@@ -90,7 +90,7 @@ final class DurabilityPledgeFile {
     }
 
     /** Writes that a batch is synced, and where the log stands with it. */
-    void write(long batch, LogStateSummary mark, Position lacksUpTo) {
+    void write(long batch, LogStateAtBatchBoundary mark, Position lacksUpTo) {
         put(latest.next(batch, mark.hardState(), mark.last(), lacksUpTo));
     }
 

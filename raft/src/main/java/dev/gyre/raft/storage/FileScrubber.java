@@ -54,7 +54,7 @@ final class FileScrubber {
         }
         var name = last;
         var open = storage.open(name);
-        return SnapshotContentWorker.on(open, "reading " + name, file -> attempt(next.getValue(), file))
+        return BackgroundFileWork.on(open, "reading " + name, file -> attempt(next.getValue(), file))
                 .map(damage -> {
                     long bytes = open.size();
                     open.close();
@@ -103,18 +103,18 @@ final class FileScrubber {
 
     /** @param next the first batch of the segment behind it */
     private static Optional<String> checkSegment(StorageFile file, long first, long next) {
-        var header = SegmentHeader.of(Storages.read(file, 0, SegmentHeader.MAX_BYTES));
+        var header = SegmentHeader.of(ReadAndSyncHelpers.read(file, 0, SegmentHeader.MAX_BYTES));
         if (header.isEmpty()) {
             return Optional.of("its header is damaged");
         }
         long at = header.get().end();
         for (long batch = first; batch < next; batch++) {
-            var bytes = Storages.read(file, at, Frame.HEADER_BYTES);
+            var bytes = ReadAndSyncHelpers.read(file, at, Frame.HEADER_BYTES);
             boolean isNext = Frame.hasHeaderAt(bytes, 0) && Frame.sequenceAt(bytes, 0) == batch;
             int size = isNext ? Frame.HEADER_BYTES + Frame.lengthAt(bytes, 0) : 0;
             if (!isNext
                     || size > file.size() - at
-                    || Frame.at(Storages.read(file, at, size), 0).isEmpty()) {
+                    || Frame.at(ReadAndSyncHelpers.read(file, at, size), 0).isEmpty()) {
                 return Optional.of("batch " + batch + " is damaged, at offset " + at);
             }
             at += size;

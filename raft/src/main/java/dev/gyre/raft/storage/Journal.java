@@ -4,7 +4,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
-import dev.gyre.raft.storage.PendingWriteBacks.Extent;
+import dev.gyre.raft.storage.JournalOnlyWrites.Extent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * One log for the logs of many groups. Each group has files of its own; but a write and a sync for each of a thousand would cost far more than their entries do. So what all groups write in a turn goes into the
  * journal, which is synced once, and nowhere else.
  *
- * <p><b>Write-back.</b> A file on the disk {@linkplain WriteBackLag catches up} when it is read, or when the {@link JournalCheckpointer} wants to give up the volume that has its writes. New segments and small snapshots
+ * <p><b>Write-back.</b> A file on the disk {@linkplain JournalToFileWriteBack catches up} when it is read, or when the {@link JournalCheckpointer} wants to give up the volume that has its writes. New segments and small snapshots
  * are not even made on the disk before that. Under load most of them are deleted first, so their bytes are written once.
  *
  * <p><b>Why nothing is lost.</b> A file gets nothing that the journal did not have before, and a volume is given up only when the files that need it were synced themselves. So what a crash takes from a file is in
@@ -43,7 +43,7 @@ public final class Journal {
     private final Promise<Storage.Synced> begun;
     private final List<String> damages;
 
-    private final TreeMap<String, WriteBackLag> deferred = new TreeMap<>();
+    private final TreeMap<String, JournalToFileWriteBack> deferred = new TreeMap<>();
     private final JournalFrame frame = new JournalFrame();
     private final BatchPool batches = new BatchPool();
     private final List<Change> changes = new ArrayList<>();
@@ -57,7 +57,7 @@ public final class Journal {
     private boolean isWritingThrough;
 
     /** A write in the frame that is being put together, with the offset of its bytes there. */
-    private record Change(WriteBackLag file, long position, int offset, int length) {}
+    private record Change(JournalToFileWriteBack file, long position, int offset, int length) {}
 
     /**
      * Puts back what the journal of an earlier life has.
@@ -78,7 +78,7 @@ public final class Journal {
         this.startTurn = startTurn;
         this.volumes = new JournalFileRotation(files, volumeBytes);
         this.checkpointer = new JournalCheckpointer(
-                volumes, deferred, () -> Storages.allSynced(List.of(sync(), files.sync())), startTurn);
+                volumes, deferred, () -> ReadAndSyncHelpers.allSynced(List.of(sync(), files.sync())), startTurn);
         var found = new JournalRecovery(files);
         this.begun = found.run();
         this.sequence = found.sequence();
@@ -115,7 +115,7 @@ public final class Journal {
     public void writeThrough() {
         isWritingThrough = true;
         put();
-        deferred.values().forEach(WriteBackLag::catchUp);
+        deferred.values().forEach(JournalToFileWriteBack::catchUp);
     }
 
     /** Whether files are to be the journal's. */
@@ -135,15 +135,15 @@ public final class Journal {
     // ---- files
 
     /** Takes the writes of a file that is on the disk from now on. */
-    WriteBackLag defer(String name) {
-        return deferred.computeIfAbsent(name, absent -> WriteBackLag.onDisk(files, name));
+    JournalToFileWriteBack defer(String name) {
+        return deferred.computeIfAbsent(name, absent -> JournalToFileWriteBack.onDisk(files, name));
     }
 
     /** Makes a file in the journal alone. It is there after a crash once something that was written to it is durable. */
-    WriteBackLag create(String name) {
+    JournalToFileWriteBack create(String name) {
         makeRoom(0);
         frame.addCreation(name);
-        var file = WriteBackLag.inJournal(files, name, sequence + 1);
+        var file = JournalToFileWriteBack.inJournal(files, name, sequence + 1);
         deferred.put(name, file);
         return file;
     }
@@ -158,7 +158,7 @@ public final class Journal {
     Stream<String> filesAlone(String prefix) {
         return deferred.subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
                 .filter(file -> !file.isOnDisk())
-                .map(WriteBackLag::name);
+                .map(JournalToFileWriteBack::name);
     }
 
     /** Opens a file on the disk, with all that was written to it. */
@@ -183,7 +183,7 @@ public final class Journal {
     // ---- writing
 
     /** Writes to a file: at the end of the turn, or of a part of it. */
-    void write(WriteBackLag file, long position, ByteBuffer bytes) {
+    void write(JournalToFileWriteBack file, long position, ByteBuffer bytes) {
         for (long at = position; bytes.hasRemaining(); ) {
             int length = Math.min(bytes.remaining(), JournalFrame.PIECE_BYTES);
             makeRoom(length);
@@ -196,7 +196,7 @@ public final class Journal {
 
     private void makeRoom(int length) {
         if (sequence == 0) {
-            sequence = random.getAsLong() >>> 2; // see JournalIndex.isNext
+            sequence = random.getAsLong() >>> 2; // see JournalWritesToReplay.isNext
         }
         if (!frame.hasRoom(length)) {
             put();

@@ -14,10 +14,10 @@ import java.util.function.Supplier;
  */
 final class JournalCheckpointer {
     private final JournalFileRotation volumes;
-    private final Map<String, WriteBackLag> deferred;
+    private final Map<String, JournalToFileWriteBack> deferred;
     private final Supplier<Promise<Storage.Synced>> barrier;
     private final Runnable startTurn;
-    private final ArrayDeque<WriteBackLag> behind = new ArrayDeque<>();
+    private final ArrayDeque<JournalToFileWriteBack> behind = new ArrayDeque<>();
     private List<JournalFile> leaving = List.of();
 
     /** A sync is under way, or has failed: then the journal stays, and a start puts back what it has. */
@@ -29,7 +29,7 @@ final class JournalCheckpointer {
      */
     JournalCheckpointer(
             JournalFileRotation volumes,
-            Map<String, WriteBackLag> deferred,
+            Map<String, JournalToFileWriteBack> deferred,
             Supplier<Promise<Storage.Synced>> barrier,
             Runnable startTurn) {
         this.volumes = volumes;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /** One file of the journal, named after its first frame. */
-final class JournalFile implements PendingWriteBacks.Source {
+final class JournalFile implements JournalOnlyWrites.Source {
     private static final String PREFIX = "raft-journal-";
     private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{19}");
 

@@ -61,7 +61,7 @@ final class JournalFileRotation {
             hasNewName = false;
             syncs.add(files.sync());
         }
-        return Storages.allSynced(syncs).map(synced -> {
+        return ReadAndSyncHelpers.allSynced(syncs).map(synced -> {
             spares.ready(renamed);
             for (var volume : written) {
                 if (volume != current && !unsynced.contains(volume)) {

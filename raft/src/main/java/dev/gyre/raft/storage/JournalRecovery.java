@@ -16,11 +16,11 @@ import java.util.List;
 final class JournalRecovery {
     private final Storage files;
     private final List<StorageFile> open = new ArrayList<>();
-    private final JournalIndex index;
+    private final JournalWritesToReplay index;
 
     JournalRecovery(Storage files) {
         this.files = files;
-        this.index = new JournalIndex(files, volume -> open(volume)::read);
+        this.index = new JournalWritesToReplay(files, volume -> open(volume)::read);
     }
 
     private StorageFile open(String name) {
@@ -43,7 +43,7 @@ final class JournalRecovery {
             syncs.add(file.sync());
         }
         syncs.add(files.sync());
-        return Storages.allSynced(syncs).then(outcome -> {
+        return ReadAndSyncHelpers.allSynced(syncs).then(outcome -> {
             open.forEach(StorageFile::close);
             if (!(outcome instanceof Outcome.Ok)) {
                 return Promise.of(outcome);

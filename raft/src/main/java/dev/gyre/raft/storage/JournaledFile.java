@@ -16,7 +16,7 @@ final class JournaledFile implements StorageFile {
     /** The file on the disk, open as long as it lacks nothing. */
     private @Nullable StorageFile direct;
 
-    private @Nullable WriteBackLag deferred;
+    private @Nullable JournalToFileWriteBack deferred;
 
     /** All that it has is durable or in the journal, and what it gets goes there. */
     private boolean isJournaled;
@@ -37,7 +37,7 @@ final class JournaledFile implements StorageFile {
     }
 
     /** A new file, which only the journal has. */
-    JournaledFile(Journal journal, WriteBackLag created) {
+    JournaledFile(Journal journal, JournalToFileWriteBack created) {
         this.journal = journal;
         this.name = created.name();
         this.deferred = created;
@@ -78,7 +78,7 @@ final class JournaledFile implements StorageFile {
         return true;
     }
 
-    private WriteBackLag deferred() {
+    private JournalToFileWriteBack deferred() {
         if (deferred == null) {
             deferred = journal.defer(name);
         }

@@ -30,7 +30,7 @@ final class LogRecords {
 
     private LogRecords() {}
 
-    static void putStart(ByteSink sink, LogStateSummary mark) {
+    static void putStart(ByteSink sink, LogStateAtBatchBoundary mark) {
         sink.putByte(START);
         put(sink, mark.hardState());
         put(sink, mark.snapshot());

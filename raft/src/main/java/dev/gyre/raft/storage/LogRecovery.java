@@ -216,7 +216,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     }
 
     /** Where the log stands. */
-    LogStateSummary mark() {
+    LogStateAtBatchBoundary mark() {
         var mark = replay.mark();
         return mark.with(DurabilityPledge.later(mark.hardState(), pledge.hardState()))
                 .with(mark.identity().learningUpTo(lacksUpTo));

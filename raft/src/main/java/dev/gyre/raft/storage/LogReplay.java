@@ -199,8 +199,8 @@ final class LogReplay<E> {
         return base + log.size();
     }
 
-    LogStateSummary mark() {
-        return new LogStateSummary(hardState, snapshot, last(), identity);
+    LogStateAtBatchBoundary mark() {
+        return new LogStateAtBatchBoundary(hardState, snapshot, last(), identity);
     }
 
     /** The latest one, committed or not. */

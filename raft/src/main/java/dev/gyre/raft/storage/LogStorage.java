@@ -92,7 +92,7 @@ public interface LogStorage<E> {
     default Promise<Snapshot> keep(Snapshot described, SnapshotWriter content) {
         byte[] bytes;
         try {
-            bytes = InMemorySnapshot.of(content);
+            bytes = PreSerializedSnapshotState.of(content);
         } catch (IOException e) {
             throw new InvariantViolation("writing the snapshot " + described.last() + " failed: " + e, e);
         }

@@ -40,7 +40,7 @@ public final class RaftLog<E> implements LogStorage<E> {
     private final RaftLogSettings settings;
     private final EntryCodec<E> codec;
     private final SnapshotFiles snapshots;
-    private final SegmentFiles segments;
+    private final SegmentWriter segments;
     private final FileScrubber inspection;
     private final Promise<PersistedState<E>> recovered = new Promise<>();
     private final BatchPool pool;
@@ -49,7 +49,7 @@ public final class RaftLog<E> implements LogStorage<E> {
     private final DurabilityPledgeFile pledges;
     private Position lacksUpTo;
     private boolean isAtRest = true;
-    private LogStateSummary mark;
+    private LogStateAtBatchBoundary mark;
     private WriteBatch batch;
     private long durableToken;
     private Snapshot durableSnapshot;
@@ -63,7 +63,7 @@ public final class RaftLog<E> implements LogStorage<E> {
         this.settings = settings;
         this.codec = codec;
         snapshots = new SnapshotFiles(storage);
-        segments = new SegmentFiles(storage, settings, found);
+        segments = new SegmentWriter(storage, settings, found);
         inspection = new FileScrubber(storage);
         pool = BatchPool.of(storage);
         mark = found.mark();

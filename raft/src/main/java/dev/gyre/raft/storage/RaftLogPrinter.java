@@ -51,7 +51,7 @@ public final class RaftLogPrinter {
      * @throws StorageException when a file cannot be read at all
      */
     public boolean print(RaftLogReader reader, Selection selection) {
-        var summary = new LogSummary();
+        var summary = new LogFindingsCollector();
         reader.read(summary);
         var refusal = reader.refusal();
         print(summary);
@@ -95,7 +95,7 @@ public final class RaftLogPrinter {
         out.accept("%-10s %s".formatted(name, value));
     }
 
-    private void print(LogSummary summary) {
+    private void print(LogFindingsCollector summary) {
         var mark = summary.mark();
         field("owner", summary.owners().isEmpty() ? "unknown" : String.join(", ", summary.owners()));
         field("term", BatchDump.text(mark.hardState()).substring("term ".length()));
@@ -121,7 +121,7 @@ public final class RaftLogPrinter {
         return String.format(Locale.ROOT, "%,d bytes", count);
     }
 
-    private static String terms(LogSummary summary) {
+    private static String terms(LogFindingsCollector summary) {
         var terms = summary.terms();
         var shown = terms.entrySet().stream()
                 .skip(Math.max(0, terms.size() - MAX_TERMS))
@@ -138,7 +138,7 @@ public final class RaftLogPrinter {
         all.stream().skip(Math.max(0, all.size() - MAX_SEGMENTS)).forEach(line -> out.accept("  " + line));
     }
 
-    private void printEntries(RaftLogReader reader, Selection selection, LogSummary summary) {
+    private void printEntries(RaftLogReader reader, Selection selection, LogFindingsCollector summary) {
         long last = summary.mark().lastIndex();
         long to = Math.min(last, selection.to().orElse(last));
         long from = Math.max(1, selection.from().orElse(to - DEFAULT_LINES + 1));

@@ -9,14 +9,14 @@ import java.util.TreeSet;
 /** The files of a node as its next start will have them: with what the {@link Journal} puts back. That is done in memory, for the files that are opened, and nothing on the disk changes. */
 final class RecoveredStorageView implements ReadOnly {
     private final Storage files;
-    private final JournalIndex index;
+    private final JournalWritesToReplay index;
     private final List<String> onDisk;
     private final List<String> names;
     private final MemoryStorage changed = new MemoryStorage();
 
     private RecoveredStorageView(Storage files) {
         this.files = files;
-        this.index = new JournalIndex(files, volume -> (offset, into) -> {
+        this.index = new JournalWritesToReplay(files, volume -> (offset, into) -> {
             try (var file = files.open(volume)) {
                 file.read(offset, into);
             }
@@ -46,7 +46,7 @@ final class RecoveredStorageView implements ReadOnly {
         var copy = changed.open(name);
         if (!isCopied) {
             if (onDisk.contains(name)) {
-                copy.write(0, Storages.readAll(files, name));
+                copy.write(0, ReadAndSyncHelpers.readAll(files, name));
             }
             index.putBack(name, copy);
         }

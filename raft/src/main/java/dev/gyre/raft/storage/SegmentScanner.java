@@ -85,7 +85,7 @@ final class SegmentScanner {
             visitor.gap(sequence, first);
             sequence = 0;
         }
-        var bytes = Storages.readAll(storage, nameOf(first));
+        var bytes = ReadAndSyncHelpers.readAll(storage, nameOf(first));
         var header = SegmentHeader.of(bytes);
         visitor.segment(first, bytes.limit(), header);
         if (header.isPresent() && header.get().version() != SegmentHeader.VERSION) {

@@ -66,12 +66,12 @@ final class SnapshotFiles {
      * @param described all but its content
      */
     Promise<Arrived> write(Snapshot described, SnapshotWriter writer) {
-        if (writer instanceof InMemorySnapshot(var content) && isJournaled(content)) {
+        if (writer instanceof PreSerializedSnapshotState(var content) && isJournaled(content)) {
             var snapshot = described.withContent(content.length, Frame.crc(ByteBuffer.wrap(content)));
             return Promise.of(new Outcome.Ok<>(keep(snapshot, content)));
         }
         var part = passing.begin();
-        return SnapshotContentWorker.on(part.file(), "writing the snapshot " + described.last(), file -> {
+        return BackgroundFileWork.on(part.file(), "writing the snapshot " + described.last(), file -> {
                     var out = new SnapshotOutput(file);
                     writer.write(out);
                     return out.finish();
@@ -103,7 +103,7 @@ final class SnapshotFiles {
             return Promise.of(new Outcome.Ok<>(new Storage.Synced()));
         }
         var contents = arrived.stream().map(one -> one.part.file().sync()).toList();
-        return Storages.allSynced(contents).then(outcome -> {
+        return ReadAndSyncHelpers.allSynced(contents).then(outcome -> {
             if (!(outcome instanceof Outcome.Ok)) {
                 return Promise.of(outcome);
             }
@@ -149,7 +149,7 @@ final class SnapshotFiles {
     /** Reads all of a snapshot, beside the node's thread. */
     <T> Promise<T> load(Snapshot snapshot, SnapshotReader<T> reader) {
         var whole = existing(snapshot);
-        return SnapshotContentWorker.on(whole, "reading the snapshot " + snapshot.last(), file -> {
+        return BackgroundFileWork.on(whole, "reading the snapshot " + snapshot.last(), file -> {
                     var in = new SnapshotInput(file);
                     var state = reader.read(in);
                     if (!isContent(in.finish(), snapshot)) {

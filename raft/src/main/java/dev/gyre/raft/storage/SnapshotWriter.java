@@ -15,6 +15,6 @@ public interface SnapshotWriter {
 
     /** Writes a state that is an array already, and is not changed any more. */
     static SnapshotWriter of(byte[] state) {
-        return new InMemorySnapshot(state);
+        return new PreSerializedSnapshotState(state);
     }
 }

@@ -51,7 +51,7 @@ final class TemporaryFiles {
             unlink(passing);
             return;
         }
-        SnapshotContentWorker.on(passing.file, "deleting " + passing.name, file -> {
+        BackgroundFileWork.on(passing.file, "deleting " + passing.name, file -> {
                     file.truncate(0);
                     return passing;
                 })

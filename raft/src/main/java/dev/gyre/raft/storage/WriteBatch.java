@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /** What is written with one sync. */
 final class WriteBatch {
     final List<SnapshotFiles.Arrived> arrived = new ArrayList<>();
-    final LogStateSummary before;
+    final LogStateAtBatchBoundary before;
     long token;
 
     private final BatchPool pool;
     private @Nullable BatchBytes bytes;
 
-    WriteBatch(BatchPool pool, LogStateSummary before, long token) {
+    WriteBatch(BatchPool pool, LogStateAtBatchBoundary before, long token) {
         this.pool = pool;
         this.before = before;
         this.token = token;
@@ -40,8 +40,8 @@ final class WriteBatch {
     }
 
     /** Adds entries behind a position of the log, and returns the position behind them. */
-    <E> LogStateSummary append(
-            List<Entry<E>> entries, LogStateSummary mark, EntryCodec<E> codec, DurabilityPledgeFile pledges) {
+    <E> LogStateAtBatchBoundary append(
+            List<Entry<E>> entries, LogStateAtBatchBoundary mark, EntryCodec<E> codec, DurabilityPledgeFile pledges) {
         long last = mark.lastIndex();
         var sink = bytes().sink();
         for (var entry : entries) {

@@ -39,9 +39,9 @@ class SessionMutantsTest {
             ClientSession | answerBytes -= answer.length                  | answerBytes -= 0
             ClientSession | <= settings.window()                          | < settings.window()
             ClientSession | answerBytes < settings.maxAnswerBytes()       | answerBytes <= settings.maxAnswerBytes()
-            SessionFormat | putLong(session.lastUsedNanos())              | putLong(stored.timeNanos)
-            SessionFormat | putLong(session.acknowledged())               | putLong(0)
-            SessionFormat | .putLong(stored.lastRegistered)               | .putLong(stored.timeNanos)
+            SessionSnapshotFormat | putLong(session.lastUsedNanos())              | putLong(stored.timeNanos)
+            SessionSnapshotFormat | putLong(session.acknowledged())               | putLong(0)
+            SessionSnapshotFormat | .putLong(stored.lastRegistered)               | .putLong(stored.timeNanos)
             """)
     void mistakeIsFound(String file, String code, @Nullable String bug) throws Exception {
         assertThat(hunt(file, code, bug == null ? "" : bug))

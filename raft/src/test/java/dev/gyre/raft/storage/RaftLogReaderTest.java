@@ -80,7 +80,7 @@ class RaftLogReaderTest {
             var fresh = new RaftLogReaderTest();
             fresh.fill(disk, syncs, true);
             var reader = new RaftLogReader(disk, "");
-            var summary = new LogSummary();
+            var summary = new LogFindingsCollector();
             reader.read(summary);
             var expected = fresh.model.current();
             long last = expected.snapshot().last().index() + expected.entries().size();

@@ -29,7 +29,7 @@ public interface Spans {
             throw new IllegalArgumentException("windows of " + size + " that begin " + offset
                     + " later: the size is above zero, and the offset from zero to below the size");
         }
-        return new ShiftedSpans(length, later);
+        return new FixedLengthSpans(length, later);
     }
 
     /** Days, from midnight to midnight where a time zone is used. */

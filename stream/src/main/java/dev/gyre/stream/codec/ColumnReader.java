@@ -36,7 +36,7 @@ public final class ColumnReader {
             Arrays.fill(column, 0, rows, 0);
         } else {
             int at = in.take(rows * Integer.BYTES, "a column");
-            ColumnEncoding.ints(in.array(), at, rows).get(column, 0, rows);
+            ColumnTags.ints(in.array(), at, rows).get(column, 0, rows);
         }
     }
 
@@ -48,14 +48,14 @@ public final class ColumnReader {
     private void read(@Nullable Object[] column, int depth) {
         int encoding = in.readByte();
         switch (encoding) {
-            case ColumnEncoding.VALUES -> readValues(column);
-            case ColumnEncoding.LONGS -> readLongs(column);
-            case ColumnEncoding.LATIN1 -> readLatin1(column);
-            case ColumnEncoding.SAME_STRINGS -> {
+            case ColumnTags.VALUES -> readValues(column);
+            case ColumnTags.LONGS -> readLongs(column);
+            case ColumnTags.LATIN1 -> readLatin1(column);
+            case ColumnTags.SAME_STRINGS -> {
                 int number = in.readVarint(0, stringColumns.size() - 1, "a column of strings");
                 System.arraycopy(stringColumns.get(number), 0, column, 0, rows);
             }
-            case ColumnEncoding.RECORDS -> readRecords(column, depth);
+            case ColumnTags.RECORDS -> readRecords(column, depth);
             default -> throw in.malformed("no encoding of columns is " + encoding);
         }
     }
@@ -95,8 +95,8 @@ public final class ColumnReader {
 
     private void readRecords(@Nullable Object[] records, int depth) {
         int at = in.offset();
-        if (depth >= ColumnEncoding.MAX_DEPTH) {
-            throw in.malformed("columns lie more than " + ColumnEncoding.MAX_DEPTH + " deep in each other");
+        if (depth >= ColumnTags.MAX_DEPTH) {
+            throw in.malformed("columns lie more than " + ColumnTags.MAX_DEPTH + " deep in each other");
         }
         var form = readForm();
         var components = form.components();

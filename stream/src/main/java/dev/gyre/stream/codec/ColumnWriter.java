@@ -43,7 +43,7 @@ public final class ColumnWriter {
         out.writeByte(bits == 0 ? 0 : 1);
         if (bits != 0) {
             int at = out.claim((long) rows * Integer.BYTES);
-            ColumnEncoding.ints(out.array(), at, rows).put(column, 0, rows);
+            ColumnTags.ints(out.array(), at, rows).put(column, 0, rows);
         }
     }
 
@@ -60,11 +60,11 @@ public final class ColumnWriter {
     private void write(@Nullable Object[] column, int depth) {
         int same = earlierColumnLike(column);
         if (same >= 0) {
-            out.writeByte(ColumnEncoding.SAME_STRINGS);
+            out.writeByte(ColumnTags.SAME_STRINGS);
             out.writeVarint(same);
             return;
         }
-        var type = rows < ColumnEncoding.MIN_ROWS ? Void.class : commonClass(column);
+        var type = rows < ColumnTags.MIN_ROWS ? Void.class : commonClass(column);
         if (type == Long.class) {
             writeLongs(column);
         } else if (type == String.class) {
@@ -75,7 +75,7 @@ public final class ColumnWriter {
             }
         } else if (types.form(type) instanceof RegisteredRecord form
                 && form.canBeTransposed()
-                && depth < ColumnEncoding.MAX_DEPTH) {
+                && depth < ColumnTags.MAX_DEPTH) {
             writeRecords(form, column, depth);
         } else {
             writeValues(column);
@@ -114,7 +114,7 @@ public final class ColumnWriter {
     }
 
     private void writeValues(@Nullable Object[] column) {
-        out.writeByte(ColumnEncoding.VALUES);
+        out.writeByte(ColumnTags.VALUES);
         for (int i = 0; i < rows; i++) {
             values.write(column[i]);
         }
@@ -125,7 +125,7 @@ public final class ColumnWriter {
         for (int i = 0; i < rows; i++) {
             numbers[i] = (Long) column[i];
         }
-        out.writeByte(ColumnEncoding.LONGS);
+        out.writeByte(ColumnTags.LONGS);
         write(numbers);
     }
 
@@ -138,7 +138,7 @@ public final class ColumnWriter {
             total += lengths[i];
         }
         int before = out.size();
-        out.writeByte(ColumnEncoding.LATIN1);
+        out.writeByte(ColumnTags.LATIN1);
         write(lengths);
         int at = out.claim(total);
         byte[] bytes = out.array();
@@ -176,7 +176,7 @@ public final class ColumnWriter {
             throw new IllegalArgumentException(
                     where + ": " + form.type().getName() + " does not give its components: " + e, e);
         }
-        out.writeByte(ColumnEncoding.RECORDS);
+        out.writeByte(ColumnTags.RECORDS);
         out.writeString(form.name());
         out.writeString(form.layout());
         for (var column : columns) {

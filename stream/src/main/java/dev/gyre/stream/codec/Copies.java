@@ -62,9 +62,9 @@ public final class Copies {
         return switch (value) {
             case Optional<?> optional ->
                 optional.isEmpty() ? Optional.of(optional) : of(optional.get()).map(Optional::of);
-            case Collection<?> collection when BuiltInTypes.has(type) -> collection(collection);
-            case Map<?, ?> map when BuiltInTypes.has(type) -> map(map);
-            case Map.Entry<?, ?> entry when BuiltInTypes.has(type) -> entry(entry);
+            case Collection<?> collection when BuiltInTypeCheck.has(type) -> collection(collection);
+            case Map<?, ?> map when BuiltInTypeCheck.has(type) -> map(map);
+            case Map.Entry<?, ?> entry when BuiltInTypeCheck.has(type) -> entry(entry);
             default -> type.isArray() ? array(value) : type.isRecord() ? tuple(value) : other(value);
         };
     }

@@ -3,7 +3,7 @@ package dev.gyre.stream.codec;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one component of a record, and checks its type. {@link CompiledRecord} finds these methods by their names. */
+/** Reads one component of a record, and checks its type. {@link CompiledRecordCodec} finds these methods by their names. */
 record RecordComponentDecoder(RegisteredRecord form, int index) {
     @Nullable Object read(ValueReader values) {
         int from = values.offset();

@@ -31,7 +31,7 @@ final class RegisteredRecord implements RegisteredType {
     private final Constructor<?> constructor;
 
     /** Threads race for these three. At worst a record is compiled later, or twice. */
-    private @Nullable CompiledRecord compiled;
+    private @Nullable CompiledRecordCodec compiled;
 
     private @Nullable RecordTransposer transposer;
     private int uses;
@@ -126,10 +126,12 @@ final class RegisteredRecord implements RegisteredType {
         return create(values);
     }
 
-    private @Nullable CompiledRecord compiled() {
-        if (compiled == null && components.length <= CompiledRecord.MAX_COMPONENTS && ++uses > COMPILED_AFTER_USES) {
+    private @Nullable CompiledRecordCodec compiled() {
+        if (compiled == null
+                && components.length <= CompiledRecordCodec.MAX_COMPONENTS
+                && ++uses > COMPILED_AFTER_USES) {
             try {
-                compiled = new CompiledRecord(this, constructor, accessors);
+                compiled = new CompiledRecordCodec(this, constructor, accessors);
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException(type.getName() + " was opened and is not open", e);
             }
@@ -143,7 +145,7 @@ final class RegisteredRecord implements RegisteredType {
     }
 
     boolean canBeTransposed() {
-        return components.length <= CompiledRecord.MAX_COMPONENTS;
+        return components.length <= CompiledRecordCodec.MAX_COMPONENTS;
     }
 
     RecordTransposer transposer() {

@@ -117,7 +117,7 @@ final class TypeRegistryBuilder {
     }
 
     private void followClass(Class<?> type, RecordComponent component, Class<?> owner) {
-        boolean isWritten = type.isPrimitive() || BuiltInTypes.has(type) || byClass.containsKey(type);
+        boolean isWritten = type.isPrimitive() || BuiltInTypeCheck.has(type) || byClass.containsKey(type);
         if (isWritten) {
             return;
         }

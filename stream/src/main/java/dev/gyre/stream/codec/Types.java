@@ -109,7 +109,7 @@ public final class Types {
 
     /** Whether values of exactly this class can be written. What a collection holds is not looked at. */
     public boolean has(Class<?> type) {
-        return byClass.containsKey(type) || BuiltInTypes.has(type);
+        return byClass.containsKey(type) || BuiltInTypeCheck.has(type);
     }
 
     /**
@@ -127,7 +127,7 @@ public final class Types {
             case Map<?, ?> map when has(value.getClass()) -> "Map";
             case Map.Entry<?, ?> entry when has(value.getClass()) -> "Entry";
             default ->
-                BuiltInTypes.has(value.getClass())
+                BuiltInTypeCheck.has(value.getClass())
                         ? value.getClass().getSimpleName()
                         : value.getClass().getName();
         };

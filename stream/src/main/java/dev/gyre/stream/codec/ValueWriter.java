@@ -186,7 +186,7 @@ public final class ValueWriter {
                 }
             }
             default -> {
-                if (!BuiltInTypes.has(value.getClass())) {
+                if (!BuiltInTypeCheck.has(value.getClass())) {
                     throw Types.unknown(value.getClass(), where);
                 }
                 enter(value.getClass());

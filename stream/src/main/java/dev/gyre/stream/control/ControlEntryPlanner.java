@@ -23,8 +23,8 @@ final class ControlEntryPlanner {
     /** What may be needed at a time, the most urgent first. Called from one place, they are compiled one by one, and not as one method that takes seconds. */
     private final List<LongFunction<Optional<ControlEntry>>> rules;
 
-    private final StallTimer<Optional<Operation>> operation = new StallTimer<>();
-    private final StallTimer<Long> generation = new StallTimer<>();
+    private final TimeSinceChange<Optional<Operation>> operation = new TimeSinceChange<>();
+    private final TimeSinceChange<Long> generation = new TimeSinceChange<>();
     /** A snapshot came to nothing since this node leads: there may be no room for as many as are to be kept, and older ones are of use to nobody who waits for a new one. */
     private boolean keepsLastAlone;
     /** Generations that have failed since a snapshot, the last of them, and that snapshot. */

@@ -24,7 +24,7 @@ record ControlImage(
         Optional<Operation.Rescaling> rescaling,
         List<CommittedSnapshot> committed,
         List<WorkerRegistry.Life> workers,
-        List<PartitionTable.KeptSource> sources,
+        List<SourcePartitionTable.KeptSource> sources,
         List<RequestState> requests,
         Optional<Long> reopenedAt,
         @Nullable SnapshotTrouble trouble,

@@ -23,7 +23,7 @@ final class JobState {
     Optional<Operation> operation = Optional.empty();
     final List<CommittedSnapshot> committed = new ArrayList<>();
     final WorkerRegistry workers = new WorkerRegistry();
-    final PartitionTable partitions = new PartitionTable();
+    final SourcePartitionTable partitions = new SourcePartitionTable();
     final RequestOutcomes requests = new RequestOutcomes();
     Optional<SnapshotTrouble> trouble = Optional.empty();
     Optional<String> stoppedBy = Optional.empty();

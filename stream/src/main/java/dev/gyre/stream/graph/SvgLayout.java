@@ -21,7 +21,7 @@ final class SvgLayout {
     private static final double CHARACTER = 7.3;
     private static final int MAX_CHARACTERS = 44;
 
-    private final PlanDescription outline;
+    private final PlanDiagramModel outline;
     private final List<Node> nodes = new ArrayList<>();
     private final List<Link> links = new ArrayList<>();
     private final List<List<Node>> columns = new ArrayList<>();
@@ -51,9 +51,9 @@ final class SvgLayout {
      *
      * @param path the box where it begins, lanes, the box where it ends
      */
-    record Link(PlanDescription.Arrow arrow, List<Node> path) {}
+    record Link(PlanDiagramModel.Arrow arrow, List<Node> path) {}
 
-    SvgLayout(PlanDescription outline) {
+    SvgLayout(PlanDiagramModel outline) {
         this.outline = outline;
         int[] column = columnsOf(outline);
         for (int i = 0; i <= Arrays.stream(column).max().orElse(0); i++) {
@@ -69,7 +69,7 @@ final class SvgLayout {
         arrange();
     }
 
-    private static int[] columnsOf(PlanDescription outline) {
+    private static int[] columnsOf(PlanDiagramModel outline) {
         int[] column = new int[outline.boxes().size()];
         for (var box : outline.boxes()) { // each behind those that lead to it
             for (var arrow : outline.arrows()) {
@@ -92,7 +92,7 @@ final class SvgLayout {
                 shown(text).codePoints().map(point -> point < 0x2E80 ? 1 : 2).sum() * CHARACTER);
     }
 
-    private static int width(PlanDescription.Box box) {
+    private static int width(PlanDiagramModel.Box box) {
         int widest = textWidth(box.title()) + 4 * ROW;
         for (var row : box.rows()) {
             widest = Math.max(widest, textWidth(row.text()) + (row.depth() + 3) * ROW);
@@ -100,7 +100,7 @@ final class SvgLayout {
         return widest;
     }
 
-    private int height(PlanDescription.Box box) {
+    private int height(PlanDiagramModel.Box box) {
         long into = outline.arrows().stream()
                 .filter(arrow -> arrow.to() == box.index())
                 .count();
@@ -113,7 +113,7 @@ final class SvgLayout {
         return node;
     }
 
-    private void link(PlanDescription.Arrow arrow) {
+    private void link(PlanDiagramModel.Arrow arrow) {
         var path = new ArrayList<Node>();
         path.add(nodes.get(arrow.from()));
         for (int column = nodes.get(arrow.from()).column + 1; column < nodes.get(arrow.to()).column; column++) {

@@ -9,17 +9,17 @@ final class SvgPlan {
     private static final int SMALL = 11;
     private static final int NORMAL = 12;
 
-    private final PlanDescription outline;
+    private final PlanDiagramModel outline;
     private final SvgLayout layout;
     private final StringBuilder svg = new StringBuilder();
 
-    private SvgPlan(PlanDescription outline) {
+    private SvgPlan(PlanDiagramModel outline) {
         this.outline = outline;
         this.layout = new SvgLayout(outline);
     }
 
     static String of(String job, Plan plan) {
-        return new SvgPlan(new PlanDescription(plan)).draw(job, plan.groups());
+        return new SvgPlan(new PlanDiagramModel(plan)).draw(job, plan.groups());
     }
 
     private String draw(String job, int groups) {
@@ -55,7 +55,7 @@ final class SvgPlan {
                 x, y, size, INK, style, whole, escaped(shown));
     }
 
-    private void box(PlanDescription.Box box) {
+    private void box(PlanDiagramModel.Box box) {
         var node = layout.node(box.index());
         var color = box.isSource() ? "#d8efdc" : box.isLocal() ? "#f5e8d0" : "#d9e8f7";
         line(
@@ -84,7 +84,7 @@ final class SvgPlan {
         return node.y + SvgLayout.HEADER + SvgLayout.ROW * row + 15;
     }
 
-    private void row(SvgLayout.Node node, int index, PlanDescription.Row row) {
+    private void row(SvgLayout.Node node, int index, PlanDiagramModel.Row row) {
         int y = rowY(node, index);
         for (int depth = 0; depth < row.depth(); depth++) {
             line(
@@ -100,7 +100,7 @@ final class SvgPlan {
                 x + SvgLayout.ROW,
                 y,
                 NORMAL,
-                row.kind() == PlanDescription.Kind.STATE ? "font-weight=\"bold\"" : "",
+                row.kind() == PlanDiagramModel.Kind.STATE ? "font-weight=\"bold\"" : "",
                 row.text());
     }
 

@@ -5,7 +5,7 @@ final class TextPlan {
     private TextPlan() {}
 
     static String of(String job, Plan plan) {
-        var outline = new PlanDescription(plan);
+        var outline = new PlanDiagramModel(plan);
         var text = new StringBuilder("job ")
                 .append(shown(job))
                 .append(": ")
@@ -27,7 +27,7 @@ final class TextPlan {
         return count + " " + what + (count == 1 ? "" : "s");
     }
 
-    private static void append(PlanDescription.Box box, PlanDescription outline, StringBuilder text) {
+    private static void append(PlanDiagramModel.Box box, PlanDiagramModel outline, StringBuilder text) {
         text.append("\nstage ").append(box.index() + 1).append("  ").append(shown(box.title()));
         text.append(box.isSource() ? "" : box.isLocal() ? ", on each worker" : ", from all workers");
         text.append('\n');
@@ -36,17 +36,17 @@ final class TextPlan {
             text.append("    ").append("│ ".repeat(Math.max(0, line.depth() - 1)));
             text.append(line.depth() == 0 ? "" : line.isBranch() ? "├ " : "│ ");
             text.append(line.kind().mark()).append(shown(line.text()));
-            if (line.kind() == PlanDescription.Kind.EXIT) {
+            if (line.kind() == PlanDiagramModel.Kind.EXIT) {
                 text.append(", ").append(shown(label(box.index(), row, outline)));
             }
             text.append('\n');
         }
     }
 
-    private static String label(int stage, int row, PlanDescription outline) {
+    private static String label(int stage, int row, PlanDiagramModel outline) {
         return outline.arrows().stream()
                 .filter(arrow -> arrow.from() == stage && arrow.row() == row)
-                .map(PlanDescription.Arrow::label)
+                .map(PlanDiagramModel.Arrow::label)
                 .findFirst()
                 .orElse("");
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class AppendingWriter implements Sink.Writer<Object> {
     private final SinkFileSystem disk;
     private final Path file;
-    private final Utf8LineBuffer lines = new Utf8LineBuffer();
+    private final Utf8LineWriteBuffer lines = new Utf8LineWriteBuffer();
     private @Nullable FileChannel channel;
 
     AppendingWriter(SinkFileSystem disk, Path file) {

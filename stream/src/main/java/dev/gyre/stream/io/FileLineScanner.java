@@ -41,8 +41,8 @@ final class FileLineScanner implements AutoCloseable {
 
     private final Path file;
     private final Optional<Charset> named;
-    private final FileByteReader source;
-    private @Nullable TextEncoding form;
+    private final PlainOrGzipFileReader source;
+    private @Nullable DetectedCharset form;
     private @Nullable CharsetDecoder decoder;
 
     /** Of the file from {@code base} on: lines before {@code next} were taken, those up to {@code end} are not yet lines. */
@@ -67,7 +67,7 @@ final class FileLineScanner implements AutoCloseable {
     FileLineScanner(Path file, Optional<Charset> named) {
         this.file = file;
         this.named = named;
-        this.source = SinkFileSystem.on(file, "read", () -> FileByteReader.open(file));
+        this.source = SinkFileSystem.on(file, "read", () -> PlainOrGzipFileReader.open(file));
     }
 
     /** Goes on behind a mark. Whether what was read up to there still is in the file; it is another one if not. */
@@ -84,7 +84,7 @@ final class FileLineScanner implements AutoCloseable {
         base = Math.min(mark.begin(), mark.offset() - printed);
         int known = Math.toIntExact(mark.offset() - base);
         long left = SinkFileSystem.on(file, "read", source::size) - mark.offset();
-        bytes = new byte[known + Math.clamp(left + 1, TextEncoding.MARK_BYTES, BLOCK)];
+        bytes = new byte[known + Math.clamp(left + 1, DetectedCharset.MARK_BYTES, BLOCK)];
         end = read(bytes, 0, known, base);
         next = Math.toIntExact(mark.begin() - base);
         searched = next;
@@ -144,27 +144,27 @@ final class FileLineScanner implements AutoCloseable {
         }
     }
 
-    private @Nullable TextEncoding detect(boolean isAll) {
+    private @Nullable DetectedCharset detect(boolean isAll) {
         return detect(bytes, end, isAll); // the beginning of the file is here, or it was looked at before
     }
 
-    private @Nullable TextEncoding detect(byte[] first, int count, boolean isAll) {
-        int size = Math.min(count, TextEncoding.MARK_BYTES);
+    private @Nullable DetectedCharset detect(byte[] first, int count, boolean isAll) {
+        int size = Math.min(count, DetectedCharset.MARK_BYTES);
         var expected = named.orElse(StandardCharsets.UTF_8);
-        form = TextEncoding.of(first, size, isAll, expected).orElse(null);
+        form = DetectedCharset.of(first, size, isAll, expected).orElse(null);
         if (form != null && form.mark() == 0) {
-            TextEncoding.packer(first, count).ifPresent(packer -> {
+            DetectedCharset.packer(first, count).ifPresent(packer -> {
                 throw corrupt("is packed with " + packer + ", and no text: unpack it, or pack it with gzip");
             });
         }
-        if (form != null && form.mark() == 0 && named.isEmpty() && TextEncoding.looksWide(first, size)) {
+        if (form != null && form.mark() == 0 && named.isEmpty() && DetectedCharset.looksWide(first, size)) {
             throw corrupt("has a zero beside each character, as text in UTF-16 has, and no mark that tells so: name its"
                     + " charset with charset(StandardCharsets.UTF_16" + (first[0] == 0 ? "BE" : "LE") + ")");
         }
         return form;
     }
 
-    private boolean search(TextEncoding text) {
+    private boolean search(DetectedCharset text) {
         if (breaks == LINE_FEEDS && text.width() == 1) {
             byte feed = text.lineFeed();
             for (int i = searched; i < end; i++) {
@@ -178,7 +178,7 @@ final class FileLineScanner implements AutoCloseable {
         return searchAny(text);
     }
 
-    private boolean searchAny(TextEncoding text) {
+    private boolean searchAny(DetectedCharset text) {
         int width = text.width();
         boolean isSecondHalf = breaks == RETURNS && searched == next && next >= width && next + width <= end;
         if (isSecondHalf && text.isCarriageReturn(bytes, next - width) && text.isLineFeed(bytes, next)) {
@@ -205,7 +205,7 @@ final class FileLineScanner implements AutoCloseable {
         return false;
     }
 
-    private boolean found(TextEncoding text, int feed) {
+    private boolean found(DetectedCharset text, int feed) {
         int before = feed - text.width();
         lineEnd = before >= next && text.isCarriageReturn(bytes, before) ? before : feed;
         behind = feed + text.width();
@@ -230,7 +230,7 @@ final class FileLineScanner implements AutoCloseable {
             end -= dropped;
         }
         if (end == bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, TextEncoding.MARK_BYTES));
+            bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, DetectedCharset.MARK_BYTES));
         }
         var room = ByteBuffer.wrap(bytes, end, bytes.length - end);
         int read = SinkFileSystem.on(file, "read", () -> source.read(room, base + end));

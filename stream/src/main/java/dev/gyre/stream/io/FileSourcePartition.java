@@ -47,7 +47,7 @@ final class FileSourcePartition implements Source.Partition<String> {
      */
     record How(
             boolean isAlone,
-            TextFileFolder folder,
+            InputFolderScanner folder,
             Optional<Duration> following,
             Optional<Charset> charset,
             boolean hasWholeLines) {}

@@ -34,7 +34,7 @@ final class PartFileWriter implements Sink.Writer<Object> {
     private final PartFileNames names;
     private final int worker;
     private final long generation;
-    private final Utf8LineBuffer lines = new Utf8LineBuffer();
+    private final Utf8LineWriteBuffer lines = new Utf8LineWriteBuffer();
     /** What is prepared and not committed, by snapshot. */
     private final TreeMap<Long, String> prepared = new TreeMap<>();
 

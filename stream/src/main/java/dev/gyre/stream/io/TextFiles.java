@@ -49,13 +49,13 @@ public final class TextFiles implements Source<String> {
         return new TextFiles(
                 folder,
                 new FileSourcePartition.How(
-                        false, new TextFileFolder(folder), Optional.empty(), Optional.empty(), false));
+                        false, new InputFolderScanner(folder), Optional.empty(), Optional.empty(), false));
     }
 
     /** One file. */
     public static TextFiles file(Path file) {
         var parent = file.toAbsolutePath().getParent();
-        var folder = new TextFileFolder(parent == null ? file.toAbsolutePath() : parent);
+        var folder = new InputFolderScanner(parent == null ? file.toAbsolutePath() : parent);
         return new TextFiles(
                 file, new FileSourcePartition.How(true, folder, Optional.empty(), Optional.empty(), false));
     }

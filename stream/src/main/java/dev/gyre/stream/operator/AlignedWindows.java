@@ -5,7 +5,8 @@ import dev.gyre.stream.api.WindowResult;
 import java.util.Optional;
 
 /** Sums up records in windows that are the same for all keys: tumbling or sliding ones. Of tumbling ones a {@link Combiner} may have summed up some. */
-public final class AlignedWindows extends WindowOperator<AlignedWindowState> implements AlignedWindowState.Firing {
+public final class AlignedWindows extends WindowOperator<KeyGroupAlignedWindows>
+        implements KeyGroupAlignedWindows.Firing {
     private final WindowAssigner windows;
     private final Aggregate<Object, Object, Object> aggregate;
 
@@ -35,7 +36,7 @@ public final class AlignedWindows extends WindowOperator<AlignedWindowState> imp
         }
     }
 
-    private void addToEach(AlignedWindowState.Pane[] cover, Object key, int hash, Object value, long time) {
+    private void addToEach(KeyGroupAlignedWindows.Pane[] cover, Object key, int hash, Object value, long time) {
         if (cover.length == 0) {
             late(key, hash, value, time);
         }
@@ -51,7 +52,7 @@ public final class AlignedWindows extends WindowOperator<AlignedWindowState> imp
     }
 
     /** What would throw in one window is to be in none. */
-    private void tryEach(AlignedWindowState.Pane[] cover, Object key, int hash, Object value) {
+    private void tryEach(KeyGroupAlignedWindows.Pane[] cover, Object key, int hash, Object value) {
         for (var pane : cover) {
             var before = pane.table.get(key, hash);
             aggregate.add(before == null ? aggregate.create() : before, value);
@@ -62,12 +63,12 @@ public final class AlignedWindows extends WindowOperator<AlignedWindowState> imp
     private Object add(KeyGroupHashTable table, Object key, int hash, Object value) {
         int place = table.find(key, hash);
         if (place < 0) {
-            var first = value instanceof PartialAggregate(var part) ? part : aggregate.add(aggregate.create(), value);
+            var first = value instanceof PreAggregatedValue(var part) ? part : aggregate.add(aggregate.create(), value);
             table.add(place, key, hash, first);
             return first;
         }
         var before = table.value(place);
-        var after = value instanceof PartialAggregate(var part)
+        var after = value instanceof PreAggregatedValue(var part)
                 ? aggregate.merge(before, part)
                 : aggregate.add(before, value);
         if (after != before) {
@@ -77,18 +78,18 @@ public final class AlignedWindows extends WindowOperator<AlignedWindowState> imp
     }
 
     @Override
-    public void fire(AlignedWindowState.Pane pane, Object key, int hash, Object accumulator) {
+    public void fire(KeyGroupAlignedWindows.Pane pane, Object key, int hash, Object accumulator) {
         next.record(key, hash, new WindowResult<>(pane.start, pane.end(), aggregate.result(accumulator)), pane.last);
     }
 
     @Override
-    void advance(AlignedWindowState group, long time) {
+    void advance(KeyGroupAlignedWindows group, long time) {
         group.advance(time, lateness, this);
     }
 
     @Override
-    AlignedWindowState create(long frontier) {
-        return new AlignedWindowState(frontier, false);
+    KeyGroupAlignedWindows create(long frontier) {
+        return new KeyGroupAlignedWindows(frontier, false);
     }
 
     @Override

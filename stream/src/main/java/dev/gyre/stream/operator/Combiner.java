@@ -58,7 +58,7 @@ public final class Combiner extends PreExchangeBuffer {
         final long last;
         final KeyGroupHashTable table = new KeyGroupHashTable();
         /** Of keys that are numbers, if the aggregate sums up in numbers: these are in nobody else's hands. */
-        final LongStateTable sums = new LongStateTable(0);
+        final LongLongTable sums = new LongLongTable(0);
         /** What came to the table last, and where it is: if all is summed up under one key it needs no search. */
         @Nullable Object newest;
 
@@ -160,10 +160,10 @@ public final class Combiner extends PreExchangeBuffer {
     }
 
     /** Goes on to the first record whose key is not known; calls nothing, as in {@link NumberFold}. */
-    private int addKnown(LongStateTable sums, int from, int end) {
+    private int addKnown(LongLongTable sums, int from, int end) {
         for (int i = from; i < end; i += WIDTH) {
             int cell = sums.find(gathered[i], (int) gathered[i + HASH]);
-            if (cell == LongStateTable.NONE) {
+            if (cell == LongLongTable.NONE) {
                 return i;
             }
             sums.set(cell, sums.get(cell) + gathered[i + NUMBER]);
@@ -266,7 +266,7 @@ public final class Combiner extends PreExchangeBuffer {
         var table = pane.table;
         for (int i = 0; i < table.capacity(); i++) {
             if (table.isTaken(i)) {
-                next.record(table.keyAt(i), table.hashAt(i), new PartialAggregate(table.value(i)), pane.last);
+                next.record(table.keyAt(i), table.hashAt(i), new PreAggregatedValue(table.value(i)), pane.last);
             }
         }
     }
@@ -275,7 +275,7 @@ public final class Combiner extends PreExchangeBuffer {
     record Sender(Operator next, Aggregates.InNumbers<Object> numbers, long time) implements BiConsumer<Long, Long> {
         @Override
         public void accept(Long key, Long sum) {
-            next.record(key, KeyHash.of(key.longValue()), new PartialAggregate(numbers.accumulator(sum)), time);
+            next.record(key, KeyHash.of(key.longValue()), new PreAggregatedValue(numbers.accumulator(sum)), time);
         }
     }
 }

@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 /**
  * One value a key, which each record changes, and which goes on.
  *
- * <p>Where values are of {@link Long}, a group has a {@link LongStateTable} or a {@link StringLongTable}: the last value as an object would have to be fetched from where it was made, which takes longer
+ * <p>Where values are of {@link Long}, a group has a {@link LongLongTable} or a {@link StringLongTable}: the last value as an object would have to be fetched from where it was made, which takes longer
  * than all else that is done for a record. What is none of these has its group kept as objects from then on.
  */
-public final class Fold extends KeyedStateOperator<StateTable> {
+public final class Fold extends KeyedStateOperator<KeyGroupStateTable> {
     private final Supplier<?> initial;
     /** What a key begins with, for its class alone: it is no key's own. */
     private final Object sample;
@@ -47,9 +47,9 @@ public final class Fold extends KeyedStateOperator<StateTable> {
     @Override
     public boolean tryRecord(Object key, int hash, Object value, long time) {
         var table = awake(hash);
-        if (table instanceof LongStateTable numbers && key instanceof Long number) {
+        if (table instanceof LongLongTable numbers && key instanceof Long number) {
             int cell = numbers.find(number, hash);
-            if (cell == LongStateTable.NONE) {
+            if (cell == LongLongTable.NONE) {
                 return false;
             }
             var folded = function.apply(numbers.get(cell), value);
@@ -95,7 +95,7 @@ public final class Fold extends KeyedStateOperator<StateTable> {
     }
 
     @SuppressWarnings("ReferenceEquality") // it is this table or another
-    private void keep(StateTable table, Object key, int hash, Object folded) {
+    private void keep(KeyGroupStateTable table, Object key, int hash, Object folded) {
         var kept = table.put(key, hash, folded);
         if (kept != table) {
             replace(hash, kept);
@@ -103,8 +103,8 @@ public final class Fold extends KeyedStateOperator<StateTable> {
     }
 
     @Override
-    protected StateTable create() {
-        return sample instanceof Long number ? new LongStateTable(number) : new KeyGroupHashTable();
+    protected KeyGroupStateTable create() {
+        return sample instanceof Long number ? new LongLongTable(number) : new KeyGroupHashTable();
     }
 
     @Override
@@ -113,12 +113,12 @@ public final class Fold extends KeyedStateOperator<StateTable> {
     }
 
     @Override
-    protected StateTable read(ValueReader in) {
-        return StateTable.read(create(), in);
+    protected KeyGroupStateTable read(ValueReader in) {
+        return KeyGroupStateTable.read(create(), in);
     }
 
     @Override
-    protected StateTable readChanges(StateTable state, ValueReader in) {
-        return StateTable.read(state, in);
+    protected KeyGroupStateTable readChanges(KeyGroupStateTable state, ValueReader in) {
+        return KeyGroupStateTable.read(state, in);
     }
 }

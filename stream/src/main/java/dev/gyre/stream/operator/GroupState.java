@@ -9,7 +9,7 @@ public interface GroupState {
     boolean isEmpty();
 
     /** Shows its keys, and what is kept of each as far as that is of a type that the user chose: all, or at least one of each class. */
-    void show(SamplePerClass keys, SamplePerClass states);
+    void show(ObservedTypes keys, ObservedTypes states);
 
     /** Writes it, for {@link KeyedStateOperator#read}. It is not changed meanwhile. */
     void write(ValueWriter out);

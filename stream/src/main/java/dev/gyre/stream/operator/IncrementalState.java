@@ -15,7 +15,7 @@ interface IncrementalState {
     void writeChanges(ValueWriter out);
 
     /** Shows the keys that have changed, and their values. */
-    void showChanges(SamplePerClass ofKeys, SamplePerClass ofStates);
+    void showChanges(ObservedTypes ofKeys, ObservedTypes ofStates);
 
     /**
      * Notes that the state, or a {@linkplain GroupState#freeze frozen} copy of it, was written whole.

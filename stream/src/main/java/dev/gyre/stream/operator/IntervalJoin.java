@@ -4,7 +4,7 @@ import dev.gyre.stream.api.EventTime;
 import java.util.function.BiFunction;
 
 /** Pairs each record of the first input with those of the second that have its key and are near it in time, as soon as both are here. */
-public final class IntervalJoin extends JoinOperator<IntervalJoinState> {
+public final class IntervalJoin extends JoinOperator<KeyGroupIntervalJoinState> {
     private final long before;
     private final long after;
 
@@ -41,14 +41,14 @@ public final class IntervalJoin extends JoinOperator<IntervalJoinState> {
 
     /** At the end of all records nothing is forgotten: a partner may come when the job reads on. */
     @Override
-    void advance(IntervalJoinState group, long time) {
+    void advance(KeyGroupIntervalJoinState group, long time) {
         if (time < Long.MAX_VALUE) {
             group.advance(time);
         }
     }
 
     @Override
-    IntervalJoinState create(long frontier) {
-        return new IntervalJoinState(frontier, after, before);
+    KeyGroupIntervalJoinState create(long frontier) {
+        return new KeyGroupIntervalJoinState(frontier, after, before);
     }
 }

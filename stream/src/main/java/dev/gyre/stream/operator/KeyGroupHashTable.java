@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * written again without a second search. Keys that are of {@link Long} are kept as numbers, as long as all are: then no key is fetched from elsewhere in memory to be compared,
  * none is kept alive, and a garbage collector has half as many references to look at.
  */
-final class KeyGroupHashTable implements StateTable, IncrementalState {
+final class KeyGroupHashTable implements KeyGroupStateTable, IncrementalState {
     /** Most groups have few keys: 1,024 groups and ten thousand keys make ten a group. */
     private static final int FIRST_CAPACITY = 8;
 
@@ -149,7 +149,7 @@ final class KeyGroupHashTable implements StateTable, IncrementalState {
     }
 
     @Override
-    public StateTable put(Object key, int hash, Object value) {
+    public KeyGroupStateTable put(Object key, int hash, Object value) {
         int place = find(key, hash);
         if (place >= 0) {
             set(place, value);
@@ -292,13 +292,13 @@ final class KeyGroupHashTable implements StateTable, IncrementalState {
     }
 
     @Override
-    public void show(SamplePerClass ofKeys, SamplePerClass ofStates) {
+    public void show(ObservedTypes ofKeys, ObservedTypes ofStates) {
         showKeys(ofKeys);
         forEach((key, value) -> ofStates.see(value));
     }
 
     /** Shows all keys, or one where all are numbers. */
-    void showKeys(SamplePerClass ofKeys) {
+    void showKeys(ObservedTypes ofKeys) {
         if (!hasObjects && size > 0) {
             ofKeys.see(0L);
         }
@@ -351,7 +351,7 @@ final class KeyGroupHashTable implements StateTable, IncrementalState {
     }
 
     @Override
-    public void showChanges(SamplePerClass ofKeys, SamplePerClass ofStates) {
+    public void showChanges(ObservedTypes ofKeys, ObservedTypes ofStates) {
         forEachChange((key, value) -> {
             ofKeys.see(key);
             ofStates.see(value);

@@ -40,20 +40,20 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     private final @Nullable GroupState[] frozen;
 
     private final int shift;
-    private @Nullable KeyGroupStateWriter taker;
+    private @Nullable KeyGroupSnapshotOutput taker;
     private @Nullable BitSet untaken;
     private int nextUntaken;
 
     /** Of what was restored, and of what was written since. */
-    private final SamplePerClass keys = new SamplePerClass();
+    private final ObservedTypes keys = new ObservedTypes();
 
-    private final SamplePerClass states = new SamplePerClass();
+    private final ObservedTypes states = new ObservedTypes();
     /** Of what was restored, when another program may have written it. */
     private @Nullable Expected expected;
     /** Whether the first key is still to come, which is to be as expected. */
     private boolean isOnTrial;
 
-    private record Expected(StateTypes kept, Types types) {}
+    private record Expected(StateTypeSignature kept, Types types) {}
 
     /**
      * An operator that owns no group yet.
@@ -154,7 +154,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
      * A barrier passes: the state as it is now belongs to a snapshot. Groups are taken down later, by {@link #takeSome}; one that is changed before is {@linkplain GroupState#freeze
      * frozen}, or taken down at once: so records flow on, whatever the size of the state.
      */
-    public final void beginTaking(KeyGroupStateWriter newTaker) {
+    public final void beginTaking(KeyGroupSnapshotOutput newTaker) {
         taker = newTaker;
         nextUntaken = 0;
         var all = new BitSet(groups.length);
@@ -226,7 +226,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     }
 
     /** Writes a group: only its changes, where these are few and the taker has the rest. */
-    private void write(int group, GroupState state, KeyGroupStateWriter to) {
+    private void write(int group, GroupState state, KeyGroupSnapshotOutput to) {
         if (state instanceof IncrementalState changing && followed.get(group) && changing.hasFewChanges()) {
             var changes = to.beginChanges(name, group);
             if (changes.isPresent()) {
@@ -324,18 +324,18 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     }
 
     /** Of what types its state is, as far as it was restored here or written. */
-    public final StateTypes types(Types types) {
-        var first = new SamplePerClass();
+    public final StateTypeSignature types(Types types) {
+        var first = new ObservedTypes();
         first(types).ifPresent(first::see);
-        return new StateTypes(keys.names(types), states.names(types), first.names(types));
+        return new StateTypeSignature(keys.names(types), states.names(types), first.names(types));
     }
 
     /** Of what types a group in a snapshot is; it is not kept. */
-    public final StateTypes typesOf(ValueReader in, Types types) {
-        var ofKeys = new SamplePerClass();
-        var ofStates = new SamplePerClass();
+    public final StateTypeSignature typesOf(ValueReader in, Types types) {
+        var ofKeys = new ObservedTypes();
+        var ofStates = new ObservedTypes();
         read(in).show(ofKeys, ofStates);
-        return new StateTypes(ofKeys.names(types), ofStates.names(types), Collections.emptySortedSet());
+        return new StateTypeSignature(ofKeys.names(types), ofStates.names(types), Collections.emptySortedSet());
     }
 
     /**
@@ -344,7 +344,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
      * @param kept of what types the state is, at all workers
      * @throws PermanentFailure when a key begins with something of another type
      */
-    public final void expect(StateTypes kept, Types types) {
+    public final void expect(StateTypeSignature kept, Types types) {
         expected = new Expected(kept, types);
         isOnTrial = !kept.isEmpty();
         first(types).ifPresent(value -> kept.checkFirst(name, value, types));

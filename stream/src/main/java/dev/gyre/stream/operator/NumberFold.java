@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.LongBinaryOperator;
 
 /** {@link Fold} of numbers by keys that are numbers. */
-public final class NumberFold extends KeyedStateOperator<LongStateTable> {
+public final class NumberFold extends KeyedStateOperator<LongLongTable> {
     private final long initial;
     private final LongBinaryOperator function;
 
@@ -53,7 +53,7 @@ public final class NumberFold extends KeyedStateOperator<LongStateTable> {
                 return record;
             }
             int cell = table.find(cells[i], hash);
-            if (cell == LongStateTable.NONE) {
+            if (cell == LongLongTable.NONE) {
                 return record;
             }
             long folded = function.applyAsLong(table.get(cell), cells[i + Numbers.VALUE]);
@@ -78,8 +78,8 @@ public final class NumberFold extends KeyedStateOperator<LongStateTable> {
     }
 
     @Override
-    protected LongStateTable create() {
-        return new LongStateTable(initial);
+    protected LongLongTable create() {
+        return new LongLongTable(initial);
     }
 
     @Override
@@ -88,8 +88,8 @@ public final class NumberFold extends KeyedStateOperator<LongStateTable> {
     }
 
     @Override
-    protected LongStateTable read(ValueReader in) {
-        if (StateTable.read(create(), in) instanceof LongStateTable numbers) {
+    protected LongLongTable read(ValueReader in) {
+        if (KeyGroupStateTable.read(create(), in) instanceof LongLongTable numbers) {
             return numbers;
         }
         throw new IllegalArgumentException(

@@ -11,7 +11,7 @@ public interface OperatorWarningProvider {
      * @param text what has become of them, and what to do; goes on behind "12 records of "name"", or behind the name alone. Empty: nothing
      * @param slowest for which partition time waits here, if this tells time
      */
-    record Notice(long count, String text, Optional<WatermarkOperator.Slowest> slowest) {
+    record Notice(long count, String text, Optional<AbstractWatermarkGenerator.Slowest> slowest) {
         /** Of what has become of records. */
         public Notice(long count, String text) {
             this(count, text, Optional.empty());

@@ -7,7 +7,8 @@ import dev.gyre.stream.api.Windows;
 import java.util.Optional;
 
 /** Sums up records in windows that are as long as records of their key come. */
-public final class SessionWindows extends WindowOperator<SessionWindowState> implements SessionWindowState.Firing {
+public final class SessionWindows extends WindowOperator<KeyGroupSessionWindows>
+        implements KeyGroupSessionWindows.Firing {
     private final long reach;
     private final Aggregate<Object, Object, Object> aggregate;
 
@@ -32,7 +33,8 @@ public final class SessionWindows extends WindowOperator<SessionWindowState> imp
             session.accumulator = aggregate.add(session.accumulator, value);
             group.stretch(session, time, last, aggregate::merge);
         } else if (group.isOpen(last, lateness)) {
-            session = new SessionWindowState.Session(key, hash, time, last, aggregate.add(aggregate.create(), value));
+            session =
+                    new KeyGroupSessionWindows.Session(key, hash, time, last, aggregate.add(aggregate.create(), value));
             session.isFired = group.frontier != NO_TIME && last <= group.frontier;
             group.add(session);
         } else {
@@ -45,7 +47,7 @@ public final class SessionWindows extends WindowOperator<SessionWindowState> imp
     }
 
     @Override
-    public void fire(SessionWindowState.Session session) {
+    public void fire(KeyGroupSessionWindows.Session session) {
         next.record(
                 session.key,
                 session.hash,
@@ -54,13 +56,13 @@ public final class SessionWindows extends WindowOperator<SessionWindowState> imp
     }
 
     @Override
-    void advance(SessionWindowState group, long time) {
+    void advance(KeyGroupSessionWindows group, long time) {
         group.advance(time, lateness, this);
     }
 
     @Override
-    SessionWindowState create(long frontier) {
-        return new SessionWindowState(frontier);
+    KeyGroupSessionWindows create(long frontier) {
+        return new KeyGroupSessionWindows(frontier);
     }
 
     @Override

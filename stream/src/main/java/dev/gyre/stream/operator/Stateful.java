@@ -78,12 +78,12 @@ public final class Stateful extends KeyedStateOperator<KeyGroupHashTable> implem
 
     @Override
     protected KeyGroupHashTable read(ValueReader in) {
-        return StateTable.readObjects(in, state -> state);
+        return KeyGroupStateTable.readObjects(in, state -> state);
     }
 
     @Override
     protected KeyGroupHashTable readChanges(KeyGroupHashTable state, ValueReader in) {
-        StateTable.read(state, in);
+        KeyGroupStateTable.read(state, in);
         return state;
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It has short keys only, and not many. All else goes to a {@link KeyGroupHashTable}, whose snapshots can be incremental.
  */
-final class StringLongTable implements StateTable {
+final class StringLongTable implements KeyGroupStateTable {
     /** What {@link #find} says of a key that it does not find. */
     static final int NONE = -1;
 
@@ -24,7 +24,7 @@ final class StringLongTable implements StateTable {
     /** Most groups have few keys. */
     private static final int FIRST_CAPACITY = 8;
 
-    /** Below so many places a quarter of them is used, else a half: see {@link LongStateTable}. */
+    /** Below so many places a quarter of them is used, else a half: see {@link LongLongTable}. */
     private static final int LARGE = 128;
 
     /** So many characters fit into a fingerprint, behind the bit that marks where they begin. */
@@ -92,7 +92,7 @@ final class StringLongTable implements StateTable {
     }
 
     @Override
-    public StateTable put(Object key, int hash, Object value) {
+    public KeyGroupStateTable put(Object key, int hash, Object value) {
         if (key instanceof String text && value instanceof Long number) {
             int cell = find(text, hash);
             if (cell != NONE) {
@@ -166,7 +166,7 @@ final class StringLongTable implements StateTable {
     }
 
     @Override
-    public void show(SamplePerClass ofKeys, SamplePerClass ofStates) {
+    public void show(ObservedTypes ofKeys, ObservedTypes ofStates) {
         if (size > 0) {
             ofKeys.see("");
             ofStates.see(0L);

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** A function of records, of what is known of their keys, and of time. It is itself the view of the state at hand. */
-public final class TimedStateOperator extends WindowOperator<KeyGroupTimers>
-        implements TimedState<Object>, Output<Object>, KeyGroupTimers.Ringing {
+public final class TimedStateOperator extends WindowOperator<KeyGroupStateAndTimers>
+        implements TimedState<Object>, Output<Object>, KeyGroupStateAndTimers.Ringing {
     private final TimedFunction<Object, Object, Object, Object> function;
-    private KeyGroupTimers group = new KeyGroupTimers(NO_TIME);
-    private KeyGroupTimers.Entry entry = new KeyGroupTimers.Entry(NO_KEY, 0);
+    private KeyGroupStateAndTimers group = new KeyGroupStateAndTimers(NO_TIME);
+    private KeyGroupStateAndTimers.Entry entry = new KeyGroupStateAndTimers.Entry(NO_KEY, 0);
     /** Of the record or the timer at hand. */
     private long time;
     /** Of what comes of it. */
@@ -39,7 +39,7 @@ public final class TimedStateOperator extends WindowOperator<KeyGroupTimers>
     }
 
     @Override
-    public void ring(KeyGroupTimers ringing, KeyGroupTimers.Entry rung, long goesOnWith) {
+    public void ring(KeyGroupStateAndTimers ringing, KeyGroupStateAndTimers.Entry rung, long goesOnWith) {
         group = ringing;
         entry = rung;
         time = rung.timer();
@@ -48,7 +48,7 @@ public final class TimedStateOperator extends WindowOperator<KeyGroupTimers>
     }
 
     @Override
-    void advance(KeyGroupTimers advancing, long epoch) {
+    void advance(KeyGroupStateAndTimers advancing, long epoch) {
         if (epoch < Long.MAX_VALUE || function.ringsAtEnd()) {
             advancing.advance(epoch, this);
         }
@@ -111,7 +111,7 @@ public final class TimedStateOperator extends WindowOperator<KeyGroupTimers>
     }
 
     @Override
-    KeyGroupTimers create(long frontier) {
-        return new KeyGroupTimers(frontier);
+    KeyGroupStateAndTimers create(long frontier) {
+        return new KeyGroupStateAndTimers(frontier);
     }
 }

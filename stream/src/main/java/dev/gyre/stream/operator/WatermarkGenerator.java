@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
  * was heard yet is waited for; one that has had nothing for a while is not, until something comes. When none is waited for, the latest counts. Behind an exchange or a union there are
  * no partitions, and all records are as of one.
  */
-public final class WatermarkGenerator extends WatermarkOperator implements OperatorWarningProvider {
+public final class WatermarkGenerator extends AbstractWatermarkGenerator implements OperatorWarningProvider {
     private final ToLongFunction<Object> function;
     private final Bounds bounds;
     private final boolean keepsLate;

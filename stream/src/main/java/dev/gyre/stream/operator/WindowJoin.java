@@ -3,8 +3,8 @@ package dev.gyre.stream.operator;
 import dev.gyre.stream.api.Windows;
 import java.util.function.BiFunction;
 
-/** Pairs the records of two inputs that have one key and are in one window, when it is over. An accumulator is {@link JoinBuffer}. */
-public final class WindowJoin extends JoinOperator<AlignedWindowState> implements AlignedWindowState.Firing {
+/** Pairs the records of two inputs that have one key and are in one window, when it is over. An accumulator is {@link WindowJoinBuffer}. */
+public final class WindowJoin extends JoinOperator<KeyGroupAlignedWindows> implements KeyGroupAlignedWindows.Firing {
     private final Windows.Aligned windows;
 
     /** Makes something of each pair. */
@@ -35,15 +35,15 @@ public final class WindowJoin extends JoinOperator<AlignedWindowState> implement
         for (var pane : group.cover) {
             int place = pane.table.find(key, hash);
             if (place < 0) {
-                place = pane.table.add(place, key, hash, new JoinBuffer());
+                place = pane.table.add(place, key, hash, new WindowJoinBuffer());
             }
-            ((JoinBuffer) pane.table.value(place)).add(side, value);
+            ((WindowJoinBuffer) pane.table.value(place)).add(side, value);
         }
     }
 
     @Override
-    public void fire(AlignedWindowState.Pane pane, Object key, int hash, Object accumulator) {
-        var sides = (JoinBuffer) accumulator;
+    public void fire(KeyGroupAlignedWindows.Pane pane, Object key, int hash, Object accumulator) {
+        var sides = (WindowJoinBuffer) accumulator;
         for (int i = 0; i < sides.lefts(); i++) {
             for (int j = 0; j < sides.rights(); j++) {
                 pair(LEFT, key, hash, sides.left(i), sides.right(j), pane.last);
@@ -52,12 +52,12 @@ public final class WindowJoin extends JoinOperator<AlignedWindowState> implement
     }
 
     @Override
-    void advance(AlignedWindowState group, long time) {
+    void advance(KeyGroupAlignedWindows group, long time) {
         group.advance(time, 0, this);
     }
 
     @Override
-    AlignedWindowState create(long frontier) {
-        return new AlignedWindowState(frontier, true);
+    KeyGroupAlignedWindows create(long frontier) {
+        return new KeyGroupAlignedWindows(frontier, true);
     }
 }

@@ -34,7 +34,7 @@ public final class DirectorySnapshots implements AutoCloseable {
 
     private final Path folder;
     private final SnapshotFileSystem files;
-    private final SnapshotThread disk;
+    private final SnapshotDiskThread disk;
 
     private final Optional<Shared> shared;
 
@@ -77,7 +77,7 @@ public final class DirectorySnapshots implements AutoCloseable {
         this.folder = folder;
         this.files = files;
         this.shared = shared;
-        this.disk = new SnapshotThread("gyre-snapshots-" + folder.getFileName());
+        this.disk = new SnapshotDiskThread("gyre-snapshots-" + folder.getFileName());
     }
 
     /**
@@ -147,8 +147,9 @@ public final class DirectorySnapshots implements AutoCloseable {
      */
     public static SnapshotStores shared(Path shared, String job) {
         return home -> home.node()
-                .<SharedFolderService.NoFolderMessage, Runnable, SharedFolderService>embed(
-                        SharedFolderService.NoFolderMessage.class, node -> new SharedFolderService(node, shared, job))
+                .<SharedFolderStoreAdapter.NoFolderMessage, Runnable, SharedFolderStoreAdapter>embed(
+                        SharedFolderStoreAdapter.NoFolderMessage.class,
+                        node -> new SharedFolderStoreAdapter(node, shared, job))
                 .store();
     }
 
@@ -200,16 +201,16 @@ public final class DirectorySnapshots implements AutoCloseable {
             }
             return reading.of(channel, last.sums);
         } catch (NoSuchFileException e) {
-            return StoreOutcomes.missing(file.toString());
+            return StoreOutcomeFactory.missing(file.toString());
         } catch (SnapshotFileFormat.DamagedException e) {
-            return StoreOutcomes.damaged(file.toString(), e.offset, String.valueOf(e.getMessage()));
+            return StoreOutcomeFactory.damaged(file.toString(), e.offset, String.valueOf(e.getMessage()));
         }
     }
 
     private Outcome<String> find(String name) throws IOException {
-        var found = reading(name, (channel, sums) -> StoreOutcomes.ok(name));
+        var found = reading(name, (channel, sums) -> StoreOutcomeFactory.ok(name));
         if (found instanceof Outcome.Failed<String>(var error) && error.code().equals(ErrorCode.KEY_DOES_NOT_EXIST)) {
-            return StoreOutcomes.failed(
+            return StoreOutcomeFactory.failed(
                     error.code(),
                     folder + " has no " + name
                             + ", which a worker has stored: somebody deleted it, or other nodes have another"
@@ -227,12 +228,12 @@ public final class DirectorySnapshots implements AutoCloseable {
             return FolderErrors.unknown(
                     folder.resolve(name) + " is deleted, and may be there again after a loss of power: " + e);
         }
-        return StoreOutcomes.ok(new SnapshotStore.Deleted(name, wasThere));
+        return StoreOutcomeFactory.ok(new SnapshotStore.Deleted(name, wasThere));
     }
 
     private Outcome<List<String>> list() throws IOException {
         try (var found = Files.list(folder)) {
-            return StoreOutcomes.ok(found.map(file -> file.getFileName().toString())
+            return StoreOutcomeFactory.ok(found.map(file -> file.getFileName().toString())
                     .filter(name -> name.matches(Storage.NAME_PATTERN))
                     .sorted()
                     .toList());
@@ -258,11 +259,11 @@ public final class DirectorySnapshots implements AutoCloseable {
             if (!isTaken) {
                 finish(
                         promise,
-                        StoreOutcomes.failed(
+                        StoreOutcomeFactory.failed(
                                 ErrorCode.TEMPORARILY_UNAVAILABLE,
                                 disk.isClosed()
                                         ? folder + " is closed"
-                                        : folder + " does not keep up: " + SnapshotThread.MAX_REQUESTS
+                                        : folder + " does not keep up: " + SnapshotDiskThread.MAX_REQUESTS
                                                 + " requests wait for the disk"));
             }
             return loop.awaited(promise);
@@ -321,7 +322,7 @@ public final class DirectorySnapshots implements AutoCloseable {
                 size += length;
                 return later(name, "cannot be written", () -> {
                     file.write(List.of(bytes));
-                    return StoreOutcomes.ok(length);
+                    return StoreOutcomeFactory.ok(length);
                 });
             }
 
@@ -347,19 +348,19 @@ public final class DirectorySnapshots implements AutoCloseable {
             return readLater(
                     name,
                     (channel, sums) -> sums.size() > Integer.MAX_VALUE - 64
-                            ? StoreOutcomes.tooLarge(name, sums.size())
-                            : StoreOutcomes.ok(SnapshotFileFormat.read(channel, sums, 0, (int) sums.size())));
+                            ? StoreOutcomeFactory.tooLarge(name, sums.size())
+                            : StoreOutcomeFactory.ok(SnapshotFileFormat.read(channel, sums, 0, (int) sums.size())));
         }
 
         @Override
         public Promise<byte[]> read(String name, long offset, int length) {
             Storage.checkName(name);
-            StoreOutcomes.checkPart(offset, length);
+            StoreOutcomeFactory.checkPart(offset, length);
             return readLater(
                     name,
                     (channel, sums) -> offset > sums.size() - length
-                            ? StoreOutcomes.tooShort(name, sums.size(), offset, length)
-                            : StoreOutcomes.ok(SnapshotFileFormat.read(channel, sums, offset, length)));
+                            ? StoreOutcomeFactory.tooShort(name, sums.size(), offset, length)
+                            : StoreOutcomeFactory.ok(SnapshotFileFormat.read(channel, sums, offset, length)));
         }
 
         private Promise<byte[]> readLater(String name, Reading<byte[]> reading) {

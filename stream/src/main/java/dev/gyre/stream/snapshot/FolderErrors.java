@@ -21,24 +21,24 @@ final class FolderErrors {
         // The JDK has no types for full and read-only disks; these are the texts of ENOSPC, EDQUOT and EROFS.
         var text = String.valueOf(e.getMessage());
         if (text.contains("No space left") || text.contains("quota exceeded")) {
-            return StoreOutcomes.failed(
+            return StoreOutcomeFactory.failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
                     file + " " + what + ": " + text
                             + ". Make room, or retire snapshots sooner; the next one is tried as usual");
         }
         if (!Files.isDirectory(folder)) {
-            return StoreOutcomes.failed(
+            return StoreOutcomeFactory.failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
                     file + " " + what + ": the folder " + missing(folder)
                             + " is not there. Make it again, or mount the disk that it is on");
         }
         if (e instanceof AccessDeniedException || text.contains("Read-only file system")) {
-            return StoreOutcomes.failed(
+            return StoreOutcomeFactory.failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
                     file + " " + what + ": " + e + ". Let the user of this process write to " + folder
                             + ", or keep snapshots in another folder");
         }
-        return StoreOutcomes.failed(ErrorCode.ABORT, file + " " + what + ": " + e);
+        return StoreOutcomeFactory.failed(ErrorCode.ABORT, file + " " + what + ": " + e);
     }
 
     /** What has to be made, or mounted: the topmost that is missing. */

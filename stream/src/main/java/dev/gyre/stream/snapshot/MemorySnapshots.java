@@ -68,11 +68,11 @@ public final class MemorySnapshots {
 
     private synchronized Outcome<SnapshotStore.Stored> put(String name, List<ByteBuffer> content) {
         if (objects.containsKey(name)) {
-            return StoreOutcomes.exists(name);
+            return StoreOutcomeFactory.exists(name);
         }
         var sums = BlockChecksums.of(content);
         if (sums.size() > maxBytes - size || sums.size() > Integer.MAX_VALUE - 64) {
-            return StoreOutcomes.failed(
+            return StoreOutcomeFactory.failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
                     "snapshots in memory have " + size + " bytes, and with the " + sums.size() + " of " + name
                             + " more than the bound of " + maxBytes
@@ -82,38 +82,38 @@ public final class MemorySnapshots {
         content.forEach(slice -> all.put(slice.duplicate()));
         objects.put(name, new Kept(all.array(), sums));
         size += sums.size();
-        return StoreOutcomes.ok(new SnapshotStore.Stored(name, sums.size()));
+        return StoreOutcomeFactory.ok(new SnapshotStore.Stored(name, sums.size()));
     }
 
     private synchronized Outcome<byte[]> get(String name) {
         var kept = objects.get(name);
-        return kept == null ? StoreOutcomes.missing(name) : read(name, 0, kept.bytes.length);
+        return kept == null ? StoreOutcomeFactory.missing(name) : read(name, 0, kept.bytes.length);
     }
 
     private synchronized Outcome<byte[]> read(String name, long offset, int length) {
         var kept = objects.get(name);
         if (kept == null) {
-            return StoreOutcomes.missing(name);
+            return StoreOutcomeFactory.missing(name);
         }
         if (offset > kept.bytes.length - length) {
-            return StoreOutcomes.tooShort(name, kept.bytes.length, offset, length);
+            return StoreOutcomeFactory.tooShort(name, kept.bytes.length, offset, length);
         }
         int from = (int) BlockChecksums.alignDown(offset);
         int to = (int) kept.sums.alignUp(offset + length);
         var damage = kept.sums.damage(ByteBuffer.wrap(kept.bytes, from, Math.max(0, to - from)), from);
         return damage.isPresent()
-                ? StoreOutcomes.damaged(name, damage.getAsLong(), "a block has another checksum")
-                : StoreOutcomes.ok(Arrays.copyOfRange(kept.bytes, (int) offset, (int) offset + length));
+                ? StoreOutcomeFactory.damaged(name, damage.getAsLong(), "a block has another checksum")
+                : StoreOutcomeFactory.ok(Arrays.copyOfRange(kept.bytes, (int) offset, (int) offset + length));
     }
 
     private synchronized Outcome<SnapshotStore.Deleted> delete(String name) {
         var kept = objects.remove(name);
         size -= kept == null ? 0 : kept.bytes.length;
-        return StoreOutcomes.ok(new SnapshotStore.Deleted(name, kept != null));
+        return StoreOutcomeFactory.ok(new SnapshotStore.Deleted(name, kept != null));
     }
 
     private synchronized Outcome<List<String>> list() {
-        return StoreOutcomes.ok(List.copyOf(objects.navigableKeySet()));
+        return StoreOutcomeFactory.ok(List.copyOf(objects.navigableKeySet()));
     }
 
     private final class Store implements SnapshotStore {
@@ -142,7 +142,7 @@ public final class MemorySnapshots {
 
         @Override
         public Promise<byte[]> read(String name, long offset, int length) {
-            StoreOutcomes.checkPart(offset, length);
+            StoreOutcomeFactory.checkPart(offset, length);
             return done(MemorySnapshots.this.read(name, offset, length));
         }
 

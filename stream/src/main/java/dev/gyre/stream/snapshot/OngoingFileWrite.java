@@ -52,7 +52,7 @@ final class OngoingFileWrite {
                 writeAll(channel, slice.duplicate());
             }
         } catch (FileAlreadyExistsException e) {
-            end = Optional.of(StoreOutcomes.failed(
+            end = Optional.of(StoreOutcomeFactory.failed(
                     ErrorCode.KEY_ALREADY_EXISTS,
                     putting + " exists: the object is being put, or was when a process ended"));
         } catch (IOException e) {
@@ -76,8 +76,8 @@ final class OngoingFileWrite {
         Files.deleteIfExists(putting); // without a lock it was taken for a leftover, and is gone already
         return Optional.of(
                 isLocked
-                        ? StoreOutcomes.exists(file.toString())
-                        : StoreOutcomes.failed(
+                        ? StoreOutcomeFactory.exists(file.toString())
+                        : StoreOutcomeFactory.failed(
                                 ErrorCode.ABORT, putting + " was deleted as a leftover: try another name"));
     }
 
@@ -109,7 +109,7 @@ final class OngoingFileWrite {
     /** Nobody wants it any more: nothing of it stays. */
     void giveUp() {
         if (end.isEmpty()) {
-            end = Optional.of(StoreOutcomes.failed(ErrorCode.ABORT, file + " was given up"));
+            end = Optional.of(StoreOutcomeFactory.failed(ErrorCode.ABORT, file + " was given up"));
             delete(new IOException("given up"));
         }
         FilesBeingWritten.end(putting, this);
@@ -149,7 +149,7 @@ final class OngoingFileWrite {
                 files.move(putting, file);
             }
             files.forceFolder(folder);
-            outcome = StoreOutcomes.ok(new SnapshotStore.Stored(name, all.size()));
+            outcome = StoreOutcomeFactory.ok(new SnapshotStore.Stored(name, all.size()));
         } catch (IOException e) {
             if (!isNamed) {
                 fail(e);

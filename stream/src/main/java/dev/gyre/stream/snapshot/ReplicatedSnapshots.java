@@ -49,7 +49,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
 
     private final Settings settings;
     private final Part part;
-    private final ObjectTable table = new ObjectTable();
+    private final ObjectStoreStateMachine table = new ObjectStoreStateMachine();
     private final TreeMap<Long, Promise<Long>> proposed = new TreeMap<>();
     /** Puts that were given up after they had begun, and may be there still. */
     private final TreeMap<Long, String> abandoned = new TreeMap<>();
@@ -131,14 +131,14 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     /** The part of the node that is told what the group decides. */
     private static final class Part implements Service<NoSnapshotMessage, Runnable> {
         private final NodeContext<NoSnapshotMessage, Runnable> node;
-        private final RaftService<SnapshotStoreCommand> raft;
+        private final RaftService<SnapshotStoreLogEntry> raft;
         private final ReplicatedSnapshots store;
 
         Part(NodeContext<NoSnapshotMessage, Runnable> node, SnapshotStores.Home home, Settings settings) {
             this.node = node;
             this.store = new ReplicatedSnapshots(settings, this);
             this.raft = home.groups().in(node).add(options(home, settings), event -> () -> store.follow(event));
-            raft.restoreBy(ObjectTableSnapshot::read, image -> image.restore(store.table));
+            raft.restoreBy(ObjectStoreRaftSnapshot::read, image -> image.restore(store.table));
             node.timers().every(settings.patience().multipliedBy(SILENT_SPANS), store::sweep);
         }
 
@@ -152,7 +152,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
         }
     }
 
-    private static RaftOptions<SnapshotStoreCommand> options(SnapshotStores.Home home, Settings settings) {
+    private static RaftOptions<SnapshotStoreLogEntry> options(SnapshotStores.Home home, Settings settings) {
         var defaults = RaftSettings.defaults();
         // The log keeps deleted objects in memory. Behind a large Raft snapshot it grows to four times this.
         var compaction = new Compaction(
@@ -160,7 +160,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
                 settings.maxBytes() / 32,
                 defaults.compaction().chunkBytes());
         var proposing = RaftOptions.Proposing.defaults();
-        var options = RaftOptions.of(new SnapshotStoreCommandCodec())
+        var options = RaftOptions.of(new SnapshotStoreLogEntryCodec())
                 .named(GROUP)
                 .members(home.members())
                 .admitting()
@@ -170,7 +170,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     }
 
     /** What this replica has. */
-    ObjectTable table() {
+    ObjectStoreStateMachine table() {
         return table;
     }
 
@@ -179,9 +179,10 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     @Override
     public Promise<Stored> put(String name, List<ByteBuffer> content) {
         Storage.checkName(name);
-        var put = new OngoingUpload(this::propose, settings, name, content, number -> abandon(number, name));
+        var put = new OngoingRaftLogUpload(this::propose, settings, name, content, number -> abandon(number, name));
         boolean isAtOnce = put.fitsAnEntry() && abandoned.size() < ABANDONED_MAX;
-        return part.node.guarded(isAtOnce ? put.run(new OngoingUpload.AtOnce(drawn(), table.fence())) : put.run());
+        return part.node.guarded(
+                isAtOnce ? put.run(new OngoingRaftLogUpload.AtOnce(drawn(), table.fence())) : put.run());
     }
 
     /** A number of a put that no other has, at any node or in any life, and no index is. */
@@ -196,19 +197,19 @@ public final class ReplicatedSnapshots implements SnapshotStore {
 
     @Override
     public Promise<byte[]> read(String name, long offset, int length) {
-        StoreOutcomes.checkPart(offset, length);
+        StoreOutcomeFactory.checkPart(offset, length);
         return reading(() -> table.read(name, offset, length));
     }
 
     @Override
     public Promise<Deleted> delete(String name) {
-        return part.node.guarded(propose(ticket -> new SnapshotStoreCommand.Delete(ticket, name))
+        return part.node.guarded(propose(ticket -> new SnapshotStoreLogEntry.Delete(ticket, name))
                 .map(wasThere -> new Deleted(name, wasThere > 0)));
     }
 
     @Override
     public Promise<List<String>> list() {
-        return reading(() -> StoreOutcomes.ok(table.names()));
+        return reading(() -> StoreOutcomeFactory.ok(table.names()));
     }
 
     /** The group is the nodes' own. */
@@ -231,12 +232,12 @@ public final class ReplicatedSnapshots implements SnapshotStore {
         return switch (confirmed) {
             case Outcome.Ok<Long> ok -> answer.get();
             case Outcome.Failed<Long>(var error) ->
-                StoreOutcomes.failed(ErrorCode.TEMPORARILY_UNAVAILABLE, error.text());
+                StoreOutcomeFactory.failed(ErrorCode.TEMPORARILY_UNAVAILABLE, error.text());
             case Outcome.Unknown<Long>(var error) -> new Outcome.Unknown<>(error);
         };
     }
 
-    private Promise<Long> propose(LongFunction<SnapshotStoreCommand> entry) {
+    private Promise<Long> propose(LongFunction<SnapshotStoreLogEntry> entry) {
         var promise = new Promise<Long>();
         proposed.put(++lastTicket, promise);
         part.raft.propose(entry.apply(lastTicket));
@@ -245,29 +246,29 @@ public final class ReplicatedSnapshots implements SnapshotStore {
 
     // ---- what the group has to tell
 
-    private void follow(RaftEvent<SnapshotStoreCommand> event) {
+    private void follow(RaftEvent<SnapshotStoreLogEntry> event) {
         switch (event) {
-            case RaftEvent.Committed<SnapshotStoreCommand>(var index, var term, var entry, var here) -> {
+            case RaftEvent.Committed<SnapshotStoreLogEntry>(var index, var term, var entry, var here) -> {
                 var outcome = table.apply(index, entry);
                 if (here) {
                     done(entry, outcome);
                 }
             }
-            case RaftEvent.ProposalFailed<SnapshotStoreCommand>(var entry, var reason) ->
-                done(entry, StoreOutcomes.failed(ErrorCode.TEMPORARILY_UNAVAILABLE, reason));
-            case RaftEvent.ProposalUnknown<SnapshotStoreCommand>(var entry, var reason) ->
+            case RaftEvent.ProposalFailed<SnapshotStoreLogEntry>(var entry, var reason) ->
+                done(entry, StoreOutcomeFactory.failed(ErrorCode.TEMPORARILY_UNAVAILABLE, reason));
+            case RaftEvent.ProposalUnknown<SnapshotStoreLogEntry>(var entry, var reason) ->
                 done(entry, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, reason)));
-            case RaftEvent.LeaderChanged<SnapshotStoreCommand>(var role, var term, var leader) ->
+            case RaftEvent.LeaderChanged<SnapshotStoreLogEntry>(var role, var term, var leader) ->
                 leads = role == RoleName.LEADER;
-            case RaftEvent.SnapshotRequested<SnapshotStoreCommand>(var index) ->
-                part.raft.snapshot(index, ObjectTableSnapshot.of(table));
-            case RaftEvent.RestoreSnapshot<SnapshotStoreCommand> never ->
+            case RaftEvent.SnapshotRequested<SnapshotStoreLogEntry>(var index) ->
+                part.raft.snapshot(index, ObjectStoreRaftSnapshot.of(table));
+            case RaftEvent.RestoreSnapshot<SnapshotStoreLogEntry> never ->
                 throw new InvariantViolation("an image of replicated snapshots is read as a stream");
-            case RaftEvent.MembershipChanged<SnapshotStoreCommand> changed -> {}
+            case RaftEvent.MembershipChanged<SnapshotStoreLogEntry> changed -> {}
         }
     }
 
-    private void done(SnapshotStoreCommand entry, Outcome<Long> outcome) {
+    private void done(SnapshotStoreLogEntry entry, Outcome<Long> outcome) {
         var promise = proposed.remove(entry.ticket());
         if (promise == null) {
             throw new InvariantViolation("nobody waits for " + entry);
@@ -283,7 +284,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     }
 
     private void drop(long put, String name) {
-        propose(ticket -> new SnapshotStoreCommand.Drop(ticket, put, name)).whenDone(outcome -> {
+        propose(ticket -> new SnapshotStoreLogEntry.Drop(ticket, put, name)).whenDone(outcome -> {
             if (outcome instanceof Outcome.Ok) {
                 abandoned.remove(put);
             }

@@ -9,7 +9,7 @@ import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.operator.PartialAggregate;
+import dev.gyre.stream.operator.PreAggregatedValue;
 import java.util.Arrays;
 
 /** Records as bytes. They are written as they are kept, column by column. For one thread. */
@@ -18,7 +18,7 @@ final class BatchCodec {
     private static final int KEYS = 1;
     private static final int LONG_KEYS = 2;
 
-    /** Some values are {@link PartialAggregate}s: a column tells which. */
+    /** Some values are {@link PreAggregatedValue}s: a column tells which. */
     private static final int PARTIALS = 4;
 
     private final ColumnCodec codec;
@@ -68,7 +68,7 @@ final class BatchCodec {
 
     private static boolean hasPartials(Batch batch) {
         for (int i = 0; i < batch.size(); i++) {
-            if (batch.values[i] instanceof PartialAggregate) {
+            if (batch.values[i] instanceof PreAggregatedValue) {
                 return true;
             }
         }
@@ -79,7 +79,7 @@ final class BatchCodec {
         var values = Arrays.copyOf(batch.values, batch.size());
         for (int i = 0; i < values.length; i++) {
             column[i] = 0;
-            if (values[i] instanceof PartialAggregate(var accumulator)) {
+            if (values[i] instanceof PreAggregatedValue(var accumulator)) {
                 column[i] = 1;
                 values[i] = accumulator;
             }
@@ -119,7 +119,7 @@ final class BatchCodec {
                 if (batch.values[i] == null) {
                     throw in.malformed("null, where an accumulator has to be");
                 }
-                batch.values[i] = new PartialAggregate(batch.values[i]);
+                batch.values[i] = new PreAggregatedValue(batch.values[i]);
             }
         }
     }

@@ -27,7 +27,7 @@ final class ExchangeStage extends Stage {
     private final Intake intake;
     private final BatchLoop[] feeders;
     private final Events events;
-    private final InFlightLimit inFlight = new InFlightLimit();
+    private final BufferDebloater inFlight = new BufferDebloater();
     /** How many records are taken at once, by what comes of them. */
     private int most = Batch.CAPACITY;
 
@@ -55,7 +55,7 @@ final class ExchangeStage extends Stage {
          * @param edge among those of the graph
          * @param inFlight tells how many may be on their way now
          */
-        void consumed(int edge, int sender, int records, InFlightLimit inFlight);
+        void consumed(int edge, int sender, int records, BufferDebloater inFlight);
 
         /** A barrier has passed: what the stage knows now belongs to the snapshot. */
         void barrier(ExchangeStage stage, Item.Barrier barrier);

@@ -43,7 +43,7 @@ public sealed interface Frame {
     /**
      * The next portion of a rescale begins.
      *
-     * @param until how many key groups have moved after it, in the order of {@link MigrationPortions}
+     * @param until how many key groups have moved after it, in the order of {@link KeyGroupMigrationSchedule}
      */
     record Migrate(long generation, long version, int until) implements Frame {}
 

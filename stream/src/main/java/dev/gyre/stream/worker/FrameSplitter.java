@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * Makes several frames of one that has more than a link takes at once: a batch is split between its records; a single record, a state, and all else, between any two of its
- * bytes. {@link FrameAssembler} puts the latter together again. For one thread.
+ * bytes. {@link FrameReassembler} puts the latter together again. For one thread.
  */
 final class FrameSplitter {
     /** A link that passes lines writes four characters for three bytes, and a line has an end: half of the longest leaves room for all that is around them. */

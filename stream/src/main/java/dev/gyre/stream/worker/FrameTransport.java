@@ -23,7 +23,7 @@ interface FrameTransport {
     static FrameTransport of(
             NodeContext<JobMessage, JobNode.Signal> node, TransportMode carriage, int me, Receiver receiver) {
         return switch (carriage) {
-            case TransportMode.Direct() -> new DirectTransport(node, me, receiver);
+            case TransportMode.Direct() -> new PlainMessageTransport(node, me, receiver);
             case TransportMode.OverLinks links -> new LinkTransport(node, links, receiver);
         };
     }

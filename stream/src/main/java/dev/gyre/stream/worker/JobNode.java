@@ -52,10 +52,10 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final RaftService<ControlEntry> raft;
     private final ControlState state;
     private final Coordinator coordinator;
-    private final SnapshotObjects parts;
+    private final SnapshotPartUploadAndCleanup parts;
     private final WorkerSupervisor seat;
-    private final StartupMembership gathering;
-    private final ForwardedRequests errands;
+    private final StartupMembershipReconciler gathering;
+    private final PendingJobControlRequests errands;
     private final SavepointWriter savepoints;
     private Optional<String> leader = Optional.empty();
     private boolean isBeginning;
@@ -101,8 +101,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.node = node;
         this.settings = settings;
         this.state = new ControlState(settings.plan().groups());
-        this.errands = new ForwardedRequests(state, this::handOn);
-        this.gathering = new StartupMembership(node, settings);
+        this.errands = new PendingJobControlRequests(state, this::handOn);
+        this.gathering = new StartupMembershipReconciler(node, settings);
         this.coordinator = new Coordinator(state, settings.control(), gathering.together());
         var voters = node.nodeIds()
                 .subList(0, Math.min(settings.controllers(), node.nodeIds().size()));
@@ -118,8 +118,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         // Nodes of one process do not lose their disks one by one.
         this.raft = groups.in(node).add(settings.isTogether() ? kept : kept.admitting(), Signal.Decided::new);
         var home = new SnapshotStores.Home(node, groups, members, settings.timing(), settings.isDurable());
-        this.parts =
-                new SnapshotObjects(settings.stores().open(home), node.nodeIds().indexOf(node.nodeId()));
+        this.parts = new SnapshotPartUploadAndCleanup(
+                settings.stores().open(home), node.nodeIds().indexOf(node.nodeId()));
         this.savepoints = new SavepointWriter(node, state, parts.store(), this::ask);
         this.seat = new WorkerSupervisor(node, settings, parts, state, this::tell);
         node.timers().every(settings.control().heartbeatTimeout().dividedBy(TICKS_A_HEARTBEAT), new Signal.Tick());
@@ -214,7 +214,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         errands.pursue(leader, node.nowNanos());
         if (!errands.isEmpty() && !isPursuing) {
             isPursuing = true;
-            node.timers().after(ForwardedRequests.AGAIN, new Signal.Pursue());
+            node.timers().after(PendingJobControlRequests.AGAIN, new Signal.Pursue());
         }
     }
 

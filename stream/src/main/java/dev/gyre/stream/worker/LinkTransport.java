@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * See {@link TransportMode.OverLinks}. A channel of a link for each edge, one for credit of records, and one for all else; records are on the link's credit for data, everything else
  * on that for control.
  *
- * <p>What is larger than an item of a link is {@linkplain FrameSplitter cut}, and {@linkplain FrameAssembler put together} at the other end: frames have any size, and others pass between the
+ * <p>What is larger than an item of a link is {@linkplain FrameSplitter cut}, and {@linkplain FrameReassembler put together} at the other end: frames have any size, and others pass between the
  * parts of a large one. A frame that cannot be sent ends its generation: nothing of that is sent behind it, in no channel, and the receiver is told at once.
  *
  * <p>The links live as long as the worker's registered life, under its number: such numbers rise, and all nodes learn them from one log, in the same place among
@@ -56,9 +56,9 @@ final class LinkTransport implements FrameTransport {
     private final FrameCodec<Frame> codec;
     private final Receiver receiver;
     private final LinkSendQueues backlogs = new LinkSendQueues();
-    private final PendingCredit owed = new PendingCredit();
+    private final HeldLinkCredit owed = new HeldLinkCredit();
     private final FrameSplitter cutter;
-    private final FrameAssembler pieces;
+    private final FrameReassembler pieces;
     private final Timer timer;
     private long timerNanos = Long.MAX_VALUE;
     private @Nullable Links<Frame> links;
@@ -75,7 +75,7 @@ final class LinkTransport implements FrameTransport {
         this.how = how;
         this.codec = new FrameCodec<>(how.codec(), how.settings().sizes().maxItemBytes());
         this.cutter = new FrameSplitter(how);
-        this.pieces = new FrameAssembler(how.codec(), how.settings().sizes(), this::free);
+        this.pieces = new FrameReassembler(how.codec(), how.settings().sizes(), this::free);
         this.receiver = receiver;
         this.timer = node.timers().after(Duration.ZERO, new JobNode.Signal.Carry());
     }
@@ -309,7 +309,7 @@ final class LinkTransport implements FrameTransport {
         }
     }
 
-    private void take(int from, FrameAssembler.Whole whole) {
+    private void take(int from, FrameReassembler.Whole whole) {
         var frame = whole.frame();
         if (frame instanceof Frame.Channel(var in, var edge, Records batch) && batch.size() > 0) {
             owed.add(edge, from, batch.size(), in, whole.arrivals());

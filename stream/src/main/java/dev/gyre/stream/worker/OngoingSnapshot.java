@@ -3,7 +3,7 @@ package dev.gyre.stream.worker;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.operator.KeyGroupStateWriter;
+import dev.gyre.stream.operator.KeyGroupSnapshotOutput;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SnapshotPartWriter;
@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  * A worker's part of a snapshot, while it is taken down. Stages are added as the barrier passes them; their groups are written in small portions between
  * records, so that the stream flows on.
  */
-final class OngoingSnapshot implements KeyGroupStateWriter {
+final class OngoingSnapshot implements KeyGroupSnapshotOutput {
     private final long snapshot;
     private final String object;
     private final Worker.Snapshots how;
@@ -30,7 +30,7 @@ final class OngoingSnapshot implements KeyGroupStateWriter {
     private final ArrayDeque<KeyedStateOperator<?>> untaken = new ArrayDeque<>();
     private final List<KeyedStateOperator<?>> taken = new ArrayList<>();
     private final WorkerOutput port;
-    private final ReusableKeyGroups references;
+    private final IncrementalSnapshotIndex references;
     private final SortedSet<String> usable;
     private int missingStages;
     /** Whether what is being written are changes of a group. */
@@ -39,7 +39,8 @@ final class OngoingSnapshot implements KeyGroupStateWriter {
     private boolean isFresh;
     private boolean isDone;
 
-    OngoingSnapshot(long snapshot, Worker.Snapshots how, int stages, ReusableKeyGroups references, WorkerOutput port) {
+    OngoingSnapshot(
+            long snapshot, Worker.Snapshots how, int stages, IncrementalSnapshotIndex references, WorkerOutput port) {
         this.snapshot = snapshot;
         this.object = how.objects().apply(snapshot);
         this.how = how;
@@ -70,7 +71,7 @@ final class OngoingSnapshot implements KeyGroupStateWriter {
     }
 
     /** The barrier has passed a stage. */
-    void take(OperatorChain chain, InheritedCommits legacy) {
+    void take(OperatorChain chain, DepartedWorkerCommittables legacy) {
         missingStages--;
         for (var sink : chain.sinks()) {
             var prepared = new ArrayList<>(legacy.take(snapshot, sink.name()));
@@ -118,7 +119,7 @@ final class OngoingSnapshot implements KeyGroupStateWriter {
     @Override
     public Optional<ValueWriter> beginChanges(String operator, int group) {
         var older = references.find(operator, group, usable);
-        if (!ReusableKeyGroups.isExtensible(older, snapshot)) {
+        if (!IncrementalSnapshotIndex.isExtensible(older, snapshot)) {
             return Optional.empty();
         }
         writer.refer(older);

@@ -11,6 +11,7 @@ import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.DisplayText;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.FailedRecordSkipper;
@@ -20,7 +21,6 @@ import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.OperatorWarningProvider;
 import dev.gyre.stream.operator.RecordFailure;
-import dev.gyre.stream.operator.WatermarkOperator;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -45,7 +45,7 @@ record OperatorChain(
         List<KeyedStateOperator<?>> grouped,
         List<ExchangeOutlet> outlets,
         List<SinkOperator> sinks,
-        List<WatermarkOperator> tellers,
+        List<AbstractWatermarkGenerator> tellers,
         Map<Operator, String> names,
         List<OperatorWarningProvider> counting) {
     /** A sink does not say when it is ready again: it is asked this often, which a thousand records a second do not notice. */
@@ -99,7 +99,7 @@ record OperatorChain(
     /** Adds what its operators have to tell. */
     void notices(String root, List<OperatorNotices.Told> told) {
         for (var one : counting) {
-            var name = one instanceof WatermarkOperator ? root : names.getOrDefault((Operator) one, root);
+            var name = one instanceof AbstractWatermarkGenerator ? root : names.getOrDefault((Operator) one, root);
             one.notice().ifPresent(notice -> told.add(new OperatorNotices.Told(name, notice)));
         }
     }
@@ -123,7 +123,7 @@ record OperatorChain(
         return most;
     }
 
-    /** Whether a partition of its source is not to be read for now; see {@link WatermarkOperator#holds}. */
+    /** Whether a partition of its source is not to be read for now; see {@link AbstractWatermarkGenerator#holds}. */
     boolean holds(String partition) {
         for (var teller : tellers) {
             if (teller.holds(partition)) {
@@ -296,7 +296,7 @@ record OperatorChain(
                     && !chain.grouped.contains(grouped)) { // a port may be the next operator
                 chain.grouped.add(grouped);
             }
-            if (operator instanceof WatermarkOperator teller) {
+            if (operator instanceof AbstractWatermarkGenerator teller) {
                 chain.tellers.add(teller);
             }
         }

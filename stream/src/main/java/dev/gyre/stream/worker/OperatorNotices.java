@@ -1,8 +1,8 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.OperatorWarningProvider;
-import dev.gyre.stream.operator.WatermarkOperator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -65,7 +65,7 @@ public final class OperatorNotices {
     }
 
     /** Tells of a partition for which event time waits, if it is read here. */
-    private void logWaiting(String source, WatermarkOperator.Slowest mine) {
+    private void logWaiting(String source, AbstractWatermarkGenerator.Slowest mine) {
         var all = slowest(watcher.noticed(me, latest)).getOrDefault(source, List.of());
         var text = waiting(source, all);
         boolean isMine = all.stream().allMatch(other -> other.time() >= mine.time());
@@ -103,8 +103,8 @@ public final class OperatorNotices {
     }
 
     /** By source, the slowest partition of each worker. */
-    private static Map<String, List<WatermarkOperator.Slowest>> slowest(Collection<List<Told>> workers) {
-        var bySource = new TreeMap<String, List<WatermarkOperator.Slowest>>();
+    private static Map<String, List<AbstractWatermarkGenerator.Slowest>> slowest(Collection<List<Told>> workers) {
+        var bySource = new TreeMap<String, List<AbstractWatermarkGenerator.Slowest>>();
         for (var worker : workers) {
             for (var told : worker) {
                 told.notice()
@@ -116,12 +116,12 @@ public final class OperatorNotices {
         return bySource;
     }
 
-    private static Optional<String> waiting(String source, List<WatermarkOperator.Slowest> all) {
+    private static Optional<String> waiting(String source, List<AbstractWatermarkGenerator.Slowest> all) {
         var slowest = all.stream()
                 .min((one, other) -> Long.compare(one.time(), other.time()))
                 .orElseThrow();
         long farthest = all.stream()
-                .mapToLong(WatermarkOperator.Slowest::farthest)
+                .mapToLong(AbstractWatermarkGenerator.Slowest::farthest)
                 .max()
                 .orElse(slowest.time());
         if (farthest > slowest.time() && slowest.quietNanos() >= LONG.toNanos()) {

@@ -12,7 +12,7 @@ import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.operator.StateTypes;
+import dev.gyre.stream.operator.StateTypeSignature;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
 import java.util.ArrayDeque;
@@ -47,7 +47,7 @@ public final class RestoredState {
     /** A group of each operator, of whatever worker: what types it has tells of a snapshot that does not say itself. */
     private final TreeMap<String, byte[]> examples = new TreeMap<>();
 
-    private final RestoredKeyGroupSections origins = new RestoredKeyGroupSections();
+    private final RestoredKeyGroupLocations origins = new RestoredKeyGroupLocations();
     private boolean isOfAnotherLife;
     /** Operators that have to do with what another life has left. */
     private final List<KeyedStateOperator<?>> expecting = new ArrayList<>();
@@ -153,7 +153,7 @@ public final class RestoredState {
     }
 
     private void expect(KeyedStateOperator<?> operator) {
-        var kept = StateTypes.of(positions.getOrDefault(operator.name(), NOTHING));
+        var kept = StateTypeSignature.of(positions.getOrDefault(operator.name(), NOTHING));
         operator.expect(kept.isEmpty() ? ofExample(operator) : kept, types);
         expecting.add(operator);
     }
@@ -179,10 +179,10 @@ public final class RestoredState {
                 : failure;
     }
 
-    private StateTypes ofExample(KeyedStateOperator<?> operator) {
+    private StateTypeSignature ofExample(KeyedStateOperator<?> operator) {
         var bytes = examples.remove(operator.name());
         return bytes == null
-                ? StateTypes.of(NOTHING)
+                ? StateTypeSignature.of(NOTHING)
                 : read(operator, "a key group", bytes, in -> operator.typesOf(in, types));
     }
 
@@ -217,7 +217,7 @@ public final class RestoredState {
     }
 
     /** Where the groups are that were {@linkplain #open opened}. */
-    RestoredKeyGroupSections origins() {
+    RestoredKeyGroupLocations origins() {
         return origins;
     }
 
@@ -229,7 +229,7 @@ public final class RestoredState {
             throw new PermanentFailure(
                     operator.name(),
                     "cannot read its state in the snapshot that the job goes on from, as it was of another kind or type: "
-                            + e.getMessage() + "; " + StateTypes.cure(operator.name()),
+                            + e.getMessage() + "; " + StateTypeSignature.cure(operator.name()),
                     e);
         }
     }

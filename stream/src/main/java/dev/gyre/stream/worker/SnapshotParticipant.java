@@ -15,12 +15,12 @@ final class SnapshotParticipant {
     private final long generation;
     private final Worker.Snapshots how;
     private final Stages stages;
-    private final InheritedCommits legacy;
+    private final DepartedWorkerCommittables legacy;
     private final WorkerOutput port;
     /** What sources had read, by snapshot: until it is committed or given up. */
     private final TreeMap<Long, Map<String, Map<String, Object>>> positions = new TreeMap<>();
 
-    private final ReusableKeyGroups references = new ReusableKeyGroups();
+    private final IncrementalSnapshotIndex references = new IncrementalSnapshotIndex();
     private final SnapshotableCheck firstStates;
     private @Nullable OngoingSnapshot taking;
     /** The last committed snapshot, as long as sinks have yet to show what they had prepared for it; 0 when they do. */
@@ -29,7 +29,11 @@ final class SnapshotParticipant {
     private long yieldsUntilNanos = Long.MIN_VALUE;
 
     SnapshotParticipant(
-            long generation, Worker.Snapshots how, Stages stages, InheritedCommits legacy, WorkerOutput port) {
+            long generation,
+            Worker.Snapshots how,
+            Stages stages,
+            DepartedWorkerCommittables legacy,
+            WorkerOutput port) {
         this.generation = generation;
         this.how = how;
         this.stages = stages;
@@ -39,7 +43,7 @@ final class SnapshotParticipant {
     }
 
     /** The generation begins with groups that need not be written again until they change. */
-    void restored(RestoredKeyGroupSections origins) {
+    void restored(RestoredKeyGroupLocations origins) {
         references.restored(origins);
     }
 

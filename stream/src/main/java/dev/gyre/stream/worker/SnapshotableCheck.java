@@ -4,7 +4,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueWriter;
-import dev.gyre.stream.operator.KeyGroupStateWriter;
+import dev.gyre.stream.operator.KeyGroupSnapshotOutput;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Looks at turns 1, 2, 4, 8 and so on: soon behind the first record, and at no cost for an operator that hardly ever has one.
  */
-final class SnapshotableCheck implements KeyGroupStateWriter {
+final class SnapshotableCheck implements KeyGroupSnapshotOutput {
     private static final Logger log = LoggerFactory.getLogger(SnapshotableCheck.class);
 
     private final Types types;

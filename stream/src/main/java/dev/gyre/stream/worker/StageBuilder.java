@@ -6,7 +6,8 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 
 /** Builds the stages of a new {@link Worker} from the job's plan, and connects them to their edges. */
-record StageBuilder(Worker.Setup setup, EdgeRouter edges, WorkerOutput port, ExchangeStage.Events events) {
+record StageBuilder(
+        Worker.Setup setup, CreditBasedItemTransport edges, WorkerOutput port, ExchangeStage.Events events) {
     /** @param assignment by which records are sent */
     void build(Plan plan, Assignment assignment, Stages into) {
         var site = new Vertex.Site(setup.id(), plan.groups());

@@ -79,8 +79,8 @@ final class StateRestorer {
     private Promise<Boolean> read(SnapshotPart part, boolean isMine) {
         restored.found(part.sections());
         var known = names();
-        var reads = new ThrottledReads();
-        for (var chain : ReusableKeyGroups.chains(part.sections())) {
+        var reads = new BoundedSnapshotReads();
+        for (var chain : IncrementalSnapshotIndex.chains(part.sections())) {
             var ref = chain.getFirst();
             var name = ref.section().operator();
             if (plan.dropped().contains(name)) {

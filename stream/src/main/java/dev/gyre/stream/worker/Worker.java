@@ -41,13 +41,13 @@ public final class Worker {
     private final SnapshotParticipant snapshots;
     private final WorkerOutput port;
     private final Stages stages = new Stages();
-    private final EdgeRouter edges;
+    private final CreditBasedItemTransport edges;
     private long reportedVersion;
     private long version;
-    private final InheritedCommits legacy = new InheritedCommits();
+    private final DepartedWorkerCommittables legacy = new DepartedWorkerCommittables();
     private final boolean hasKeyedState;
     /** The latest rescale, also when it is done. */
-    private @Nullable OngoingRescale rescaling;
+    private @Nullable WorkerRescaleDriver rescaling;
 
     private boolean isReady;
     private boolean leaves;
@@ -70,7 +70,7 @@ public final class Worker {
             int id,
             long generation,
             Assignment assignment,
-            Optional<RescalePlan> joining,
+            Optional<LiveRescaleInstruction> joining,
             RestoredState restored,
             Snapshots snapshots) {}
 
@@ -99,24 +99,24 @@ public final class Worker {
         this.restored = setup.restored;
         this.generation = setup.generation;
         this.port = port;
-        this.edges = new EdgeRouter(me, generation, port);
+        this.edges = new CreditBasedItemTransport(me, generation, port);
         this.hasKeyedState = plan.stages().stream().anyMatch(stage -> stage.kind() != IntakeKind.LOCAL);
         var joining = setup.joining.map(this::begin);
-        var assignment = joining.map(OngoingRescale::assignment).orElse(setup.assignment);
+        var assignment = joining.map(WorkerRescaleDriver::assignment).orElse(setup.assignment);
         new StageBuilder(setup, edges, port, new StageEvents()).build(plan, assignment, stages);
         snapshots = new SnapshotParticipant(generation, setup.snapshots, stages, legacy, port);
         restoredBytesATurn = (long) ROUNDS_A_TURN * setup.snapshots.portionBytes;
         restored.openSome(restoredBytesATurn);
         isReady = setup.joining.isPresent();
-        joining.ifPresent(OngoingRescale::joined);
+        joining.ifPresent(WorkerRescaleDriver::joined);
     }
 
-    private OngoingRescale begin(RescalePlan begun) {
-        rescaling = new OngoingRescale(me, generation, begun, hasKeyedState, stages, port);
+    private WorkerRescaleDriver begin(LiveRescaleInstruction begun) {
+        rescaling = new WorkerRescaleDriver(me, generation, begun, hasKeyedState, stages, port);
         return rescaling;
     }
 
-    private OngoingRescale underWay() {
+    private WorkerRescaleDriver underWay() {
         if (rescaling == null) {
             throw new InvariantViolation("worker " + me + " is told of a rescale, and none is under way");
         }
@@ -295,7 +295,7 @@ public final class Worker {
     }
 
     /** A rescale has begun, and this worker was a part of the job before. */
-    public void rescale(RescalePlan begun) {
+    public void rescale(LiveRescaleInstruction begun) {
         version = begun.rescale().version();
         leaves = !begun.rescale().to().workers().contains(me);
         begin(begun).move();
@@ -344,7 +344,7 @@ public final class Worker {
         }
 
         @Override
-        public void consumed(int edge, int sender, int records, InFlightLimit inFlight) {
+        public void consumed(int edge, int sender, int records, BufferDebloater inFlight) {
             edges.consumed(edge, sender, records, inFlight);
         }
 

@@ -28,12 +28,12 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final int me;
     private final long aliveEveryNanos;
     private final EarlyFrames early = new EarlyFrames();
-    private final FailureReporter failures;
+    private final FailureEscalator failures;
     private final OperatorNotices notices;
-    private final WorkerIncarnation life;
+    private final OwnIncarnation life;
     private final TurnScheduler turns;
     private final PartitionDiscovery listing;
-    private final SnapshotObjects parts;
+    private final SnapshotPartUploadAndCleanup parts;
     private final FrameTransport carrier;
 
     private @Nullable Worker worker;
@@ -46,7 +46,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     WorkerSupervisor(
             NodeContext<JobMessage, JobNode.Signal> node,
             JobSettings settings,
-            SnapshotObjects parts,
+            SnapshotPartUploadAndCleanup parts,
             ControlState state,
             Consumer<Report> coordinator) {
         this.node = node;
@@ -55,9 +55,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         this.me = node.nodeIds().indexOf(node.nodeId());
         this.aliveEveryNanos = settings.control().heartbeatTimeout().toNanos() / 4;
         this.reports = new ReportSender(me, coordinator);
-        this.failures = new FailureReporter(node.nodeId(), settings, reports);
+        this.failures = new FailureEscalator(node.nodeId(), settings, reports);
         this.notices = new OperatorNotices(node.nodeId(), me, settings.watcher());
-        this.life = new WorkerIncarnation(state, me);
+        this.life = new OwnIncarnation(state, me);
         this.turns = new TurnScheduler(node);
         this.carrier = FrameTransport.of(node, settings.carriage(), me, this);
         this.listing = new PartitionDiscovery(settings.plan(), state, me);
@@ -131,7 +131,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         leaveIfFailed();
     }
 
-    /** A worker that has failed in the middle of something comes to its end first; nothing of that {@linkplain SupervisedOutput counts}. */
+    /** A worker that has failed in the middle of something comes to its end first; nothing of that {@linkplain FailureFencedWorkerOutput counts}. */
     private void leaveIfFailed() {
         if (reports.hasFailed() && depth == 0) {
             leave();
@@ -232,7 +232,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             case Decision.SnapshotAborted(var in, var snapshot, var reason) ->
                 ifHere(in, here -> here.snapshotAborted(snapshot));
             case Decision.SnapshotRetired retired -> {}
-            case Decision.RescaleBegun begun -> rescale(begun.generation(), RescalePlan.of(begun));
+            case Decision.RescaleBegun begun -> rescale(begun.generation(), LiveRescaleInstruction.of(begun));
             case Decision.RescaleCommitted(var in, var assignment, var owners) ->
                 ifHere(in, here -> {
                     here.rescaleCommitted((source, partition) -> state.isFinished(new PartitionId(source, partition)));
@@ -348,7 +348,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         goOn();
     }
 
-    private void rescale(long in, RescalePlan joining) {
+    private void rescale(long in, LiveRescaleInstruction joining) {
         var rescale = joining.rescale();
         reports.remove("ended"); // who is given more ends again
         carry(in);
@@ -369,11 +369,11 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
     }
 
-    private Worker create(Assignment assignment, Optional<RescalePlan> joining, RestoredState restored) {
+    private Worker create(Assignment assignment, Optional<LiveRescaleInstruction> joining, RestoredState restored) {
         boolean areRegular = settings.control().snapshotInterval().isPresent();
         var snapshots = new Worker.Snapshots(settings.types(), this::object, settings.portionBytes(), areRegular);
         var setup = new Worker.Setup(me, generation, assignment, joining, restored, snapshots);
-        var port = new SupervisedOutput(generation, carrier, reports, parts, this::object, this::goOn);
+        var port = new FailureFencedWorkerOutput(generation, carrier, reports, parts, this::object, this::goOn);
         worker = new Worker(settings.plan(), setup, port);
         return worker;
     }

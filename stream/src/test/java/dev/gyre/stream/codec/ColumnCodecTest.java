@@ -122,7 +122,7 @@ class ColumnCodecTest {
                     row -> chain(5),
                     row -> new Blank(),
                     row -> values.any(2));
-            int rows = random.nextInt(3 * ColumnEncoding.MIN_ROWS);
+            int rows = random.nextInt(3 * ColumnTags.MIN_ROWS);
             var first = column(rows, kinds.get(random.nextInt(kinds.size())));
             var second = column(rows, kinds.get(random.nextInt(kinds.size())));
 
@@ -177,7 +177,7 @@ class ColumnCodecTest {
     @Test
     void damagedBytesAreRefusedOrAreOtherValues() {
         var random = new Random(1);
-        int rows = ColumnEncoding.MIN_ROWS;
+        int rows = ColumnTags.MIN_ROWS;
         var keys = column(rows, row -> latin1(random));
         var whole = write(TYPES, keys, column(rows, row -> purchase(random)), keys, column(rows, row -> chain(3)));
         for (int length = 0; length < whole.length; length++) {

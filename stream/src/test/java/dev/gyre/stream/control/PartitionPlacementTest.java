@@ -41,9 +41,9 @@ class PartitionPlacementTest {
     @Test
     void oddPartitionGoesToWhoHasFewestOfOtherSources() {
         var load = loads(1, 2);
-        assertThat(PartitionPlacement.rebalance(owned(Map.of("a", PartitionTable.NOBODY)), load))
+        assertThat(PartitionPlacement.rebalance(owned(Map.of("a", SourcePartitionTable.NOBODY)), load))
                 .containsEntry("a", 1);
-        assertThat(PartitionPlacement.rebalance(owned(Map.of("a", PartitionTable.NOBODY)), load))
+        assertThat(PartitionPlacement.rebalance(owned(Map.of("a", SourcePartitionTable.NOBODY)), load))
                 .containsEntry("a", 2);
         assertThat(load).containsEntry(1, 1).containsEntry(2, 1);
     }

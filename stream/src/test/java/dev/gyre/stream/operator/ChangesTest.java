@@ -23,7 +23,7 @@ class ChangesTest {
     private static final String TEXT = "x".repeat(100);
 
     /** What snapshots have of each group. */
-    private static final class Kept implements KeyGroupStateWriter {
+    private static final class Kept implements KeyGroupSnapshotOutput {
         private TreeMap<Integer, TreeMap<Long, Object>> committed = new TreeMap<>();
         private TreeMap<Integer, TreeMap<Long, Object>> next = new TreeMap<>();
         /** Written last for a snapshot that was given up. */
@@ -91,7 +91,7 @@ class ChangesTest {
     }
 
     /** Finds out whether groups can be written, as is done before the first snapshot. */
-    private static final class Trial implements KeyGroupStateWriter {
+    private static final class Trial implements KeyGroupSnapshotOutput {
         private final BytesOut bytes = new BytesOut();
 
         @Override

@@ -109,7 +109,7 @@ class CollisionWarningTest {
     void numbersThatWereMadeToCollideAreToldOf() {
         var numbers =
                 LongStream.range(0, 1_500).map(CollisionWarningTest::ofOneHash).toArray();
-        var table = new LongStateTable(0);
+        var table = new LongLongTable(0);
         var told = told(() -> {
             for (long number : numbers) {
                 table.cell(number, KeyHash.of(number));
@@ -152,7 +152,7 @@ class CollisionWarningTest {
     void othersAreNot() {
         var numbers = LongStream.range(0, 1 << 19).boxed().toList();
         var texts = numbers.stream().map(number -> "customer " + number).toList();
-        var table = new LongStateTable(0);
+        var table = new LongLongTable(0);
         var told = told(() -> {
             put(new KeyGroupHashTable(), numbers);
             readAgain(put(new KeyGroupHashTable(), texts));
@@ -166,7 +166,7 @@ class CollisionWarningTest {
     private static void readAgain(KeyGroupHashTable table) {
         var bytes = new BytesOut();
         table.write(new ValueWriter(Types.builtIn(), bytes, "table"));
-        var read = StateTable.readObjects(
+        var read = KeyGroupStateTable.readObjects(
                 new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "table")), state -> state);
         assertThat(read.size()).isEqualTo(table.size());
     }

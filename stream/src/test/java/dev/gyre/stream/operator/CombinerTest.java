@@ -27,7 +27,7 @@ class CombinerTest {
     }
 
     private static Recorder.Out partial(long key, long sum, long time) {
-        return new Recorder.Out(key, new PartialAggregate(sum), time);
+        return new Recorder.Out(key, new PreAggregatedValue(sum), time);
     }
 
     @Test
@@ -38,7 +38,7 @@ class CombinerTest {
         combiner.epoch(8);
         assertThat(out.out).isEmpty();
         combiner.epoch(9);
-        assertThat(out.order).containsExactly("epoch 8", "PartialAggregate[accumulator=12]@9", "epoch 9");
+        assertThat(out.order).containsExactly("epoch 8", "PreAggregatedValue[accumulator=12]@9", "epoch 9");
         combiner.epoch(30);
         assertThat(out.out).containsExactly(partial(1, 12, 9), partial(1, 1, 19));
     }
@@ -68,7 +68,7 @@ class CombinerTest {
         combiner.end();
         assertThat(out.order)
                 .containsExactly(
-                        "PartialAggregate[accumulator=5]@9", "idle", "PartialAggregate[accumulator=6]@9", "end");
+                        "PreAggregatedValue[accumulator=5]@9", "idle", "PreAggregatedValue[accumulator=6]@9", "end");
     }
 
     @Test
@@ -95,7 +95,7 @@ class CombinerTest {
         LongStream.range(0, 1000).forEach(key -> record(key, 1, 3));
         combiner.epoch(9);
         record(5, 3, 12);
-        assertThat(out.order).endsWith("epoch 9", "3@12").contains("PartialAggregate[accumulator=1]@19");
+        assertThat(out.order).endsWith("epoch 9", "3@12").contains("PreAggregatedValue[accumulator=1]@19");
     }
 
     @Test
@@ -142,7 +142,7 @@ class CombinerTest {
             counter.giveUp();
             var counted = new TreeMap<String, Long>();
             for (var one : end.take()) {
-                var partial = (PartialAggregate) one.value();
+                var partial = (PreAggregatedValue) one.value();
                 assertThat(one.time() % 10).isEqualTo(9);
                 counted.merge(one.key() + " in " + one.time() / 10, ((long[]) partial.accumulator())[0], Long::sum);
             }
@@ -208,7 +208,8 @@ class CombinerTest {
             combiner.giveUp();
             var summed = new TreeMap<String, Long>();
             for (var one : out.take()) {
-                summed.put(one.key() + " in " + one.time() / 10, (Long) ((PartialAggregate) one.value()).accumulator());
+                summed.put(
+                        one.key() + " in " + one.time() / 10, (Long) ((PreAggregatedValue) one.value()).accumulator());
             }
             assertThat(summed).as("seed %d", seed).isEqualTo(expected);
         }

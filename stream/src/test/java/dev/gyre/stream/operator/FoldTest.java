@@ -40,7 +40,7 @@ class FoldTest {
     }
 
     /** Takes all groups down. */
-    private static final class Taken implements KeyGroupStateWriter {
+    private static final class Taken implements KeyGroupSnapshotOutput {
         final TreeMap<Integer, BytesOut> groups = new TreeMap<>();
 
         @Override
@@ -117,7 +117,7 @@ class FoldTest {
         fold.takeSome(GROUPS + 1);
         var all = new HashMap<Object, Object>();
         for (var bytes : taken.groups.values()) {
-            StateTable.readObjects(
+            KeyGroupStateTable.readObjects(
                             new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "group")), state -> state)
                     .forEach(all::put);
         }

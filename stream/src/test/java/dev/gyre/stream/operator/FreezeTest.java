@@ -26,7 +26,7 @@ class FreezeTest {
     private static final long KEYS = 200;
 
     /** What an operator writes: the state of each key. */
-    private static final class Written implements KeyGroupStateWriter {
+    private static final class Written implements KeyGroupSnapshotOutput {
         final TreeMap<Long, Object> states = new TreeMap<>();
         int groups;
         private BytesOut bytes = new BytesOut();

@@ -170,7 +170,7 @@ class JoinsTest {
 
     @Test
     void recordsWithoutPartnersToComeAreForgotten() {
-        var group = new IntervalJoinState(Operator.NO_TIME, 5, 10);
+        var group = new KeyGroupIntervalJoinState(Operator.NO_TIME, 5, 10);
         group.find("a", 1, 15).side(JoinOperator.LEFT).add(10, "left");
         group.find("a", 1, 30).side(JoinOperator.RIGHT).add(20, "right");
         group.find("b", 2, 100).side(JoinOperator.LEFT).add(95, "left");

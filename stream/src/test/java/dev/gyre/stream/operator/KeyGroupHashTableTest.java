@@ -39,7 +39,8 @@ class KeyGroupHashTableTest {
     private static KeyGroupHashTable writtenAndRead(KeyGroupHashTable table) {
         var bytes = new BytesOut();
         table.write(new ValueWriter(TYPES, bytes, "table"));
-        return StateTable.readObjects(new ValueReader(TYPES, new BytesIn(bytes.toBytes(), "table")), state -> state);
+        return KeyGroupStateTable.readObjects(
+                new ValueReader(TYPES, new BytesIn(bytes.toBytes(), "table")), state -> state);
     }
 
     private static KeyGroupHashTable change(

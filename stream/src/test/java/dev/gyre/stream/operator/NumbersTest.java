@@ -134,7 +134,7 @@ class NumbersTest {
     }
 
     /** Takes nothing down. */
-    private static final class Unwritten implements KeyGroupStateWriter {
+    private static final class Unwritten implements KeyGroupSnapshotOutput {
         @Override
         public boolean refer(String operator, int group) {
             throw new AssertionError("nothing is taken down");

@@ -18,19 +18,19 @@ class StringLongTableTest {
     /** "Aa" and "BB" have one hash; the others have one low byte, or none. */
     private static final List<String> PARTS = List.of("Aa", "BB", "\0", "\u0001", "\u0100", "\u0101", "\u00ff");
 
-    private static StateTable put(StateTable table, Object key, Object value) {
+    private static KeyGroupStateTable put(KeyGroupStateTable table, Object key, Object value) {
         return table.put(key, KeyHash.of(key), value);
     }
 
-    private static ValueReader written(StateTable table) {
+    private static ValueReader written(KeyGroupStateTable table) {
         var bytes = new BytesOut();
         table.write(new ValueWriter(Types.builtIn(), bytes, "counts"));
         return new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "counts"));
     }
 
-    private static Map<Object, Object> content(StateTable table) {
+    private static Map<Object, Object> content(KeyGroupStateTable table) {
         var content = new HashMap<Object, Object>();
-        StateTable.readObjects(written(table), state -> state).forEach(content::put);
+        KeyGroupStateTable.readObjects(written(table), state -> state).forEach(content::put);
         return content;
     }
 
@@ -38,7 +38,7 @@ class StringLongTableTest {
     void isAMap() {
         for (long seed = 1; seed <= 200; seed++) {
             var random = new Random(seed);
-            StateTable table = new LongStateTable(0);
+            KeyGroupStateTable table = new LongLongTable(0);
             var map = new HashMap<Object, Object>();
             for (int i = 1 + random.nextInt(1000); i > 0; i--) {
                 var key = String.join(
@@ -51,7 +51,7 @@ class StringLongTableTest {
                 table = put(table, key, number);
                 map.put(key, number);
                 if (random.nextInt(100) == 0) {
-                    table = StateTable.read(new LongStateTable(0), written(table));
+                    table = KeyGroupStateTable.read(new LongLongTable(0), written(table));
                 }
             }
             assertThat(table).isInstanceOf(StringLongTable.class);
@@ -72,7 +72,7 @@ class StringLongTableTest {
 
     @Test
     void largeTableCanBeWrittenIncrementally() {
-        StateTable table = new StringLongTable();
+        KeyGroupStateTable table = new StringLongTable();
         for (long i = 0; i < KeyGroupHashTable.LARGE_TABLE; i++) {
             table = put(table, "key " + i, i);
         }
@@ -84,7 +84,7 @@ class StringLongTableTest {
     @Test
     void frozenCopyDoesNotChange() {
         var table = put(new StringLongTable(), "a", 1L);
-        var frozen = (StateTable) table.freeze().orElseThrow();
+        var frozen = (KeyGroupStateTable) table.freeze().orElseThrow();
         put(put(table, "a", 2L), "b", 3L);
 
         assertThat(content(frozen)).isEqualTo(Map.of("a", 1L));

@@ -131,7 +131,7 @@ class TimedStateOperatorTest {
     }
 
     private static void run(Random random) {
-        var instances = new Instances<KeyGroupTimers>(
+        var instances = new Instances<KeyGroupStateAndTimers>(
                 1 + random.nextInt(2),
                 next -> List.of(new TimedStateOperator("timers", Instances.GROUPS, new Script(), next)));
         var account = new Account();
@@ -221,7 +221,7 @@ class TimedStateOperatorTest {
 
     @Test
     void placeOfATimerThatWasSetToAnEarlierTimeIsGivenUp() {
-        var group = new KeyGroupTimers(Operator.NO_TIME);
+        var group = new KeyGroupStateAndTimers(Operator.NO_TIME);
         var entry = group.entry(7L, KeyHash.of(7L));
         for (long time = 100; time > 0; time -= 10) {
             group.set(entry, time);
@@ -236,7 +236,7 @@ class TimedStateOperatorTest {
 
     @Test
     void keyOfWhichNothingIsKnownIsNotKept() {
-        var group = new KeyGroupTimers(Operator.NO_TIME);
+        var group = new KeyGroupStateAndTimers(Operator.NO_TIME);
         var entry = group.entry(7L, KeyHash.of(7L));
         group.settle(entry);
         assertThat(group.isEmpty()).isTrue();

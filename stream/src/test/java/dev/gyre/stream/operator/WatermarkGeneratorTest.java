@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class WatermarkGeneratorTest {
     private final Recorder recorder = new Recorder();
 
-    private WatermarkOperator generator(long disorder, long idleAfterNanos, boolean keepsLate) {
+    private AbstractWatermarkGenerator generator(long disorder, long idleAfterNanos, boolean keepsLate) {
         return new WatermarkGenerator(
                 value -> (Long) value,
                 new WatermarkGenerator.Bounds(disorder, idleAfterNanos, Long.MAX_VALUE, keepsLate),
@@ -140,7 +140,7 @@ class WatermarkGeneratorTest {
         assertThat(recorder.order).containsExactly("10@10", "epoch 9");
     }
 
-    private WatermarkOperator holding(long disorder, long idleAfterNanos, long maxDrift) {
+    private AbstractWatermarkGenerator holding(long disorder, long idleAfterNanos, long maxDrift) {
         return new WatermarkGenerator(
                 value -> (Long) value,
                 new WatermarkGenerator.Bounds(disorder, idleAfterNanos, maxDrift, false),

@@ -9,19 +9,19 @@ import java.io.UncheckedIOException;
 final class Images {
     private Images() {}
 
-    static byte[] encode(ObjectTable table) {
+    static byte[] encode(ObjectStoreStateMachine table) {
         var out = new ByteArrayOutputStream();
         try {
-            ObjectTableSnapshot.of(table).write(out);
+            ObjectStoreRaftSnapshot.of(table).write(out);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return out.toByteArray();
     }
 
-    static void restore(byte[] image, ObjectTable into) {
+    static void restore(byte[] image, ObjectStoreStateMachine into) {
         try {
-            ObjectTableSnapshot.read(new ByteArrayInputStream(image)).restore(into);
+            ObjectStoreRaftSnapshot.read(new ByteArrayInputStream(image)).restore(into);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

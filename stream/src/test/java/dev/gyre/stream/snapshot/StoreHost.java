@@ -40,7 +40,7 @@ final class StoreHost implements Service<StoreHost.Call, Runnable> {
     }
 
     /** What this replica has. */
-    ObjectTable table() {
+    ObjectStoreStateMachine table() {
         return store.table();
     }
 

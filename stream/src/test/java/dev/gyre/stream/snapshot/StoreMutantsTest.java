@@ -19,20 +19,20 @@ class StoreMutantsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
-            ObjectTable         ¦ if (object.counted() > maxBytes - counted) {                 ¦ if (false) {
-            ObjectTable         ¦ return there != null && there.put() == put && delete(name);  ¦ return false;
-            ObjectTable         ¦ counted -= object == null ? 0 : object.counted();            ¦
-            ObjectTable         ¦ sealed.clear();                                              ¦
-            ObjectTable         ¦ open.clear();                                                ¦
-            ObjectTable         ¦ return object.add(number, piece)                             ¦ sealed.put(object.name(), object); return object.add(number, piece)
-            ReplicatedObject    ¦ piece.from() + skip,                                         ¦ piece.from(),
-            ObjectTableSnapshot ¦ into.restore(sealed, open, fence);                           ¦ into.restore(sealed, List.of(), fence);
-            OngoingUpload       ¦ if (left == 0 && underWay == 0) {                            ¦ if (left == 0) {
-            OngoingUpload       ¦ put = how.put; // it may be there, or come yet               ¦
-            OngoingUpload       ¦ onAbandoned.accept(put);                                     ¦
-            ReplicatedSnapshots ¦ var confirmed = part.raft.read();                           ¦ var confirmed = Promise.<Long>of(StoreOutcomes.ok(0L));
+            ObjectStoreStateMachine         ¦ if (object.counted() > maxBytes - counted) {                 ¦ if (false) {
+            ObjectStoreStateMachine         ¦ return there != null && there.put() == put && delete(name);  ¦ return false;
+            ObjectStoreStateMachine         ¦ counted -= object == null ? 0 : object.counted();            ¦
+            ObjectStoreStateMachine         ¦ sealed.clear();                                              ¦
+            ObjectStoreStateMachine         ¦ open.clear();                                                ¦
+            ObjectStoreStateMachine         ¦ return object.add(number, piece)                             ¦ sealed.put(object.name(), object); return object.add(number, piece)
+            ChunkedSnapshotObject    ¦ piece.from() + skip,                                         ¦ piece.from(),
+            ObjectStoreRaftSnapshot ¦ into.restore(sealed, open, fence);                           ¦ into.restore(sealed, List.of(), fence);
+            OngoingRaftLogUpload       ¦ if (left == 0 && underWay == 0) {                            ¦ if (left == 0) {
+            OngoingRaftLogUpload       ¦ put = how.put; // it may be there, or come yet               ¦
+            OngoingRaftLogUpload       ¦ onAbandoned.accept(put);                                     ¦
+            ReplicatedSnapshots ¦ var confirmed = part.raft.read();                           ¦ var confirmed = Promise.<Long>of(StoreOutcomeFactory.ok(0L));
             ReplicatedSnapshots ¦ leads && isSilent                                            ¦ false
-            ReplicatedSnapshots ¦ done(entry, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, reason))); ¦ done(entry, StoreOutcomes.failed(ErrorCode.ABORT, reason));
+            ReplicatedSnapshots ¦ done(entry, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, reason))); ¦ done(entry, StoreOutcomeFactory.failed(ErrorCode.ABORT, reason));
             ReplicatedSnapshots ¦ abandoned.forEach(this::drop);                               ¦
             """)
     void mistakeIsFound(String file, String code, @Nullable String bug) throws Exception {
@@ -44,7 +44,7 @@ class StoreMutantsTest {
     /** Else any failure of the harness would pass for a mistake that was found. */
     @Test
     void nothingIsFoundWhereThereIsNoMistake() throws Exception {
-        assertThat(hunt("ObjectTable", "sealed.clear();", "sealed.clear(); /* as it is */"))
+        assertThat(hunt("ObjectStoreStateMachine", "sealed.clear();", "sealed.clear(); /* as it is */"))
                 .isEmpty();
     }
 

@@ -303,9 +303,13 @@ final class StoreRun {
 
     // ---- what always holds
 
-    private static void checkBound(ObjectTable table) {
-        long sum = table.sealed().stream().mapToLong(ReplicatedObject::counted).sum()
-                + table.open().stream().mapToLong(ReplicatedObject::counted).sum();
+    private static void checkBound(ObjectStoreStateMachine table) {
+        long sum = table.sealed().stream()
+                        .mapToLong(ChunkedSnapshotObject::counted)
+                        .sum()
+                + table.open().stream()
+                        .mapToLong(ChunkedSnapshotObject::counted)
+                        .sum();
         assertThat(table.counted()).isEqualTo(sum).isLessThanOrEqualTo(SETTINGS.maxBytes());
     }
 

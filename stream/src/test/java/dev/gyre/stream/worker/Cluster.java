@@ -144,7 +144,7 @@ final class Cluster {
     }
 
     /** A rescale begins. */
-    private record Begin(Plan plan, Worker.Snapshots snapshots, RescalePlan begun, List<String> ends)
+    private record Begin(Plan plan, Worker.Snapshots snapshots, LiveRescaleInstruction begun, List<String> ends)
             implements Decision {
         @Override
         public void tell(Node node) {
@@ -257,7 +257,7 @@ final class Cluster {
                 ends.add(source);
             }
         });
-        log.add(new Begin(plan, snapshots, new RescalePlan(rescale, places, 1), ends));
+        log.add(new Begin(plan, snapshots, new LiveRescaleInstruction(rescale, places, 1), ends));
     }
 
     private void commit() {

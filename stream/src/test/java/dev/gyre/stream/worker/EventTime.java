@@ -4,8 +4,8 @@ import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.operator.GroupState;
 import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.operator.ObservedTypes;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.operator.SamplePerClass;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
@@ -74,7 +74,7 @@ final class EventTime {
         }
 
         @Override
-        public void show(SamplePerClass keys, SamplePerClass states) {}
+        public void show(ObservedTypes keys, ObservedTypes states) {}
 
         @Override
         public void write(ValueWriter out) {

@@ -17,7 +17,7 @@ import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.operator.PartialAggregate;
+import dev.gyre.stream.operator.PreAggregatedValue;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -157,7 +157,7 @@ class JobFrameCodecTest {
         var batch = new Batch();
         for (int i = 0; i < size; i++) {
             boolean isPartial = partials > random.nextInt(2);
-            Object value = isPartial ? new PartialAggregate(Optional.ofNullable(values.any(2))) : values.any(2);
+            Object value = isPartial ? new PreAggregatedValue(Optional.ofNullable(values.any(2))) : values.any(2);
             long time = random.nextInt(4) == 0 ? random.nextLong() : values.number();
             batch.add(hasKeys ? values.text() : Operator.NO_KEY, hashed ? random.nextInt() : 0, value, time);
         }
@@ -292,7 +292,7 @@ class JobFrameCodecTest {
                 .hasMessageContaining("what sink \"out\" has prepared")
                 .hasMessageContaining(".types(Unknown.class)");
         var partial = new Batch(1);
-        partial.add("key", 1, new PartialAggregate(new Unknown(1)), 2);
+        partial.add("key", 1, new PreAggregatedValue(new Unknown(1)), 2);
         assertThatThrownBy(() -> codec.encode(new Frame.Channel(1, 1, partial)))
                 .hasMessageContaining(".types(Unknown.class)");
     }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.operator.WatermarkOperator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ class PartitionReadersTest {
     private final PartitionReaders partitions = partitions();
 
     /** Tells no time, and holds what it is told to. */
-    private final class Holder extends WatermarkOperator {
+    private final class Holder extends AbstractWatermarkGenerator {
         Holder(Operator next) {
             super(next);
         }

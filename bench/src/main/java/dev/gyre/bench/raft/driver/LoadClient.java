@@ -1,8 +1,8 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.OwnAndForeignCpuMeter;
 import dev.gyre.bench.raft.Completion;
-import dev.gyre.bench.raft.Group;
+import dev.gyre.bench.raft.GroupUnderTest;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -23,7 +23,7 @@ final class LoadClient implements AutoCloseable {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(1);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private final Group group;
+    private final GroupUnderTest group;
     private final byte[] template;
     private volatile int outstanding;
     private final Thread thread = new Thread(this::run, "client");
@@ -34,7 +34,7 @@ final class LoadClient implements AutoCloseable {
     private volatile boolean stopped;
     private volatile AtomicHistogram latencies = newHistogram();
 
-    LoadClient(Group group, int payload, int outstanding) {
+    LoadClient(GroupUnderTest group, int payload, int outstanding) {
         this.group = group;
         this.outstanding = outstanding;
         template = new byte[payload];
@@ -50,7 +50,7 @@ final class LoadClient implements AutoCloseable {
 
     /** Lets the load run for some time, and tells how it went. */
     RaftIntervalStats measure(Duration duration) throws InterruptedException {
-        var others = new OtherProcesses();
+        var others = new OwnAndForeignCpuMeter();
         long failedBefore = failed.sum();
         var counted = newHistogram();
         latencies = counted;

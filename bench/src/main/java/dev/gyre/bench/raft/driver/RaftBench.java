@@ -1,14 +1,14 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.BaselineCommit;
-import dev.gyre.bench.BenchCommand;
-import dev.gyre.bench.MeasuredInterval;
-import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.AbstractBenchCommand;
+import dev.gyre.bench.BaselineClassPath;
+import dev.gyre.bench.IntervalStats;
+import dev.gyre.bench.OwnAndForeignCpuMeter;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.RaftContender;
-import dev.gyre.bench.raft.Timing;
+import dev.gyre.bench.raft.TimeoutPreset;
 import dev.gyre.bench.raft.gyre.GyreRaft;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench/run raft",
         description = "Measures Rafts side by side: throughput, latency and fail-over of three replicas.")
-public final class RaftBench extends BenchCommand {
+public final class RaftBench extends AbstractBenchCommand {
     private static final int FAIL_OVER_PAYLOAD = 16;
     private static final int FAIL_OVER_OUTSTANDING = 16;
 
@@ -120,11 +120,11 @@ public final class RaftBench extends BenchCommand {
             throw usageError("--runs is 1 or more, not " + runs);
         }
         if (transport == Transport.TCP
-                && (countsForces || BaselineCommit.given().isPresent())) {
+                && (countsForces || BaselineClassPath.given().isPresent())) {
             throw usageError("--count-forces and --beside need --transport local");
         }
         var contenders = contenders();
-        var table = new RaftTable();
+        var table = new RaftResultPrinter();
         try (var scratch = new Scratch(dir)) {
             if (modes.contains(DurabilityMode.DURABLE) && !scratch.isDisk()) {
                 System.err.println(
@@ -164,14 +164,15 @@ public final class RaftBench extends BenchCommand {
     }
 
     /** Prints the first row as its contenders finish, and then the others. */
-    private boolean rows(List<LoadParameters> cells, List<RaftContender> contenders, Scratch scratch, RaftTable table)
+    private boolean rows(
+            List<LoadParameters> cells, List<RaftContender> contenders, Scratch scratch, RaftResultPrinter table)
             throws IOException, InterruptedException {
         table.startRow(cells.getFirst());
         var found = new LinkedHashMap<String, List<RaftOutcome>>();
         for (int round = 1; round <= runs; round++) {
             for (var twins : measuredTogether(contenders)) {
                 var jobs = twins.stream()
-                        .map(name -> job(name, RaftJob.Kind.LOAD, cells, Timing.DEFAULT, scratch))
+                        .map(name -> job(name, RaftRunSpec.Kind.LOAD, cells, TimeoutPreset.DEFAULT, scratch))
                         .toList();
                 var outcomes = transport == Transport.TCP
                         ? launcher().runApart(jobs)
@@ -207,7 +208,7 @@ public final class RaftBench extends BenchCommand {
                 names.add(
                         hasBoth
                                 ? List.of(contender.name(), GyreRaft.WITH_TLS.name())
-                                : BaselineCommit.withTwin(contender.name()));
+                                : BaselineClassPath.withTwin(contender.name()));
             } else if (!hasBoth || !contender.equals(GyreRaft.WITH_TLS)) {
                 names.add(List.of(contender.name()));
             }
@@ -215,36 +216,37 @@ public final class RaftBench extends BenchCommand {
         return names;
     }
 
-    private void endRow(LoadParameters cell, Scratch scratch, RaftTable table)
+    private void endRow(LoadParameters cell, Scratch scratch, RaftResultPrinter table)
             throws IOException, InterruptedException {
         if (cell.mode() == DurabilityMode.DURABLE) {
             for (boolean preallocated : new boolean[] {false, true}) {
                 var raw = RawDisk.measure(
-                        cell, scratch.dir(), preallocated, Duration.ofSeconds(1), MeasuredInterval.length(seconds));
+                        cell, scratch.dir(), preallocated, Duration.ofSeconds(1), IntervalStats.length(seconds));
                 table.addRaw(preallocated ? "raw, preallocated" : "raw append + force", raw);
             }
         }
         table.endRow();
     }
 
-    private boolean failOver(List<RaftContender> contenders, Scratch scratch, RaftTable table)
+    private boolean failOver(List<RaftContender> contenders, Scratch scratch, RaftResultPrinter table)
             throws IOException, InterruptedException {
         var cells = List.of(new LoadParameters(DurabilityMode.MEMORY, FAIL_OVER_PAYLOAD, FAIL_OVER_OUTSTANDING));
         boolean sound = true;
         table.startFailOver();
         for (var contender : contenders) {
-            for (var timing : Timing.values()) {
-                var job = job(contender.name(), RaftJob.Kind.FAIL_OVER, cells, timing, scratch);
+            for (var timing : TimeoutPreset.values()) {
+                var job = job(contender.name(), RaftRunSpec.Kind.FAIL_OVER, cells, timing, scratch);
                 sound &= trials(job, "silent, " + timing, table);
             }
-            var job = job(contender.name(), RaftJob.Kind.TRANSFER, cells, Timing.DEFAULT, scratch);
+            var job = job(contender.name(), RaftRunSpec.Kind.TRANSFER, cells, TimeoutPreset.DEFAULT, scratch);
             sound &= trials(job, "transfer", table);
         }
         return sound;
     }
 
     /** Runs the fail-overs of a job and prints them. Returns whether all came to their end. */
-    private boolean trials(RaftJob job, String title, RaftTable table) throws IOException, InterruptedException {
+    private boolean trials(RaftRunSpec job, String title, RaftResultPrinter table)
+            throws IOException, InterruptedException {
         var outcome = launcher().runInTurn(List.of(job), 1).getFirst();
         table.addFailOver(job.contender(), title, outcome);
         return outcome.error().isEmpty() && outcome.failedTrials().isEmpty();
@@ -253,23 +255,27 @@ public final class RaftBench extends BenchCommand {
     private RaftLauncher launcher() {
         var options = new ArrayList<>(jvmOptions);
         options.add("-Xmx" + heap);
-        options.add("-D" + OtherProcesses.WITH_SIBLINGS + "=" + (transport == Transport.TCP));
+        options.add("-D" + OwnAndForeignCpuMeter.WITH_SIBLINGS + "=" + (transport == Transport.TCP));
         if (breaksReplica) {
             options.add("-D" + CountingStateMachine.BROKEN_REPLICA + "=2");
         }
         return new RaftLauncher(options, countsForces, log);
     }
 
-    private RaftJob job(
-            String contender, RaftJob.Kind kind, List<LoadParameters> cells, Timing timing, Scratch scratch) {
-        return new RaftJob(
+    private RaftRunSpec job(
+            String contender,
+            RaftRunSpec.Kind kind,
+            List<LoadParameters> cells,
+            TimeoutPreset timing,
+            Scratch scratch) {
+        return new RaftRunSpec(
                 contender,
                 kind,
                 cells,
                 timing,
                 Duration.ofSeconds(warmUpSeconds),
-                MeasuredInterval.length(seconds),
-                kind == RaftJob.Kind.LOAD ? windows : failOvers,
+                IntervalStats.length(seconds),
+                kind == RaftRunSpec.Kind.LOAD ? windows : failOvers,
                 scratch.next().toString());
     }
 }

@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.BaselineCommit;
+import dev.gyre.bench.BaselineClassPath;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.gyre.GyreRaft;
 import dev.gyre.bench.raft.peer.JGroupsRaft;
@@ -29,7 +29,7 @@ final class RaftContenders {
 
     static Optional<RaftContender> named(String name) {
         return all().stream()
-                .filter(contender -> contender.name().equals(BaselineCommit.contender(name)))
+                .filter(contender -> contender.name().equals(BaselineClassPath.contender(name)))
                 .findFirst();
     }
 }

@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.MeasuredInterval;
+import dev.gyre.bench.IntervalStats;
 import org.HdrHistogram.AbstractHistogram;
 
 /**
@@ -13,7 +13,7 @@ import org.HdrHistogram.AbstractHistogram;
  * @param others processors that other processes kept busy
  */
 record RaftIntervalStats(double rate, double p50Micros, double p99Micros, long failed, double others)
-        implements MeasuredInterval {
+        implements IntervalStats {
     /** Takes the percentiles from latencies in nanoseconds. */
     RaftIntervalStats(double rate, AbstractHistogram nanos, long failed, double others) {
         this(rate, nanos.getValueAtPercentile(50) / 1e3, nanos.getValueAtPercentile(99) / 1e3, failed, others);

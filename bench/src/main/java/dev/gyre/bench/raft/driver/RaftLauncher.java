@@ -2,7 +2,7 @@ package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.Scratch;
-import dev.gyre.bench.raft.Placement;
+import dev.gyre.bench.raft.ReplicaEndpoints;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,20 +20,20 @@ import java.util.stream.Collectors;
  */
 record RaftLauncher(List<String> options, boolean countsForces, Path log) {
     /** Runs each job in one JVM; they take turns. */
-    List<RaftOutcome> runInTurn(List<RaftJob> jobs, int round) throws IOException, InterruptedException {
+    List<RaftOutcome> runInTurn(List<RaftRunSpec> jobs, int round) throws IOException, InterruptedException {
         List<ProcessBuilder> commands = new ArrayList<>();
         for (var job : jobs) {
-            commands.add(command(job, Placement.together(), LoadTurns.ALONE));
+            commands.add(command(job, ReplicaEndpoints.together(), LoadTurns.ALONE));
         }
         return outcomes(jobs, ChildJvm.inTurn(commands, round, jobs.getFirst().patience()));
     }
 
     /** Runs each job in a JVM for each replica; their loads take turns. If a JVM fails, all end: the others would wait for it. */
-    List<RaftOutcome> runApart(List<RaftJob> jobs) throws IOException, InterruptedException {
+    List<RaftOutcome> runApart(List<RaftRunSpec> jobs) throws IOException, InterruptedException {
         var shared = jobs.getFirst().dir();
         List<ProcessBuilder> commands = new ArrayList<>();
         for (int i = 0; i < jobs.size(); i++) {
-            var placement = Placement.together();
+            var placement = ReplicaEndpoints.together();
             for (int replica : placement.here()) {
                 commands.add(command(jobs.get(i), placement.only(replica), new LoadTurns(shared, i, jobs.size())));
             }
@@ -47,9 +47,9 @@ record RaftLauncher(List<String> options, boolean countsForces, Path log) {
         }
     }
 
-    private ProcessBuilder command(RaftJob job, Placement placement, LoadTurns turns) throws IOException {
+    private ProcessBuilder command(RaftRunSpec job, ReplicaEndpoints placement, LoadTurns turns) throws IOException {
         Files.createDirectories(Path.of(job.dir()));
-        var builder = ChildJvm.command(job.contender(), options, new RaftProcess(job, placement, turns));
+        var builder = ChildJvm.command(job.contender(), options, new RaftChildJvmTask(job, placement, turns));
         if (countsForces) {
             var summary = summary(job).toString();
             var strace = List.of("strace", "-f", "-c", "-e", "trace=fsync,fdatasync,msync", "-o", summary);
@@ -59,7 +59,7 @@ record RaftLauncher(List<String> options, boolean countsForces, Path log) {
     }
 
     /** Gives each job its share of the JVMs, which have ended, and deletes its folder. */
-    private List<RaftOutcome> outcomes(List<RaftJob> jobs, List<ChildJvm> jvms) throws IOException {
+    private List<RaftOutcome> outcomes(List<RaftRunSpec> jobs, List<ChildJvm> jvms) throws IOException {
         int each = jvms.size() / jobs.size();
         List<RaftOutcome> outcomes = new ArrayList<>();
         for (int i = 0; i < jobs.size(); i++) {
@@ -71,7 +71,7 @@ record RaftLauncher(List<String> options, boolean countsForces, Path log) {
         return outcomes;
     }
 
-    private static Path summary(RaftJob job) {
+    private static Path summary(RaftRunSpec job) {
         return Path.of(job.dir(), "forces");
     }
 

@@ -1,7 +1,7 @@
 package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.raft.driver.RaftProcess.FailedTrial;
+import dev.gyre.bench.raft.driver.RaftChildJvmTask.FailedTrial;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param log where their stderr is
  * @param forces what strace has counted, or nothing
  */
-record RaftOutcome(RaftJob job, List<ChildJvm> jvms, Path log, String forces) {
+record RaftOutcome(RaftRunSpec job, List<ChildJvm> jvms, Path log, String forces) {
     private <T> Stream<T> results(Class<T> type) {
         return jvms.stream().flatMap(jvm -> jvm.results(type).stream());
     }
@@ -59,8 +59,8 @@ record RaftOutcome(RaftJob job, List<ChildJvm> jvms, Path log, String forces) {
     }
 
     /** How its loads have ended. There must be no {@link #error}. */
-    Agreement agreement() {
-        return results(Agreement.class).findFirst().orElseThrow();
+    ReplicaAgreementVerdict agreement() {
+        return results(ReplicaAgreementVerdict.class).findFirst().orElseThrow();
     }
 
     List<Double> millis() {

@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.driver;
 
-import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.OwnAndForeignCpuMeter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -43,7 +43,7 @@ final class RawDisk {
             }
             var disk = new RawDisk(channel, group, preallocated);
             disk.write(warmUp);
-            var others = new OtherProcesses();
+            var others = new OwnAndForeignCpuMeter();
             long from = System.nanoTime();
             var forces = disk.write(window);
             double seconds = (System.nanoTime() - from) / 1e9;

@@ -1,8 +1,8 @@
 package dev.gyre.bench.raft.groups;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.MeasuredInterval;
-import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.IntervalStats;
+import dev.gyre.bench.OwnAndForeignCpuMeter;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.raft.groups.GroupsNode.Call;
 import dev.gyre.core.ServiceFactory;
@@ -55,7 +55,7 @@ final class GroupsRun {
     /** @param idleProcessors of the whole JVM */
     record Start(double ledAfterSeconds, long elections, double idleProcessors) implements Serializable {}
 
-    record Writes(int outstanding, double rate, long elections, double others) implements MeasuredInterval {}
+    record Writes(int outstanding, double rate, long elections, double others) implements IntervalStats {}
 
     private final LocalClient<Call> client;
     private final Task task;
@@ -92,7 +92,7 @@ final class GroupsRun {
         double seconds = (System.nanoTime() - beginNanos) / 1e9;
         long elections = ask(0).elections();
         Thread.sleep(BEFORE_IDLE);
-        var idle = new OtherProcesses();
+        var idle = new OwnAndForeignCpuMeter();
         Thread.sleep(IDLE);
         return new Start(seconds, elections, idle.ownProcessors());
     }
@@ -100,7 +100,7 @@ final class GroupsRun {
     private Writes window(int outstanding) throws InterruptedException {
         var before = load(outstanding, RAMP);
         long beginNanos = System.nanoTime();
-        var machine = new OtherProcesses();
+        var machine = new OwnAndForeignCpuMeter();
         var after = load(outstanding, task.window);
         double rate = (after.applied() - before.applied()) * 1e9 / (System.nanoTime() - beginNanos);
         var writes = new Writes(outstanding, rate, after.elections() - before.elections(), machine.processors());

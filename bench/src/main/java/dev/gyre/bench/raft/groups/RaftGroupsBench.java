@@ -1,8 +1,8 @@
 package dev.gyre.bench.raft.groups;
 
-import dev.gyre.bench.BenchCommand;
+import dev.gyre.bench.AbstractBenchCommand;
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.IntervalSeries;
+import dev.gyre.bench.MeasuredIntervalSummary;
 import dev.gyre.bench.raft.groups.GroupsRun.Start;
 import dev.gyre.bench.raft.groups.GroupsRun.Task;
 import dev.gyre.bench.raft.groups.GroupsRun.Writes;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         name = "bench/run raft-groups",
         description =
                 "Runs one durable Raft group and many, in turn. Each has three nodes in a JVM of its own, with 512 MB a node.")
-public final class RaftGroupsBench extends BenchCommand {
+public final class RaftGroupsBench extends AbstractBenchCommand {
     @Option(names = "--groups", description = "How many are compared with one (default: 1000).")
     private int groups = 1_000;
 
@@ -113,8 +113,8 @@ public final class RaftGroupsBench extends BenchCommand {
             }
         }
 
-        IntervalSeries<Writes> series(int row) {
-            return IntervalSeries.byRate(windows.stream()
+        MeasuredIntervalSummary<Writes> series(int row) {
+            return MeasuredIntervalSummary.byRate(windows.stream()
                     .filter(writes -> writes.outstanding() == row)
                     .toList());
         }
@@ -124,7 +124,7 @@ public final class RaftGroupsBench extends BenchCommand {
         }
 
         /** The row in which it is fastest. */
-        IntervalSeries<Writes> best() {
+        MeasuredIntervalSummary<Writes> best() {
             return series(Collections.max(outstanding, Comparator.comparingDouble(this::median)));
         }
     }

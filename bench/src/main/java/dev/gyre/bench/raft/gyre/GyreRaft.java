@@ -1,10 +1,10 @@
 package dev.gyre.bench.raft.gyre;
 
+import dev.gyre.bench.raft.AbstractGroupUnderTest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.RaftContender;
-import dev.gyre.bench.raft.ReplicaGroup;
-import dev.gyre.bench.raft.Timing;
+import dev.gyre.bench.raft.TimeoutPreset;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSender;
 import dev.gyre.core.host.LocalSettings;
@@ -25,39 +25,41 @@ public final class GyreRaft {
             "RaftService on LocalHost, by reference, syncs inline, or on NetNode; a snapshot each 14 MiB; default: election 150-300 ms, heartbeat 40 ms;"
                     + " tight: election 40-80 ms, heartbeat 10 ms",
             (mode, timing, dir, placement) -> placement.isApart()
-                    ? new ServerReplica(options(mode, timing), dir, placement, false)
+                    ? new TcpGroupUnderTest(options(mode, timing), dir, placement, false)
                     : new Replicas(mode, timing, dir));
 
     /** The same with encryption: only for replicas in JVMs of their own. */
     public static final RaftContender WITH_TLS = new RaftContender(
             "gyre-tls",
             "the same with TLS 1.3 and certificates on both sides",
-            (mode, timing, dir, placement) -> new ServerReplica(options(mode, timing), dir, placement, true));
+            (mode, timing, dir, placement) -> new TcpGroupUnderTest(options(mode, timing), dir, placement, true));
 
     private GyreRaft() {}
 
-    static RaftOptions<Replica.Op> options(DurabilityMode mode, Timing timing) {
+    static RaftOptions<CountingReplicaService.Op> options(DurabilityMode mode, TimeoutPreset timing) {
         var defaults = RaftSettings.defaults();
-        var times = timing == Timing.TIGHT
+        var times = timing == TimeoutPreset.TIGHT
                 ? dev.gyre.raft.core.Timing.of(Duration.ofMillis(40), Duration.ofMillis(80), Duration.ofMillis(10))
                 : defaults.timing();
-        var options = RaftOptions.of(new Replica.OpCodec())
+        var options = RaftOptions.of(new CountingReplicaService.OpCodec())
                 .settings(new RaftSettings(times, defaults.limits(), COMPACTION, defaults.leaseDrift()));
         return mode == DurabilityMode.MEMORY ? options.inMemory() : options;
     }
 
-    private static final class Replicas extends ReplicaGroup<Replica.View> {
+    private static final class Replicas extends AbstractGroupUnderTest<CountingReplicaService.View> {
         private final LocalHost host;
-        private final LocalSender<Replica.Command> sender;
+        private final LocalSender<CountingReplicaService.Command> sender;
 
-        Replicas(DurabilityMode mode, Timing timing, Path dir) {
+        Replicas(DurabilityMode mode, TimeoutPreset timing, Path dir) {
             host = LocalHost.of(REPLICAS, LocalSettings.defaults().dataIn(dir));
-            sender = host.sender("client", Replica.Command.class);
+            sender = host.sender("client", CountingReplicaService.Command.class);
             for (int i = 0; i < REPLICAS; i++) {
-                var view = new Replica.View(i);
+                var view = new CountingReplicaService.View(i);
                 replicas.add(view);
-                host.<Replica.Command, dev.gyre.raft.RaftEvent<Replica.Op>>start(
-                        id(i), Replica.Command.class, node -> new Replica(node, options(mode, timing), view));
+                host.<CountingReplicaService.Command, dev.gyre.raft.RaftEvent<CountingReplicaService.Op>>start(
+                        id(i),
+                        CountingReplicaService.Command.class,
+                        node -> new CountingReplicaService(node, options(mode, timing), view));
             }
         }
 
@@ -67,14 +69,16 @@ public final class GyreRaft {
 
         @Override
         protected void propose(int target, byte[] value, Completion completion) {
-            if (!sender.send(id(target), new Replica.Command.Submit(new Replica.Op(value, completion)))) {
+            if (!sender.send(
+                    id(target),
+                    new CountingReplicaService.Command.Submit(new CountingReplicaService.Op(value, completion)))) {
                 leader(); // the next operation may have to go elsewhere
                 completion.done(false);
             }
         }
 
         @Override
-        protected boolean leads(Replica.View replica) {
+        protected boolean leads(CountingReplicaService.View replica) {
             return replica.leads;
         }
 
@@ -86,7 +90,7 @@ public final class GyreRaft {
 
         @Override
         public boolean transferLeadership(int from) {
-            sender.send(id(from), new Replica.Command.HandOver(id((from + 1) % REPLICAS)));
+            sender.send(id(from), new CountingReplicaService.Command.HandOver(id((from + 1) % REPLICAS)));
             return true;
         }
 

@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.overload;
 
-import dev.gyre.bench.raft.overload.SlowNode.Call;
+import dev.gyre.bench.raft.overload.FixedApplyTimeNode.Call;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.LocalClient;
@@ -79,8 +79,8 @@ public final class RaftOverload {
     private static void run(String name, Duration lastNode, long seconds) throws InterruptedException {
         var leaders = new AtomicInteger();
         try (var host = LocalHost.of(3)) {
-            ServiceFactory<Call, RaftEvent<SlowNode.Entry>> factory =
-                    node -> new SlowNode(node, node.nodeId().equals("n2") ? lastNode : ENTRY_TIME, leaders);
+            ServiceFactory<Call, RaftEvent<FixedApplyTimeNode.Entry>> factory =
+                    node -> new FixedApplyTimeNode(node, node.nodeId().equals("n2") ? lastNode : ENTRY_TIME, leaders);
             host.startAll(Call.class, factory);
             var overload = new RaftOverload(host.client(Call.class), leaders, seconds);
             overload.most(); // warms up

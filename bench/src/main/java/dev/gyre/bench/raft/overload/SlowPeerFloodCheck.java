@@ -1,7 +1,7 @@
 package dev.gyre.bench.raft.overload;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.raft.Placement;
+import dev.gyre.bench.raft.ReplicaEndpoints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ public final class SlowPeerFloodCheck {
     }
 
     private void startServers() throws IOException {
-        var placement = Placement.together();
+        var placement = ReplicaEndpoints.together();
         for (int i = 0; i < NODES; i++) {
             start("--node", "n" + i, "--listen", placement.address(i), "--peers", placement.peers());
         }

@@ -1,12 +1,12 @@
 package dev.gyre.bench.raft.peer;
 
+import dev.gyre.bench.raft.AbstractGroupUnderTest;
 import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.DurabilityMode;
-import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
-import dev.gyre.bench.raft.ReplicaGroup;
-import dev.gyre.bench.raft.Timing;
+import dev.gyre.bench.raft.ReplicaEndpoints;
+import dev.gyre.bench.raft.TimeoutPreset;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -58,8 +58,8 @@ public final class JGroupsRaft {
 
     private JGroupsRaft() {}
 
-    private static final class Replicas extends ReplicaGroup<Replica> {
-        Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws Exception {
+    private static final class Replicas extends AbstractGroupUnderTest<Replica> {
+        Replicas(DurabilityMode mode, TimeoutPreset timing, Path dir, ReplicaEndpoints placement) throws Exception {
             var cluster = "bench-" + placement.ports().hashCode(); // in-memory logs are static, by name
 
             for (int i : placement.here()) {
@@ -78,8 +78,9 @@ public final class JGroupsRaft {
             }
         }
 
-        private static Protocol[] stack(RAFT raft, List<Integer> ports, int replica, Timing timing) throws Exception {
-            boolean tight = timing == Timing.TIGHT;
+        private static Protocol[] stack(RAFT raft, List<Integer> ports, int replica, TimeoutPreset timing)
+                throws Exception {
+            boolean tight = timing == TimeoutPreset.TIGHT;
             var loopback = InetAddress.getLoopbackAddress();
             var election = new ELECTION();
             var verify = new VERIFY_SUSPECT().setTimeout(tight ? 100 : 1_500); // 1.5 s: that of raft.xml
@@ -151,7 +152,7 @@ public final class JGroupsRaft {
         }
     }
 
-    private static final class Replica extends ReplicaGroup.Member implements StateMachine {
+    private static final class Replica extends AbstractGroupUnderTest.Member implements StateMachine {
         private final JChannel channel;
         private final RAFT raft;
 

@@ -1,12 +1,12 @@
 package dev.gyre.bench.raft.peer;
 
+import dev.gyre.bench.raft.AbstractGroupUnderTest;
 import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.DurabilityMode;
-import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
-import dev.gyre.bench.raft.ReplicaGroup;
-import dev.gyre.bench.raft.Timing;
+import dev.gyre.bench.raft.ReplicaEndpoints;
+import dev.gyre.bench.raft.TimeoutPreset;
 import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
@@ -45,9 +45,9 @@ public final class MicroRaft {
         }
     }
 
-    private static RaftConfig config(Timing timing) {
+    private static RaftConfig config(TimeoutPreset timing) {
         var config = RaftConfig.newBuilder();
-        if (timing == Timing.TIGHT) {
+        if (timing == TimeoutPreset.TIGHT) {
             config.setLeaderElectionTimeoutMillis(100)
                     .setLeaderHeartbeatPeriodSecs(1)
                     .setLeaderHeartbeatTimeoutSecs(1);
@@ -55,8 +55,8 @@ public final class MicroRaft {
         return config.build();
     }
 
-    private static final class Replicas extends ReplicaGroup<Replica> {
-        Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws IOException {
+    private static final class Replicas extends AbstractGroupUnderTest<Replica> {
+        Replicas(DurabilityMode mode, TimeoutPreset timing, Path dir, ReplicaEndpoints placement) throws IOException {
             List<RaftEndpoint> members = IntStream.range(0, REPLICAS)
                     .<RaftEndpoint>mapToObj(Endpoint::new)
                     .toList();
@@ -72,7 +72,7 @@ public final class MicroRaft {
                 if (mode == DurabilityMode.DURABLE) {
                     var models = new DefaultRaftModelFactory();
                     var file = dir.resolve("replica-" + i + ".db").toFile();
-                    builder.setStore(RaftSqliteStore.create(file, models, new MicroRaftSerializer()));
+                    builder.setStore(RaftSqliteStore.create(file, models, new MicroRaftStoreSerializer()));
                 }
                 replica.node = builder.build();
                 replicas.add(replica);
@@ -117,7 +117,7 @@ public final class MicroRaft {
         }
     }
 
-    private static final class Replica extends ReplicaGroup.Member implements Transport, StateMachine {
+    private static final class Replica extends AbstractGroupUnderTest.Member implements Transport, StateMachine {
         private final List<Replica> replicas;
         private volatile @Nullable RaftNode node;
 

@@ -1,6 +1,6 @@
 package dev.gyre.bench.raft.peer;
 
-import dev.gyre.bench.raft.Placement;
+import dev.gyre.bench.raft.ReplicaEndpoints;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.RaftModelFactory;
 import io.microraft.model.impl.DefaultRaftModelFactory;
@@ -42,7 +42,7 @@ final class MicroRaftSockets implements Transport {
     private final List<Integer> ports;
     private final Map<Integer, DataOutputStream> connections = new TreeMap<>();
 
-    MicroRaftSockets(Placement placement, Consumer<RaftMessage> receiver) throws IOException {
+    MicroRaftSockets(ReplicaEndpoints placement, Consumer<RaftMessage> receiver) throws IOException {
         ports = placement.ports();
         var door = new ServerSocket(ports.get(placement.here().getFirst()), 0, InetAddress.getLoopbackAddress());
         for (int peer = 1; peer < ports.size(); peer++) {

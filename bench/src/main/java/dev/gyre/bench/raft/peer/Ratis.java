@@ -1,12 +1,12 @@
 package dev.gyre.bench.raft.peer;
 
+import dev.gyre.bench.raft.AbstractGroupUnderTest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.DurabilityMode;
-import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
-import dev.gyre.bench.raft.ReplicaGroup;
-import dev.gyre.bench.raft.Timing;
+import dev.gyre.bench.raft.ReplicaEndpoints;
+import dev.gyre.bench.raft.TimeoutPreset;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ public final class Ratis {
 
     private Ratis() {}
 
-    private static RaftProperties properties(DurabilityMode mode, Timing timing, Path dir, int port) {
+    private static RaftProperties properties(DurabilityMode mode, TimeoutPreset timing, Path dir, int port) {
         var properties = new RaftProperties();
         GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
         GrpcConfigKeys.Server.setPort(properties, port);
@@ -62,20 +62,20 @@ public final class Ratis {
         RaftServerConfigKeys.Log.setUseMemory(properties, mode == DurabilityMode.MEMORY);
         // By default an appender rests a millisecond between any two messages.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-        if (timing == Timing.TIGHT) {
+        if (timing == TimeoutPreset.TIGHT) {
             RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(75, TimeUnit.MILLISECONDS));
             RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(150, TimeUnit.MILLISECONDS));
         }
         return properties;
     }
 
-    private static final class Replicas extends ReplicaGroup<Replica> {
+    private static final class Replicas extends AbstractGroupUnderTest<Replica> {
         private final RaftClient client;
         private final RaftGroup group;
         private volatile int firstLeader = -1;
         private long calls;
 
-        Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws IOException {
+        Replicas(DurabilityMode mode, TimeoutPreset timing, Path dir, ReplicaEndpoints placement) throws IOException {
             var ports = placement.ports();
             List<RaftPeer> peers = new ArrayList<>();
             for (int i = 0; i < REPLICAS; i++) {
@@ -169,7 +169,7 @@ public final class Ratis {
         }
     }
 
-    private static final class Replica extends ReplicaGroup.Member {
+    private static final class Replica extends AbstractGroupUnderTest.Member {
         private final RaftServer server;
 
         Replica(int number, RaftServer.Builder builder) throws IOException {

@@ -14,12 +14,12 @@ import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
+import dev.gyre.bench.raft.AbstractGroupUnderTest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.DurabilityMode;
-import dev.gyre.bench.raft.Placement;
 import dev.gyre.bench.raft.RaftContender;
-import dev.gyre.bench.raft.ReplicaGroup;
-import dev.gyre.bench.raft.Timing;
+import dev.gyre.bench.raft.ReplicaEndpoints;
+import dev.gyre.bench.raft.TimeoutPreset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -44,8 +44,8 @@ public final class SofaJRaft {
 
     private SofaJRaft() {}
 
-    private static final class Replicas extends ReplicaGroup<Replica> {
-        Replicas(DurabilityMode mode, Timing timing, Path dir, Placement placement) throws IOException {
+    private static final class Replicas extends AbstractGroupUnderTest<Replica> {
+        Replicas(DurabilityMode mode, TimeoutPreset timing, Path dir, ReplicaEndpoints placement) throws IOException {
             var peers = placement.ports().stream()
                     .map(port -> new PeerId("127.0.0.1", port))
                     .toList();
@@ -56,7 +56,7 @@ public final class SofaJRaft {
             }
         }
 
-        private static NodeOptions options(DurabilityMode mode, Timing timing, Path dir) {
+        private static NodeOptions options(DurabilityMode mode, TimeoutPreset timing, Path dir) {
             var raft = new RaftOptions();
             raft.setOpenStatistics(false);
             raft.setSync(true);
@@ -70,7 +70,7 @@ public final class SofaJRaft {
                 options.setSnapshotIntervalSecs(MEMORY_SNAPSHOT_SECONDS);
                 options.setServiceFactory(new InMemory());
             }
-            if (timing == Timing.TIGHT) {
+            if (timing == TimeoutPreset.TIGHT) {
                 options.setElectionTimeoutMs(TIGHT_ELECTION_MILLIS);
                 raft.setMaxElectionDelayMs(TIGHT_ELECTION_MILLIS);
             }
@@ -114,7 +114,7 @@ public final class SofaJRaft {
         }
     }
 
-    private static final class Replica extends ReplicaGroup.Member {
+    private static final class Replica extends AbstractGroupUnderTest.Member {
         private final RaftGroupService service;
         private final Node node;
         private final PeerId peer;

@@ -1,8 +1,8 @@
 package dev.gyre.bench.raft.snapshots;
 
-import dev.gyre.bench.BenchCommand;
+import dev.gyre.bench.AbstractBenchCommand;
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.OwnAndForeignCpuMeter;
 import dev.gyre.bench.raft.snapshots.SnapshotRun.Seen;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         description = "Measures how long a client of three nodes waits at most while they write snapshots of states of"
                 + " several sizes, each in a JVM of its own; and whether a follower that was away catches up"
                 + " without a change of leader.")
-public final class RaftSnapshots extends BenchCommand {
+public final class RaftSnapshots extends AbstractBenchCommand {
     /** The longest wait with any state, as a multiple of that with the first. */
     private static final double BAR = 2;
 
@@ -94,7 +94,7 @@ public final class RaftSnapshots extends BenchCommand {
                 seen.unknown(),
                 seen.elections(),
                 seen.others(),
-                seen.others() > OtherProcesses.NOISY ? "!" : " ",
+                seen.others() > OwnAndForeignCpuMeter.NOISY ? "!" : " ",
                 seen.time().toSeconds());
         return seen;
     }

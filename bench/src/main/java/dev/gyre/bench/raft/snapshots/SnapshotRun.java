@@ -1,7 +1,7 @@
 package dev.gyre.bench.raft.snapshots;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.OwnAndForeignCpuMeter;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.raft.snapshots.LargeNode.Entry;
 import dev.gyre.bench.raft.snapshots.LargeNode.Msg;
@@ -121,7 +121,7 @@ final class SnapshotRun implements AutoCloseable {
     /** Writes on until something holds; throws when that takes too long. */
     private Seen write(Duration most, BooleanSupplier isDone) {
         long before = setting.leaderships().get();
-        var others = new OtherProcesses();
+        var others = new OwnAndForeignCpuMeter();
         var waits = new long[1 << 10];
         int count = 0;
         int unknown = 0;

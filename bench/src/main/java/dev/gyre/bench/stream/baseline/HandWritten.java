@@ -16,7 +16,8 @@ public final class HandWritten {
     /** With records that are objects. */
     public static final StreamContender OBJECTS = new StreamContender(
             "hand",
-            "two threads, batches of " + Worker.BATCH + " objects by rings, open addressing, snapshots copy tables",
+            "two threads, batches of " + ShufflingWorker.BATCH
+                    + " objects by rings, open addressing, snapshots copy tables",
             workload -> gapUnless(!workload.isNexmark()),
             workload -> run(workload, false));
 
@@ -35,7 +36,7 @@ public final class HandWritten {
 
     /** Runs a worker for each partition, each on a thread of its own, until all have ended. */
     private static void run(Workload workload, boolean isPrimitive) throws InterruptedException, ExecutionException {
-        var link = new Worker.Link();
+        var link = new ShufflingWorker.Link();
         try (var threads = Executors.newFixedThreadPool(Feed.PARTITIONS)) {
             List<Future<Boolean>> running = new ArrayList<>();
             for (int i = 0; i < Feed.PARTITIONS; i++) {
@@ -47,7 +48,8 @@ public final class HandWritten {
         }
     }
 
-    private static Callable<Boolean> worker(Workload workload, boolean isPrimitive, int index, Worker.Link link) {
+    private static Callable<Boolean> worker(
+            Workload workload, boolean isPrimitive, int index, ShufflingWorker.Link link) {
         return switch (workload) {
             case SUM, SUM_WITH_SNAPSHOTS ->
                 isPrimitive ? new PrimitiveSumWorker(index, link) : new SumWorker(index, link);

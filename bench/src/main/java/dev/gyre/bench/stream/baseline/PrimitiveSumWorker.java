@@ -1,12 +1,12 @@
 package dev.gyre.bench.stream.baseline;
 
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.LongTable;
 import dev.gyre.bench.stream.OutputTally;
+import dev.gyre.bench.stream.PrimitiveKeySumTable;
 
 /** W1 with numbers alone: keys and values lie in turn in arrays, which travel. */
-final class PrimitiveSumWorker extends Worker {
-    private final LongTable sums = new LongTable();
+final class PrimitiveSumWorker extends ShufflingWorker {
+    private final PrimitiveKeySumTable sums = new PrimitiveKeySumTable();
     private final OutputTally tally = OutputTally.open();
 
     PrimitiveSumWorker(int index, Link link) {

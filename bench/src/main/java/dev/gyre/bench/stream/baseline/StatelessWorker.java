@@ -1,14 +1,14 @@
 package dev.gyre.bench.stream.baseline;
 
 import dev.gyre.bench.stream.Feed;
+import dev.gyre.bench.stream.FeedPartitionCursor;
 import dev.gyre.bench.stream.MapFilterChain;
 import dev.gyre.bench.stream.OutputTally;
-import dev.gyre.bench.stream.Partition;
 import java.util.concurrent.Callable;
 
 /** W4: a loop; the two threads need nothing of each other. */
 final class StatelessWorker implements Callable<Boolean> {
-    private final Partition feed;
+    private final FeedPartitionCursor feed;
     private final boolean isPrimitive;
     private final OutputTally tally = OutputTally.open();
 
@@ -20,7 +20,7 @@ final class StatelessWorker implements Callable<Boolean> {
     @Override
     public Boolean call() {
         while (!feed.hasEnded()) {
-            int count = feed.available(Worker.BATCH);
+            int count = feed.available(ShufflingWorker.BATCH);
             if (isPrimitive) {
                 numbers(count);
             } else {

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** W1 and W2 with keys and values that are objects. */
-final class SumWorker extends Worker {
-    private final BoxedLongTable sums = new BoxedLongTable();
+final class SumWorker extends ShufflingWorker {
+    private final BoxedKeySumTable sums = new BoxedKeySumTable();
     private final OutputTally tally = OutputTally.open();
     private final SnapshotClock clock;
     private final boolean hasSnapshots = Feed.workload().hasSnapshots();
-    private final AtomicReference<Snapshot> snapshot = new AtomicReference<>(new Snapshot(0, new BoxedLongTable()));
+    private final AtomicReference<Snapshot> snapshot = new AtomicReference<>(new Snapshot(0, new BoxedKeySumTable()));
 
     private record Entry(Long key, Long value) {}
 
     private record Batch(List<Entry> entries) {}
 
-    private record Snapshot(long position, BoxedLongTable sums) {}
+    private record Snapshot(long position, BoxedKeySumTable sums) {}
 
     SumWorker(int index, Link link) {
         super(index, link);

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** W3 and W6: each thread counts what it reads, for all keys; at the end of a window it sends the other's counts, all at once. */
-final class WindowWorker extends Worker {
+final class WindowWorker extends ShufflingWorker {
     private final OutputTally tally = OutputTally.open();
     private final long lengthMillis = Feed.workload().windowMillis();
-    private final TreeMap<Long, BoxedLongTable> open = new TreeMap<>();
-    private BoxedLongTable counts = new BoxedLongTable();
+    private final TreeMap<Long, BoxedKeySumTable> open = new TreeMap<>();
+    private BoxedKeySumTable counts = new BoxedKeySumTable();
     private long windowEnd;
     private long ownEnd;
     private long otherEnd;
@@ -44,7 +44,7 @@ final class WindowWorker extends Worker {
     }
 
     private void close() {
-        var own = open.computeIfAbsent(windowEnd, end -> new BoxedLongTable());
+        var own = open.computeIfAbsent(windowEnd, end -> new BoxedKeySumTable());
         List<Count> others = new ArrayList<>();
         counts.forEach((key, count) -> {
             if (owns(key)) {
@@ -53,7 +53,7 @@ final class WindowWorker extends Worker {
                 others.add(new Count(key, count));
             }
         });
-        counts = new BoxedLongTable();
+        counts = new BoxedKeySumTable();
         ownEnd = windowEnd;
         send(new Counts(windowEnd, others));
         show();
@@ -62,7 +62,7 @@ final class WindowWorker extends Worker {
     @Override
     protected void take(Object batch) {
         var sent = (Counts) batch;
-        var cells = open.computeIfAbsent(sent.windowEnd(), end -> new BoxedLongTable());
+        var cells = open.computeIfAbsent(sent.windowEnd(), end -> new BoxedKeySumTable());
         for (var each : sent.counts()) {
             cells.add(each.key(), each.count());
         }

@@ -1,9 +1,9 @@
 package dev.gyre.bench.stream.driver;
 
-import dev.gyre.bench.BaselineCommit;
-import dev.gyre.bench.BenchCommand;
+import dev.gyre.bench.AbstractBenchCommand;
+import dev.gyre.bench.BaselineClassPath;
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.MeasuredInterval;
+import dev.gyre.bench.IntervalStats;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         name = "bench/run stream",
         description =
                 "Measures dataflow engines side by side: records a second, snapshots, and latency, on two threads.")
-public final class StreamBench extends BenchCommand {
+public final class StreamBench extends AbstractBenchCommand {
     private static final Duration GRACE = Duration.ofMinutes(3);
 
     @Option(names = "--only", split = ",", paramLabel = "ID", description = "Workloads such as W1, instead of all.")
@@ -99,7 +99,7 @@ public final class StreamBench extends BenchCommand {
                     continue;
                 }
                 boolean isOurs = StreamContenders.engine(contender.name()).equals(StreamContenders.OURS);
-                var twins = isOurs ? BaselineCommit.withTwin(contender.name()) : List.of(contender.name());
+                var twins = isOurs ? BaselineClassPath.withTwin(contender.name()) : List.of(contender.name());
                 var jvms = run(twins, workload, round).iterator();
                 for (var name : twins) {
                     var those = runs.computeIfAbsent(name, absent -> new ArrayList<>());
@@ -118,8 +118,8 @@ public final class StreamBench extends BenchCommand {
     private List<ChildJvm> run(List<String> twins, Workload workload, int round)
             throws IOException, InterruptedException {
         var warmUp = warmUpSeconds.map(Duration::ofSeconds).orElse(workload.warmUp());
-        var window = seconds.map(MeasuredInterval::length).orElse(workload.window());
-        var task = new StreamProcess(twins.getFirst(), workload, warmUp, window, windows);
+        var window = seconds.map(IntervalStats::length).orElse(workload.window());
+        var task = new StreamChildJvmTask(twins.getFirst(), workload, warmUp, window, windows);
         var memory = heap.orElse(workload.heap());
         var all = new ArrayList<>(List.of("-Xms" + memory, "-Xmx" + memory));
         all.addAll(options);

@@ -3,9 +3,9 @@ package dev.gyre.bench.stream.driver;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.baseline.HandWritten;
 import dev.gyre.bench.stream.flink.FlinkContender;
-import dev.gyre.bench.stream.gyre.GyreStream;
-import dev.gyre.bench.stream.gyre.ThreeNodes;
-import dev.gyre.bench.stream.jet.JetCore;
+import dev.gyre.bench.stream.gyre.LocalJobContenders;
+import dev.gyre.bench.stream.gyre.SnapshotStoreVariant;
+import dev.gyre.bench.stream.jet.JetCoreContender;
 import java.util.List;
 
 /** Who is measured, in the order of the table. */
@@ -20,12 +20,12 @@ final class StreamContenders {
 
     static List<StreamContender> all() {
         return List.of(
-                GyreStream.OBJECTS,
-                GyreStream.NUMBERS,
-                ThreeNodes.IN_MEMORY.contender(),
-                ThreeNodes.ON_RAFT.contender(),
-                ThreeNodes.ON_DISK.contender(),
-                JetCore.CONTENDER,
+                LocalJobContenders.OBJECTS,
+                LocalJobContenders.NUMBERS,
+                SnapshotStoreVariant.IN_MEMORY.contender(),
+                SnapshotStoreVariant.ON_RAFT.contender(),
+                SnapshotStoreVariant.ON_DISK.contender(),
+                JetCoreContender.CONTENDER,
                 FlinkContender.DATA_STREAM,
                 FlinkContender.HOSTING_GYRE,
                 HandWritten.OBJECTS,
@@ -35,7 +35,7 @@ final class StreamContenders {
     /** One contender of that name, or all variants of an engine of that name. The variant that is called like its engine is had alone by {@code ours-objects}. */
     static List<StreamContender> named(String name) {
         if (name.equals(OURS + "-objects")) {
-            return List.of(GyreStream.OBJECTS);
+            return List.of(LocalJobContenders.OBJECTS);
         }
         return all().stream()
                 .filter(contender -> contender.name().equals(name)

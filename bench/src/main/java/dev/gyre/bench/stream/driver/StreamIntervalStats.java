@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.driver;
 
-import dev.gyre.bench.MeasuredInterval;
+import dev.gyre.bench.IntervalStats;
 
 /**
  * What was measured in one window of time.
@@ -21,7 +21,7 @@ record StreamIntervalStats(
         double snapshotMillis,
         double own,
         double others)
-        implements MeasuredInterval {
+        implements IntervalStats {
     /** Records for each second of a processor: less disturbed by others than the rate is. */
     double ratePerProcessor() {
         return rate / own;

@@ -1,8 +1,8 @@
 package dev.gyre.bench.stream.driver;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.IntervalSeries;
-import dev.gyre.bench.stream.driver.StreamProcess.Right;
+import dev.gyre.bench.MeasuredIntervalSummary;
+import dev.gyre.bench.stream.driver.StreamChildJvmTask.Right;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +39,8 @@ record StreamOutcome(List<ChildJvm> runs) {
     }
 
     /** All windows. Their median is by latency if there is one, and by rate. */
-    IntervalSeries<StreamIntervalStats> series() {
-        return new IntervalSeries<>(
+    MeasuredIntervalSummary<StreamIntervalStats> series() {
+        return new MeasuredIntervalSummary<>(
                 results(StreamIntervalStats.class).toList(),
                 Comparator.comparingDouble(StreamIntervalStats::p99Millis)
                         .thenComparingDouble(StreamIntervalStats::rate));

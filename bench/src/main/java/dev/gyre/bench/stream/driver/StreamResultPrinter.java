@@ -1,13 +1,13 @@
 package dev.gyre.bench.stream.driver;
 
-import dev.gyre.bench.BaselineCommit;
+import dev.gyre.bench.BaselineClassPath;
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.IntervalSeries;
-import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.MeasuredIntervalSummary;
+import dev.gyre.bench.OwnAndForeignCpuMeter;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.flink.FlinkContender;
-import dev.gyre.bench.stream.gyre.ThreeNodes;
+import dev.gyre.bench.stream.gyre.SnapshotStoreVariant;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,13 +22,13 @@ final class StreamResultPrinter {
     private Optional<Row> plain = Optional.empty();
     private boolean isPaced;
 
-    private record Row(String name, StreamIntervalStats window, IntervalSeries<StreamIntervalStats> series) {}
+    private record Row(String name, StreamIntervalStats window, MeasuredIntervalSummary<StreamIntervalStats> series) {}
 
     void header(List<StreamContender> contenders, List<String> options) {
         out.println(ChildJvm.machine() + (options.isEmpty() ? "" : ", " + String.join(" ", options)));
         out.println(
                 "Two partitions and two threads, a JVM a contender and workload, every result checked; others: processors that other"
-                        + " processes kept busy (! above " + OtherProcesses.NOISY + ": discard).");
+                        + " processes kept busy (! above " + OwnAndForeignCpuMeter.NOISY + ": discard).");
         contenders.forEach(contender -> out.printf("  %s: %s%n", contender.name(), contender.settings()));
     }
 
@@ -75,11 +75,11 @@ final class StreamResultPrinter {
     /** Prints the ratios of ours, in each of its forms, to the best peer and to the bounds: of rates, or of the 99th percentiles. */
     void end() {
         rows.stream().filter(StreamResultPrinter::isOurs).forEach(ours -> {
-            BaselineCommit.withTwin(ours.name()).stream()
+            BaselineClassPath.withTwin(ours.name()).stream()
                     .skip(1)
                     .forEach(twin -> named(twin).ifPresent(old -> ratio(ours, old)));
             best(row -> !isOurs(row)
-                            && !BaselineCommit.isTwin(row.name())
+                            && !BaselineClassPath.isTwin(row.name())
                             && !isBound(row)
                             && !isThree(row)
                             && !row.name().equals(FlinkContender.HOSTING_GYRE.name()))
@@ -88,9 +88,9 @@ final class StreamResultPrinter {
         });
         named(FlinkContender.HOSTING_GYRE.name())
                 .ifPresent(hosted -> named("flink").ifPresent(flink -> ratio(hosted, flink)));
-        var three = named(ThreeNodes.NAME);
+        var three = named(SnapshotStoreVariant.NAME);
         rows.stream()
-                .filter(row -> isThree(row) && !row.name().equals(ThreeNodes.NAME))
+                .filter(row -> isThree(row) && !row.name().equals(SnapshotStoreVariant.NAME))
                 .forEach(row -> {
                     three.ifPresent(other -> cost(row, other, ""));
                     plain.ifPresent(other -> cost(row, other, " without snapshots"));
@@ -115,12 +115,13 @@ final class StreamResultPrinter {
     }
 
     private static boolean isOurs(Row row) {
-        return StreamContenders.engine(row.name()).equals(StreamContenders.OURS) && !BaselineCommit.isTwin(row.name());
+        return StreamContenders.engine(row.name()).equals(StreamContenders.OURS)
+                && !BaselineClassPath.isTwin(row.name());
     }
 
     /** Ours on three nodes, which are compared among themselves. */
     private static boolean isThree(Row row) {
-        return StreamContenders.engine(row.name()).equals(ThreeNodes.NAME);
+        return StreamContenders.engine(row.name()).equals(SnapshotStoreVariant.NAME);
     }
 
     private static boolean isBound(Row row) {
@@ -145,7 +146,7 @@ final class StreamResultPrinter {
                     ours.window().p50Millis() / other.window().p50Millis(),
                     ours.window().p99Millis() / other.window().p99Millis(),
                     mark);
-        } else if (BaselineCommit.isTwin(other.name())) {
+        } else if (BaselineClassPath.isTwin(other.name())) {
             out.printf(
                     "  %s / %s = %s%n", ours.name(), other.name(), ours.series().ratioTo(other.series()));
         } else {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Tumbling counts without Flink's windows, which look up a window and a timer for each record: a key has one array of the ends of its open windows, each
  * with its count, changed in place; a window has one timer, set by its first record.
  */
-final class CountByTimer extends KeyedProcessFunction<Long, FlinkEvent, Tuple3<Long, Long, Long>> {
+final class CountByTimer extends KeyedProcessFunction<Long, ReusableKeyValueEvent, Tuple3<Long, Long, Long>> {
     private static final long serialVersionUID = 1;
     private static final int FIRST_LENGTH = 4; // two windows, each an end (zero: free) and a count
 
@@ -37,7 +37,7 @@ final class CountByTimer extends KeyedProcessFunction<Long, FlinkEvent, Tuple3<L
     }
 
     @Override
-    public void processElement(FlinkEvent event, Context context, Collector<Tuple3<Long, Long, Long>> out)
+    public void processElement(ReusableKeyValueEvent event, Context context, Collector<Tuple3<Long, Long, Long>> out)
             throws Exception {
         long end = (context.timestamp() / lengthMillis + 1) * lengthMillis;
         long[] windows = state().value();

@@ -1,8 +1,8 @@
 package dev.gyre.bench.stream.flink;
 
 import dev.gyre.bench.stream.Feed;
+import dev.gyre.bench.stream.FeedPartitionCursor;
 import dev.gyre.bench.stream.FeedRecordFactory;
-import dev.gyre.bench.stream.Partition;
 import dev.gyre.bench.stream.SnapshotDurations;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ final class FeedReader<T> implements SourceReader<T, FeedSplit> {
     private final FeedRecordFactory<T> maker;
     private final boolean hasTimes;
     private final CompletableFuture<Void> hasSplit = new CompletableFuture<>();
-    private @Nullable Partition feed;
+    private @Nullable FeedPartitionCursor feed;
     private int index;
     private long windowEnd;
 
@@ -69,7 +69,7 @@ final class FeedReader<T> implements SourceReader<T, FeedSplit> {
         return InputStatus.MORE_AVAILABLE;
     }
 
-    private void emitWithTimes(Partition from, int count, ReaderOutput<T> out) {
+    private void emitWithTimes(FeedPartitionCursor from, int count, ReaderOutput<T> out) {
         for (int i = 0; i < count; i++) {
             long millis = from.millis();
             if (millis >= windowEnd) {

@@ -4,7 +4,7 @@ import dev.gyre.bench.stream.Feed;
 import dev.gyre.bench.stream.MapFilterChain;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
-import dev.gyre.bench.stream.gyre.GyreStream;
+import dev.gyre.bench.stream.gyre.LocalJobContenders;
 import dev.gyre.flink.FlinkJobs;
 import java.time.Duration;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
@@ -28,8 +28,8 @@ public final class FlinkContender {
     private static final Duration BUFFER_TIMEOUT = Duration.ofMillis(100);
     private static final Duration BUFFER_TIMEOUT_PACED = Duration.ofMillis(1);
 
-    private static final CustomSerializerTypeInfo<FlinkEvent> EVENT_TYPE =
-            new CustomSerializerTypeInfo<>(FlinkEvent.class, new FlinkEventSerializer());
+    private static final CustomSerializerTypeInfo<ReusableKeyValueEvent> EVENT_TYPE =
+            new CustomSerializerTypeInfo<>(ReusableKeyValueEvent.class, new KeyValueEventSerializer());
 
     private static final TypeInformation<Tuple3<Long, Long, Long>> WINDOW =
             Types.TUPLE(Types.LONG, Types.LONG, Types.LONG);
@@ -49,7 +49,7 @@ public final class FlinkContender {
 
     private static void runHosted(Workload workload) throws Exception {
         var environment = StreamExecutionEnvironment.createLocalEnvironment(Feed.PARTITIONS, configuration(workload));
-        FlinkJobs.add(() -> GyreStream.job(workload), environment);
+        FlinkJobs.add(() -> LocalJobContenders.job(workload), environment);
         environment.execute(workload.id());
     }
 
@@ -81,7 +81,7 @@ public final class FlinkContender {
         return configuration;
     }
 
-    private static DataStream<FlinkEvent> events(StreamExecutionEnvironment environment, boolean hasTimes) {
+    private static DataStream<ReusableKeyValueEvent> events(StreamExecutionEnvironment environment, boolean hasTimes) {
         var source = new FlinkFeed<>(new FlinkFeed.Events(), hasTimes);
         return environment.fromSource(source, WatermarkStrategy.noWatermarks(), "feed", EVENT_TYPE);
     }
@@ -91,14 +91,14 @@ public final class FlinkContender {
                 .keyBy(event -> event.key, Types.LONG)
                 .map(new RunningSum())
                 .returns(EVENT_TYPE)
-                .sinkTo(new FlinkTally<FlinkEvent>((tally, event) -> tally.sum(event.key, event.value)));
+                .sinkTo(new FlinkTallySink<ReusableKeyValueEvent>((tally, event) -> tally.sum(event.key, event.value)));
     }
 
     private static void windows(StreamExecutionEnvironment environment, long lengthMillis) {
         events(environment, true)
                 .keyBy(event -> event.key, Types.LONG)
                 .process(new CountByTimer(lengthMillis), WINDOW)
-                .sinkTo(new FlinkTally<>((tally, window) -> tally.window(window.f0, window.f1, window.f2)));
+                .sinkTo(new FlinkTallySink<>((tally, window) -> tally.window(window.f0, window.f1, window.f2)));
     }
 
     private static void stateless(StreamExecutionEnvironment environment) {
@@ -113,6 +113,6 @@ public final class FlinkContender {
                 .filter(number -> MapFilterChain.isNoMultipleOf5(number))
                 .map(number -> MapFilterChain.fold(number))
                 .returns(Types.LONG)
-                .sinkTo(new FlinkTally<Long>((tally, number) -> tally.number(number)));
+                .sinkTo(new FlinkTallySink<Long>((tally, number) -> tally.number(number)));
     }
 }

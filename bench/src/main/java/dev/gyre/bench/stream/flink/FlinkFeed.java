@@ -13,13 +13,13 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 /** The feed as a source; each reader has one partition. */
 record FlinkFeed<T>(FeedRecordFactory<T> maker, boolean hasTimes) implements Source<T, FeedSplit, Boolean> {
     /** Always the same event. */
-    static final class Events implements FeedRecordFactory<FlinkEvent> {
+    static final class Events implements FeedRecordFactory<ReusableKeyValueEvent> {
         private static final long serialVersionUID = 1;
 
-        private transient FlinkEvent event = new FlinkEvent();
+        private transient ReusableKeyValueEvent event = new ReusableKeyValueEvent();
 
         @Override
-        public FlinkEvent make(long sequence, long millis) {
+        public ReusableKeyValueEvent make(long sequence, long millis) {
             event.key = Feed.key(sequence);
             event.value = Feed.value(sequence);
             return event;

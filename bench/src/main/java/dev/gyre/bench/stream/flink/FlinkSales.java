@@ -40,7 +40,7 @@ public final class FlinkSales {
                 .keyBy(Sale::key, Types.STRING)
                 .map(new Sum())
                 .returns(Types.TUPLE(Types.STRING, ValueTypeInfo.LONG_VALUE_TYPE_INFO))
-                .sinkTo(new FlinkTally<Tuple2<String, LongValue>>(
+                .sinkTo(new FlinkTallySink<Tuple2<String, LongValue>>(
                         (tally, sum) -> tally.sum(Sale.numberOf(sum.f0), sum.f1.getValue())));
         environment.execute("sales");
     }

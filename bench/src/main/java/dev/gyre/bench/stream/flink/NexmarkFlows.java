@@ -2,20 +2,20 @@ package dev.gyre.bench.stream.flink;
 
 import dev.gyre.bench.stream.FeedRecordFactory;
 import dev.gyre.bench.stream.Workload;
-import dev.gyre.bench.stream.nexmark.Answer;
 import dev.gyre.bench.stream.nexmark.Bid;
+import dev.gyre.bench.stream.nexmark.BidsPerPaneStage;
 import dev.gyre.bench.stream.nexmark.GlobalHotItemsStage;
-import dev.gyre.bench.stream.nexmark.HighestBids;
+import dev.gyre.bench.stream.nexmark.HighestBidStage;
 import dev.gyre.bench.stream.nexmark.HotItem;
 import dev.gyre.bench.stream.nexmark.LocalItem;
 import dev.gyre.bench.stream.nexmark.MarketEvent;
 import dev.gyre.bench.stream.nexmark.NewSeller;
-import dev.gyre.bench.stream.nexmark.NewSellers;
+import dev.gyre.bench.stream.nexmark.NewSellerJoinStage;
 import dev.gyre.bench.stream.nexmark.PaneCount;
-import dev.gyre.bench.stream.nexmark.PaneCounts;
 import dev.gyre.bench.stream.nexmark.PartialHotItemsStage;
+import dev.gyre.bench.stream.nexmark.QueryEventFactories;
 import dev.gyre.bench.stream.nexmark.QueryFunctions;
-import dev.gyre.bench.stream.nexmark.QueryInputs;
+import dev.gyre.bench.stream.nexmark.QueryResultRow;
 import dev.gyre.bench.stream.nexmark.SelectedBid;
 import dev.gyre.bench.stream.nexmark.WindowHighestBid;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
@@ -66,22 +66,22 @@ final class NexmarkFlows {
 
     static void add(Workload query, StreamExecutionEnvironment environment) {
         switch (query) {
-            case Q0 -> show(asked(environment, query, QueryInputs.ALL, EVENTS));
+            case Q0 -> show(asked(environment, query, QueryEventFactories.ALL, EVENTS));
             case Q1 ->
-                show(asked(environment, query, QueryInputs.BIDS, BIDS)
+                show(asked(environment, query, QueryEventFactories.BIDS, BIDS)
                         .map(bid -> QueryFunctions.inEuros(bid))
                         .returns(BIDS));
-            case Q2 -> show(selection(asked(environment, query, QueryInputs.BIDS, BIDS)));
-            case Q3 -> show(localItems(asked(environment, query, QueryInputs.LOCAL, EVENTS)));
-            case Q5 -> show(hotItems(asked(environment, query, QueryInputs.BIDS, BIDS)));
-            case Q7 -> show(highestBid(asked(environment, query, QueryInputs.BIDS, BIDS)));
-            case Q8 -> show(newSellers(asked(environment, query, QueryInputs.NO_BIDS, EVENTS)));
+            case Q2 -> show(selection(asked(environment, query, QueryEventFactories.BIDS, BIDS)));
+            case Q3 -> show(localItems(asked(environment, query, QueryEventFactories.LOCAL, EVENTS)));
+            case Q5 -> show(hotItems(asked(environment, query, QueryEventFactories.BIDS, BIDS)));
+            case Q7 -> show(highestBid(asked(environment, query, QueryEventFactories.BIDS, BIDS)));
+            case Q8 -> show(newSellers(asked(environment, query, QueryEventFactories.NO_BIDS, EVENTS)));
             default -> throw new IllegalArgumentException(query + " is no query of Nexmark");
         }
     }
 
-    private static <T extends Answer> void show(DataStream<T> answers) {
-        answers.sinkTo(new FlinkTally<T>((tally, answer) -> tally.answer(answer.checksum())));
+    private static <T extends QueryResultRow> void show(DataStream<T> answers) {
+        answers.sinkTo(new FlinkTallySink<T>((tally, answer) -> tally.answer(answer.checksum())));
     }
 
     private static <T> DataStream<T> asked(
@@ -109,28 +109,34 @@ final class NexmarkFlows {
     }
 
     private static DataStream<HotItem> hotItems(DataStream<Bid> bids) {
-        return bids.transform("panes", PANES, new StageOperator<>(PaneCounts::new))
+        return bids.transform("panes", PANES, new PerTaskWindowStageOperator<>(BidsPerPaneStage::new))
                 .keyBy(pane -> pane.auction() & (PARTS - 1), Types.LONG)
                 .process(
-                        new StageFunction<>(
+                        new KeyedWindowStageFunction<>(
                                 PartialHotItemsStage::new, pane -> pane.endMillis(), QueryFunctions.HOT_SLIDE_MILLIS),
                         HOT_ITEMS)
-                .transform("hottest of task", HOT_ITEMS, new StageOperator<>(GlobalHotItemsStage::new))
+                .transform("hottest of task", HOT_ITEMS, new PerTaskWindowStageOperator<>(GlobalHotItemsStage::new))
                 .keyBy(item -> item.endMillis(), Types.LONG)
-                .transform("hottest", HOT_ITEMS, new StageOperator<>(GlobalHotItemsStage::new));
+                .transform("hottest", HOT_ITEMS, new PerTaskWindowStageOperator<>(GlobalHotItemsStage::new));
     }
 
     private static DataStream<WindowHighestBid> highestBid(DataStream<Bid> bids) {
-        return bids.transform("highest of task", HIGHEST, new StageOperator<Bid, WindowHighestBid>(HighestBids::new))
+        return bids.transform(
+                        "highest of task",
+                        HIGHEST,
+                        new PerTaskWindowStageOperator<Bid, WindowHighestBid>(HighestBidStage::new))
                 .keyBy(highest -> highest.endMillis(), Types.LONG)
-                .transform("highest", HIGHEST, new StageOperator<WindowHighestBid, WindowHighestBid>(HighestBids::new));
+                .transform(
+                        "highest",
+                        HIGHEST,
+                        new PerTaskWindowStageOperator<WindowHighestBid, WindowHighestBid>(HighestBidStage::new));
     }
 
     private static DataStream<NewSeller> newSellers(DataStream<MarketEvent> events) {
         return events.keyBy(event -> QueryFunctions.person(event) & (PARTS - 1), Types.LONG)
                 .process(
-                        new StageFunction<>(
-                                NewSellers::new,
+                        new KeyedWindowStageFunction<>(
+                                NewSellerJoinStage::new,
                                 event -> QueryFunctions.end(event.millis(), QueryFunctions.WINDOW_MILLIS),
                                 QueryFunctions.WINDOW_MILLIS),
                         ImmutableSerializer.chained(NewSeller.class));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The sum of each key after each record. State on the heap is handed out by reference, and copied before when a snapshot still needs it: so a sum is changed
  * in place, which saves a second look-up.
  */
-final class RunningSum extends RichMapFunction<FlinkEvent, FlinkEvent> {
+final class RunningSum extends RichMapFunction<ReusableKeyValueEvent, ReusableKeyValueEvent> {
     private static final long serialVersionUID = 1;
 
     private transient @Nullable ValueState<LongValue> sums;
@@ -24,7 +24,7 @@ final class RunningSum extends RichMapFunction<FlinkEvent, FlinkEvent> {
     }
 
     @Override
-    public FlinkEvent map(FlinkEvent event) throws Exception {
+    public ReusableKeyValueEvent map(ReusableKeyValueEvent event) throws Exception {
         var state = Objects.requireNonNull(sums, "not open");
         var sum = state.value();
         if (sum == null) {

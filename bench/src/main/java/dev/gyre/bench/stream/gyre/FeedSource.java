@@ -42,7 +42,7 @@ record FeedSource<T>(FeedRecordFactory<T> record) implements Source<T> {
                 Feed.open(Integer.parseInt(name), position.map(at -> (Long) at).orElse(0L)), record);
     }
 
-    private record FeedPartition<T>(dev.gyre.bench.stream.Partition feed, FeedRecordFactory<T> record)
+    private record FeedPartition<T>(dev.gyre.bench.stream.FeedPartitionCursor feed, FeedRecordFactory<T> record)
             implements Partition<T> {
         @Override
         public Polled poll(Output<T> out, int max) {

@@ -3,15 +3,15 @@ package dev.gyre.bench.stream.gyre;
 import dev.gyre.bench.stream.FeedRecordFactory;
 import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.bench.stream.Workload;
-import dev.gyre.bench.stream.nexmark.Answer;
 import dev.gyre.bench.stream.nexmark.Auction;
 import dev.gyre.bench.stream.nexmark.Bid;
 import dev.gyre.bench.stream.nexmark.HighestBidAccumulator;
 import dev.gyre.bench.stream.nexmark.MarketEvent;
 import dev.gyre.bench.stream.nexmark.NewSeller;
 import dev.gyre.bench.stream.nexmark.Person;
+import dev.gyre.bench.stream.nexmark.QueryEventFactories;
 import dev.gyre.bench.stream.nexmark.QueryFunctions;
-import dev.gyre.bench.stream.nexmark.QueryInputs;
+import dev.gyre.bench.stream.nexmark.QueryResultRow;
 import dev.gyre.bench.stream.nexmark.WindowHighestBid;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.Stream;
@@ -35,11 +35,12 @@ final class NexmarkJobs {
 
     static Job of(Workload query) {
         return switch (query) {
-            case Q0 -> Job.named("q0", flow -> asked(flow, QueryInputs.ALL).sink("tally", tally()));
+            case Q0 ->
+                Job.named("q0", flow -> asked(flow, QueryEventFactories.ALL).sink("tally", tally()));
             case Q1 ->
                 Job.named(
                         "q1",
-                        flow -> asked(flow, QueryInputs.BIDS)
+                        flow -> asked(flow, QueryEventFactories.BIDS)
                                 .map(QueryFunctions::inEuros)
                                 .sink("tally", tally()));
             case Q2 -> Job.named("q2", NexmarkJobs::selection);
@@ -51,7 +52,7 @@ final class NexmarkJobs {
         };
     }
 
-    private static Sink<Answer> tally() {
+    private static Sink<QueryResultRow> tally() {
         return context -> {
             var tally = OutputTally.open();
             return (answer, time) -> tally.answer(answer.checksum());
@@ -64,19 +65,19 @@ final class NexmarkJobs {
 
     /** Events are in order, and so are some of them. */
     private static <E extends MarketEvent> Stream<E> timed(Stream<E> events) {
-        return events.assignTimestamps(event -> event.millis() * GyreStream.NANOS_PER_MILLI)
+        return events.assignTimestamps(event -> event.millis() * LocalJobContenders.NANOS_PER_MILLI)
                 .inOrder();
     }
 
     private static void selection(Job.Flow flow) {
-        asked(flow, QueryInputs.BIDS)
+        asked(flow, QueryEventFactories.BIDS)
                 .filter(QueryFunctions::isSelected)
                 .map(QueryFunctions::selected)
                 .sink("tally", tally());
     }
 
     private static void localItems(Job.Flow flow) {
-        asked(flow.types(SellerAuctionJoin.Known.class, MarketEvent.class), QueryInputs.LOCAL)
+        asked(flow.types(SellerAuctionJoin.Known.class, MarketEvent.class), QueryEventFactories.LOCAL)
                 .keyBy("person", QueryFunctions::person)
                 .stateful("known", new SellerAuctionJoin())
                 .sink("tally", tally());
@@ -87,24 +88,24 @@ final class NexmarkJobs {
      * second exchange.
      */
     private static void hotItems(Job.Flow flow) {
-        timed(asked(flow.types(Bid.class), QueryInputs.BIDS))
+        timed(asked(flow.types(Bid.class), QueryEventFactories.BIDS))
                 .keyBy("part", bid -> bid.auction() & (PARTS - 1))
                 .window(PANES)
-                .aggregate("pane", AuctionCounts.ofBids())
+                .aggregate("pane", HotItemsAggregates.ofBids())
                 .window(HOT)
-                .aggregate("hottest of part", AuctionCounts.hottest())
+                .aggregate("hottest of part", HotItemsAggregates.hottest())
                 .values()
                 .keyBy("window", WindowResult::end)
                 .window(PANES)
-                .aggregate("hottest", AuctionCounts.hottest())
+                .aggregate("hottest", HotItemsAggregates.hottest())
                 .values()
-                .flatMap(AuctionCounts::show)
+                .flatMap(HotItemsAggregates::show)
                 .sink("tally", tally());
     }
 
     /** There is one key: of each worker the highest bid crosses the exchange, when the window is over. */
     private static void highestBid(Job.Flow flow) {
-        timed(asked(flow.types(Bid.class), QueryInputs.BIDS))
+        timed(asked(flow.types(Bid.class), QueryEventFactories.BIDS))
                 .keyBy("all", bid -> "all")
                 .window(WINDOWS)
                 .aggregate(
@@ -115,7 +116,7 @@ final class NexmarkJobs {
                                 HighestBidAccumulator::merge,
                                 HighestBidAccumulator::bid))
                 .values()
-                .map(window -> new WindowHighestBid(window.end() / GyreStream.NANOS_PER_MILLI, window.value()))
+                .map(window -> new WindowHighestBid(window.end() / LocalJobContenders.NANOS_PER_MILLI, window.value()))
                 .sink("tally", tally());
     }
 
@@ -135,8 +136,8 @@ final class NexmarkJobs {
 
     /** Windows keep all that comes, so no partition is further ahead than one of them. */
     private static void newSellers(Job.Flow flow) {
-        var events = asked(flow.types(Seller.class, Offer.class), QueryInputs.NO_BIDS)
-                .assignTimestamps(event -> event.millis() * GyreStream.NANOS_PER_MILLI)
+        var events = asked(flow.types(Seller.class, Offer.class), QueryEventFactories.NO_BIDS)
+                .assignTimestamps(event -> event.millis() * LocalJobContenders.NANOS_PER_MILLI)
                 .maxDrift(Duration.ofMillis(QueryFunctions.WINDOW_MILLIS))
                 .inOrder();
         var persons = events.filter(event -> event instanceof Person).map(event -> new Seller((Person) event));

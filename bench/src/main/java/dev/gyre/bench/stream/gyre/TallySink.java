@@ -28,7 +28,7 @@ final class TallySink {
         return context -> {
             var tally = OutputTally.open();
             return (entry, time) -> tally.window(
-                    entry.value().end() / GyreStream.NANOS_PER_MILLI,
+                    entry.value().end() / LocalJobContenders.NANOS_PER_MILLI,
                     entry.key(),
                     entry.value().value());
         };

@@ -5,8 +5,8 @@ import com.hazelcast.jet.core.BroadcastKey;
 import com.hazelcast.jet.core.Watermark;
 import dev.gyre.bench.stream.Event;
 import dev.gyre.bench.stream.Feed;
+import dev.gyre.bench.stream.FeedPartitionCursor;
 import dev.gyre.bench.stream.FeedRecordFactory;
-import dev.gyre.bench.stream.Partition;
 import dev.gyre.bench.stream.SnapshotDurations;
 
 /** The feed as a source: a partition each. What an outbox refuses is made again. */
@@ -16,7 +16,7 @@ final class FeedP extends AbstractProcessor {
     private final boolean emitsWatermarks;
     private final FeedRecordFactory<?> maker;
     private int index;
-    private Partition feed = Feed.open(0, 0);
+    private FeedPartitionCursor feed = Feed.open(0, 0);
     private long windowEnd;
 
     /** Makes one of what makes records, or none of some numbers: so Jet's own sources take a projection and a filter. It sends a watermark at the end of each window or leaves that to others. */

@@ -26,7 +26,7 @@ public final class JetSales {
 
     /** Runs one member until the job is complete. The member lives on, as the other may still need it. */
     public static void runMember(int member, List<Integer> ports) {
-        var config = JetCore.config(Workload.SUM)
+        var config = JetCoreContender.config(Workload.SUM)
                 .setProperty("hazelcast.initial.min.cluster.size", "2")
                 .setProperty("hazelcast.shutdownhook.enabled", "false");
         config.getJetConfig().setCooperativeThreadCount(1);

@@ -8,16 +8,16 @@ import com.hazelcast.jet.core.Partitioner;
 import dev.gyre.bench.stream.FeedRecordFactory;
 import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.nexmark.Bid;
+import dev.gyre.bench.stream.nexmark.BidsPerPaneStage;
 import dev.gyre.bench.stream.nexmark.GlobalHotItemsStage;
-import dev.gyre.bench.stream.nexmark.HighestBids;
+import dev.gyre.bench.stream.nexmark.HighestBidStage;
 import dev.gyre.bench.stream.nexmark.HotItem;
 import dev.gyre.bench.stream.nexmark.MarketEvent;
-import dev.gyre.bench.stream.nexmark.NewSellers;
+import dev.gyre.bench.stream.nexmark.NewSellerJoinStage;
 import dev.gyre.bench.stream.nexmark.PaneCount;
-import dev.gyre.bench.stream.nexmark.PaneCounts;
 import dev.gyre.bench.stream.nexmark.PartialHotItemsStage;
+import dev.gyre.bench.stream.nexmark.QueryEventFactories;
 import dev.gyre.bench.stream.nexmark.QueryFunctions;
-import dev.gyre.bench.stream.nexmark.QueryInputs;
 import dev.gyre.bench.stream.nexmark.WindowHighestBid;
 
 /**
@@ -31,11 +31,11 @@ final class NexmarkDags {
 
     static DAG of(Workload query) {
         return switch (query) {
-            case Q0 -> stateless(QueryInputs.ALL, event -> event);
-            case Q1 -> stateless(QueryInputs.BIDS, bid -> QueryFunctions.inEuros((Bid) bid));
+            case Q0 -> stateless(QueryEventFactories.ALL, event -> event);
+            case Q1 -> stateless(QueryEventFactories.BIDS, bid -> QueryFunctions.inEuros((Bid) bid));
             case Q2 ->
                 stateless(
-                        QueryInputs.BIDS,
+                        QueryEventFactories.BIDS,
                         bid -> QueryFunctions.isSelected((Bid) bid) ? QueryFunctions.selected((Bid) bid) : null);
             case Q3 -> localItems();
             case Q5 -> hotItems();
@@ -54,17 +54,17 @@ final class NexmarkDags {
 
     private static DAG localItems() {
         var dag = new DAG();
-        var feed = dag.newVertex("feed", () -> new FeedP(false, QueryInputs.LOCAL));
+        var feed = dag.newVertex("feed", () -> new FeedP(false, QueryEventFactories.LOCAL));
         var join = dag.newVertex("join", SellerAuctionJoinP::new);
         return dag.edge(between(feed, join).partitioned(FunctionEx.<MarketEvent>identity(), BY_PERSON));
     }
 
     private static DAG hotItems() {
         var dag = new DAG();
-        var feed = dag.newVertex("feed", () -> new FeedP(true, QueryInputs.BIDS));
-        var panes = dag.newVertex("panes", () -> new StageP<>(new PaneCounts()));
-        var windows = dag.newVertex("windows", () -> new StageP<>(new PartialHotItemsStage()));
-        var hottest = dag.newVertex("hottest", () -> new LastStageP<>(new GlobalHotItemsStage()));
+        var feed = dag.newVertex("feed", () -> new FeedP(true, QueryEventFactories.BIDS));
+        var panes = dag.newVertex("panes", () -> new WindowStageP<>(new BidsPerPaneStage()));
+        var windows = dag.newVertex("windows", () -> new WindowStageP<>(new PartialHotItemsStage()));
+        var hottest = dag.newVertex("hottest", () -> new WindowStageSinkP<>(new GlobalHotItemsStage()));
         Partitioner<PaneCount> byAuction = (count, partitions) -> SumP.partition(count.auction(), partitions);
         Partitioner<HotItem> byWindow =
                 (item, partitions) -> SumP.partition(item.endMillis() / QueryFunctions.HOT_SLIDE_MILLIS, partitions);
@@ -75,9 +75,9 @@ final class NexmarkDags {
 
     private static DAG highestBid() {
         var dag = new DAG();
-        var feed = dag.newVertex("feed", () -> new FeedP(true, QueryInputs.BIDS));
-        var parts = dag.newVertex("parts", () -> new StageP<>(new HighestBids<Bid>()));
-        var highest = dag.newVertex("highest", () -> new LastStageP<>(new HighestBids<WindowHighestBid>()));
+        var feed = dag.newVertex("feed", () -> new FeedP(true, QueryEventFactories.BIDS));
+        var parts = dag.newVertex("parts", () -> new WindowStageP<>(new HighestBidStage<Bid>()));
+        var highest = dag.newVertex("highest", () -> new WindowStageSinkP<>(new HighestBidStage<WindowHighestBid>()));
         Partitioner<WindowHighestBid> byWindow =
                 (item, partitions) -> SumP.partition(item.endMillis() / QueryFunctions.WINDOW_MILLIS, partitions);
         return dag.edge(between(feed, parts).isolated())
@@ -86,8 +86,8 @@ final class NexmarkDags {
 
     private static DAG newSellers() {
         var dag = new DAG();
-        var feed = dag.newVertex("feed", () -> new FeedP(true, QueryInputs.NO_BIDS));
-        var join = dag.newVertex("join", () -> new LastStageP<>(new NewSellers()));
+        var feed = dag.newVertex("feed", () -> new FeedP(true, QueryEventFactories.NO_BIDS));
+        var join = dag.newVertex("join", () -> new WindowStageSinkP<>(new NewSellerJoinStage()));
         return dag.edge(between(feed, join).partitioned(FunctionEx.<MarketEvent>identity(), BY_PERSON));
     }
 }

@@ -3,8 +3,8 @@ package dev.gyre.bench.stream.jet;
 import com.hazelcast.jet.core.AbstractProcessor;
 import com.hazelcast.jet.core.Inbox;
 import dev.gyre.bench.stream.OutputTally;
-import dev.gyre.bench.stream.nexmark.Answer;
 import dev.gyre.bench.stream.nexmark.MarketEvent;
+import dev.gyre.bench.stream.nexmark.QueryResultRow;
 import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ final class StatelessQueryP extends AbstractProcessor {
     /** Makes what is answered of an event, or nothing. */
     @FunctionalInterface
     interface Step extends Serializable {
-        @Nullable Answer answer(MarketEvent event);
+        @Nullable QueryResultRow answer(MarketEvent event);
     }
 
     StatelessQueryP(Step step) {

@@ -4,14 +4,14 @@ import com.hazelcast.jet.core.AbstractProcessor;
 import com.hazelcast.jet.core.BroadcastKey;
 import com.hazelcast.jet.core.Inbox;
 import dev.gyre.bench.stream.Event;
-import dev.gyre.bench.stream.LongTable;
 import dev.gyre.bench.stream.OutputTally;
+import dev.gyre.bench.stream.PrimitiveKeySumTable;
 import java.util.Arrays;
 import java.util.stream.LongStream;
 
 /** Sums keys in a table of numbers, and is the sink too: another vertex would be another queue. */
 final class SumP extends AbstractProcessor {
-    private final LongTable sums = new LongTable();
+    private final PrimitiveKeySumTable sums = new PrimitiveKeySumTable();
     private final OutputTally tally = OutputTally.open();
     private int index;
     private int partitionCount;

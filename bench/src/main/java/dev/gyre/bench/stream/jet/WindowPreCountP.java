@@ -7,7 +7,7 @@ import com.hazelcast.jet.core.Inbox;
 import com.hazelcast.jet.core.Watermark;
 import dev.gyre.bench.stream.Event;
 import dev.gyre.bench.stream.Feed;
-import dev.gyre.bench.stream.LongTable;
+import dev.gyre.bench.stream.PrimitiveKeySumTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** The first stage of windows: counts what comes from one source, for all keys, and sends the counts when a window is over. */
 final class WindowPreCountP extends AbstractProcessor {
     private final long lengthMillis = Feed.workload().windowMillis();
-    private final TreeMap<Long, LongTable> windows = new TreeMap<>();
-    private LongTable latest = new LongTable();
+    private final TreeMap<Long, PrimitiveKeySumTable> windows = new TreeMap<>();
+    private PrimitiveKeySumTable latest = new PrimitiveKeySumTable();
     private long latestEnd = Long.MIN_VALUE;
     private @Nullable Traverser<WindowedCount> leaving;
 
@@ -32,7 +32,7 @@ final class WindowPreCountP extends AbstractProcessor {
             long millis = event.millis();
             if (millis >= latestEnd || millis < latestEnd - lengthMillis) {
                 latestEnd = (millis / lengthMillis + 1) * lengthMillis;
-                latest = windows.computeIfAbsent(latestEnd, end -> new LongTable());
+                latest = windows.computeIfAbsent(latestEnd, end -> new PrimitiveKeySumTable());
             }
             latest.add(event.key(), 1);
         }
@@ -48,7 +48,7 @@ final class WindowPreCountP extends AbstractProcessor {
         return emit(windows);
     }
 
-    private boolean emit(NavigableMap<Long, LongTable> over) {
+    private boolean emit(NavigableMap<Long, PrimitiveKeySumTable> over) {
         var counts = leaving;
         if (counts == null) {
             List<WindowedCount> all = new ArrayList<>();

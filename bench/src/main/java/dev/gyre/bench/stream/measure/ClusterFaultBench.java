@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.measure;
 
-import dev.gyre.bench.BenchCommand;
+import dev.gyre.bench.AbstractBenchCommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "bench/run stream-cluster",
         description =
                 "Runs a job with a large state on three nodes, with a snapshot a second, rescales and kills, and compares its totals with a plain count.")
-public final class ClusterFaultBench extends BenchCommand {
+public final class ClusterFaultBench extends AbstractBenchCommand {
     @Option(names = "--keys", description = "How many, each with a state of 130 bytes (default: ${DEFAULT-VALUE}).")
     private int keys = 1_000_000;
 
@@ -47,7 +47,7 @@ public final class ClusterFaultBench extends BenchCommand {
             }
             return jvm.run(ClusterFaultBench.class, arguments);
         }
-        var problems = ClusterRun.run(keys, minutes, recordsASecond, isInFolder);
+        var problems = ClusterFaultRun.run(keys, minutes, recordsASecond, isInFolder);
         problems.forEach(problem -> System.out.println("!!! WRONG: " + problem));
         return problems.isEmpty() ? 0 : 1;
     }

@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.measure;
 
-import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.OwnAndForeignCpuMeter;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
 import java.time.Duration;
@@ -25,7 +25,7 @@ final class RescaleRun {
 
     private final Duration stretch;
     private final FullSpeedSource load;
-    private final Audit audit;
+    private final ExactlyOnceAuditSink audit;
     private final List<String> problems = new ArrayList<>();
     private final List<Gaps> seen = new ArrayList<>();
 
@@ -35,7 +35,7 @@ final class RescaleRun {
     private RescaleRun(int keys, Duration stretch) {
         this.stretch = stretch;
         this.load = new FullSpeedSource(keys);
-        this.audit = new Audit(keys);
+        this.audit = new ExactlyOnceAuditSink(keys);
     }
 
     /**
@@ -95,7 +95,7 @@ final class RescaleRun {
     /** Prints the gaps of one rescale, and of as long a stretch right before it: of any record, of any group that stayed with its worker, of any that moved. */
     private void rescale(LocalJob job, int from, int to) throws InterruptedException {
         var gaps = audit.gaps();
-        var others = new OtherProcesses();
+        var others = new OwnAndForeignCpuMeter();
         awaitAllGroups(System.nanoTime());
         var quiet = gaps.begin();
         TimeUnit.NANOSECONDS.sleep(stretch.toNanos());
@@ -132,7 +132,7 @@ final class RescaleRun {
         }
         double busyOthers = others.processors();
         long any = busy.longest();
-        seen.add(new Gaps(any, Math.max(any, Math.max(stayed, moved)), busyOthers > OtherProcesses.NOISY));
+        seen.add(new Gaps(any, Math.max(any, Math.max(stayed, moved)), busyOthers > OwnAndForeignCpuMeter.NOISY));
         System.out.printf(
                 "  %d to %-3d %10.2f %10.2f | %10.2f %10.2f %10.2f | %10.2f %,12.0f %8.2f%s%n",
                 from,

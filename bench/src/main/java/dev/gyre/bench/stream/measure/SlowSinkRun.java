@@ -41,7 +41,7 @@ final class SlowSinkRun {
                 recordsASecond, RECORDS_MAX, mebibytes(HEAP_MAX));
         System.out.printf("  %8s %14s %14s %22s%n", "seconds", "emitted", "on their way", "MiB after collection");
         var load = new FullSpeedSource(KEYS);
-        var audit = new Audit(KEYS);
+        var audit = new ExactlyOnceAuditSink(KEYS);
         var problems = new ArrayList<String>();
         var sink = new SlowSink(recordsASecond, audit);
         long heapBefore = Heap.afterCollection();

@@ -1,7 +1,7 @@
 package dev.gyre.bench.stream.measure;
 
-import dev.gyre.bench.BenchCommand;
-import dev.gyre.bench.OtherProcesses;
+import dev.gyre.bench.AbstractBenchCommand;
+import dev.gyre.bench.OwnAndForeignCpuMeter;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Output;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench/run stream-idle",
         description = "Measures the processor time of a job whose source has nothing to give.")
-public final class StreamIdle extends BenchCommand {
+public final class StreamIdle extends AbstractBenchCommand {
     /** Of one processor. */
     private static final double BAR = 0.01;
 
@@ -91,7 +91,7 @@ public final class StreamIdle extends BenchCommand {
             TimeUnit.SECONDS.sleep(work + SETTLE.toSeconds());
             long records = taken.get();
             long before = asked.get();
-            var processors = new OtherProcesses();
+            var processors = new OwnAndForeignCpuMeter();
             TimeUnit.SECONDS.sleep(seconds);
             double share = processors.ownProcessors();
             double others = processors.processors();
@@ -108,7 +108,7 @@ public final class StreamIdle extends BenchCommand {
                             ? "no bar, compilers are at work"
                             : "bar %.0f %%: %s".formatted(BAR * 100, isKept ? "kept" : "MISSED"),
                     others,
-                    others > OtherProcesses.NOISY ? "!" : "");
+                    others > OwnAndForeignCpuMeter.NOISY ? "!" : "");
             if (taken.get() != records) {
                 throw new IllegalStateException("a source without records gave " + (taken.get() - records));
             }

@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.measure;
 
-import dev.gyre.bench.BenchCommand;
+import dev.gyre.bench.AbstractBenchCommand;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
         name = "bench/run stream-memory",
         description =
                 "Puts a slow sink behind a fast source, and sees that memory stays bounded; then takes snapshots of a large state at full load.")
-public final class StreamMemory extends BenchCommand {
+public final class StreamMemory extends AbstractBenchCommand {
     @Option(names = "--minutes", description = "How long the sink is slow; 0: not at all (default: ${DEFAULT-VALUE}).")
     private int minutes = 1;
 
@@ -39,7 +39,7 @@ public final class StreamMemory extends BenchCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (jvm.isHere()) {
-            return (minutes > 0 ? SlowSinkRun.run(rate, minutes) : BigStateRun.run(keys, snapshots)) ? 0 : 1;
+            return (minutes > 0 ? SlowSinkRun.run(rate, minutes) : SnapshotPauseRun.run(keys, snapshots)) ? 0 : 1;
         }
         System.out.println(jvm.describe());
         int status = 0;

@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.measure;
 
-import dev.gyre.bench.BenchCommand;
+import dev.gyre.bench.AbstractBenchCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
         name = "bench/run stream-rescale",
         description =
                 "Rescales a keyed sum at full load between one and two workers, and measures the longest time without output.")
-public final class StreamRescale extends BenchCommand {
+public final class StreamRescale extends AbstractBenchCommand {
     /** With fewer, some of the 1,024 key groups may get no key, and a run waits for their output until it times out. */
     private static final int MIN_KEYS = 10_000;
 

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The last part of query 5: the hottest of each window. */
-public final class GlobalHotItemsStage implements WindowAggregator<HotItem, HotItem> {
+public final class GlobalHotItemsStage implements WindowStage<HotItem, HotItem> {
     private final TreeMap<Long, List<HotItem>> windows = new TreeMap<>();
 
     /** Adds an item to those that have as many bids as it, or takes it instead of those that have fewer. */

@@ -7,7 +7,7 @@ import dev.gyre.bench.stream.Feed;
  *
  * @param endMillis of the window
  */
-public record HotItem(long endMillis, long auction, long bids) implements Answer {
+public record HotItem(long endMillis, long auction, long bids) implements QueryResultRow {
     @Override
     public long checksum() {
         return Feed.mix(Feed.mix(endMillis * 1_000_003 + auction) + bids);

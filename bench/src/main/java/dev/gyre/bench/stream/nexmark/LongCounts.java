@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream.nexmark;
 
-import dev.gyre.bench.stream.LongTable;
+import dev.gyre.bench.stream.PrimitiveKeySumTable;
 import java.util.Arrays;
 
 /** A count for each key, without objects, for any number of keys above zero: open addressing, linear probing. */
@@ -51,7 +51,7 @@ final class LongCounts {
         return Arrays.stream(counts).max().orElse(0);
     }
 
-    void forEach(LongTable.Entries consumer) {
+    void forEach(PrimitiveKeySumTable.Entries consumer) {
         for (int i = 0; i < keys.length; i++) {
             if (keys[i] != 0) {
                 consumer.accept(keys[i], counts[i]);

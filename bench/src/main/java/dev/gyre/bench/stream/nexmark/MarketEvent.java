@@ -1,7 +1,7 @@
 package dev.gyre.bench.stream.nexmark;
 
 /** What happens in the auction house. */
-public sealed interface MarketEvent extends Answer permits Person, Auction, Bid {
+public sealed interface MarketEvent extends QueryResultRow permits Person, Auction, Bid {
     /** Event time. */
     long millis();
 }

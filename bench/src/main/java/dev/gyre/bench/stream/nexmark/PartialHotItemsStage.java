@@ -4,7 +4,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The second half of query 5: windows of panes, for some of the auctions, and the hottest of these. */
-public final class PartialHotItemsStage implements WindowAggregator<PaneCount, HotItem> {
+public final class PartialHotItemsStage implements WindowStage<PaneCount, HotItem> {
     private final TreeMap<Long, LongCounts> panes = new TreeMap<>();
     private long shown = Long.MIN_VALUE / 2;
 

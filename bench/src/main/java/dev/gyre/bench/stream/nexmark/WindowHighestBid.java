@@ -7,7 +7,7 @@ import dev.gyre.bench.stream.Feed;
  *
  * @param endMillis of the window
  */
-public record WindowHighestBid(long endMillis, Bid bid) implements Answer {
+public record WindowHighestBid(long endMillis, Bid bid) implements QueryResultRow {
     @Override
     public long checksum() {
         return Feed.mix(endMillis + bid.checksum());

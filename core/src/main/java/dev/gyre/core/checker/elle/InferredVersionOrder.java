@@ -1,6 +1,6 @@
 package dev.gyre.core.checker.elle;
 
-import dev.gyre.core.checker.elle.RegisterAccessIndex.Access;
+import dev.gyre.core.checker.elle.RegisterVersionIndex.Access;
 import dev.gyre.core.checker.elle.graph.Cycle;
 import dev.gyre.core.checker.elle.graph.CycleFinder;
 import dev.gyre.core.checker.elle.graph.CycleKind.Order;
@@ -40,7 +40,7 @@ final class InferredVersionOrder {
     static final Reason FIRST = new Reason(Evidence.INITIAL, -1, -1);
 
     private final TransactionsByOutcome<RegisterOp> transactions;
-    private final RegisterAccessIndex versions;
+    private final RegisterVersionIndex versions;
     private final AnomalyCollector findings;
     private final int pairsMax;
     private final Map<Pair, Reason> pairs = new LinkedHashMap<>();
@@ -49,7 +49,7 @@ final class InferredVersionOrder {
 
     InferredVersionOrder(
             TransactionsByOutcome<RegisterOp> transactions,
-            RegisterAccessIndex versions,
+            RegisterVersionIndex versions,
             AnomalyCollector findings,
             int pairsMax) {
         this.transactions = transactions;
@@ -106,7 +106,7 @@ final class InferredVersionOrder {
     private void inferWritesFollowReads() {
         for (int t = 0; t < transactions.size(); t++) {
             for (var access : versions.accesses(t)) {
-                if (access.read() != Versions.NONE && access.write() != Versions.NONE) {
+                if (access.read() != VersionIndex.NONE && access.write() != VersionIndex.NONE) {
                     propose(access.read(), access.write(), new Reason(Evidence.WRITES_FOLLOW_READS, t, t));
                 }
             }

@@ -34,12 +34,12 @@ final class ListAnomalyScan {
     }
 
     private final TransactionsByOutcome<ListOp> transactions;
-    private final ListVersions versions;
+    private final ListVersionIndex versions;
     private final AnomalyCollector findings;
     private final Map<Seen, Integer> updaters = new HashMap<>();
     private final int[] soundLength;
 
-    ListAnomalyScan(TransactionsByOutcome<ListOp> transactions, ListVersions versions, AnomalyCollector findings) {
+    ListAnomalyScan(TransactionsByOutcome<ListOp> transactions, ListVersionIndex versions, AnomalyCollector findings) {
         this.transactions = transactions;
         this.versions = versions;
         this.findings = findings;
@@ -184,14 +184,14 @@ final class ListAnomalyScan {
                 firstSeen.putIfAbsent(k, elements.isEmpty() ? EMPTY : versions.id(k, elements.getLast()));
                 continue;
             }
-            int version = firstSeen.getOrDefault(k, Versions.NONE);
+            int version = firstSeen.getOrDefault(k, VersionIndex.NONE);
             if (version == EMPTY || (version >= 0 && versions.writer(version) != t)) {
                 Integer other = updaters.putIfAbsent(new Seen(k, version), t);
                 if (other != null) {
                     addLostUpdate(other, t, k, version);
                 }
             }
-            firstSeen.put(k, Versions.NONE);
+            firstSeen.put(k, VersionIndex.NONE);
         }
     }
 
@@ -207,7 +207,7 @@ final class ListAnomalyScan {
     }
 
     private void findDirtyUpdates(int k) {
-        int aborted = Versions.NONE;
+        int aborted = VersionIndex.NONE;
         for (int version : versions.order(k)) {
             if (version >= 0 && versions.writer(version) < 0) {
                 aborted = version;
@@ -219,7 +219,7 @@ final class ListAnomalyScan {
                                 + versions.writerName(aborted) + " had appended, but "
                                 + versions.writerName(aborted) + " failed",
                         versions.writer(version));
-                aborted = Versions.NONE;
+                aborted = VersionIndex.NONE;
             }
         }
     }
@@ -227,7 +227,7 @@ final class ListAnomalyScan {
     /** A transaction's own appends to a key must show in its order, and none without those before it. Ours. */
     private void findAppendsOutOfOrder() {
         Map<Integer, Integer> previous = new HashMap<>();
-        int transaction = Versions.NONE;
+        int transaction = VersionIndex.NONE;
         for (int version = 0; version < versions.size(); version++) {
             if (versions.writer(version) != transaction) {
                 transaction = versions.writer(version);

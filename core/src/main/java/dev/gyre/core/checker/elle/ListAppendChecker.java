@@ -50,12 +50,12 @@ public final class ListAppendChecker {
         var findings = new AnomalyCollector();
         var transactions = new TransactionsByOutcome<>(history, ListAppendChecker::answers, findings);
         var verdict = new VerdictBuilder<>(settings, transactions, findings, TransactionText::of, List.of());
-        var versions = new ListVersions(transactions);
+        var versions = new ListVersionIndex(transactions);
         if (versions.repeated().isPresent()) {
             return verdict.ambiguous(versions.repeated().get());
         }
         new ListAnomalyScan(transactions, versions, findings).run();
-        return verdict.of(new ListDependencies(transactions, versions));
+        return verdict.of(new ListDependencyInference(transactions, versions));
     }
 
     private static boolean answers(ListOp request, ListOp answer) {

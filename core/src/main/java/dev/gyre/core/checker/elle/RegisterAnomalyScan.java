@@ -11,12 +11,12 @@ import java.util.Set;
 /** Looks for the anomalies of register histories that are no cycles, in one pass. */
 final class RegisterAnomalyScan {
     private final TransactionsByOutcome<RegisterOp> transactions;
-    private final RegisterAccessIndex versions;
+    private final RegisterVersionIndex versions;
     private final AnomalyCollector findings;
     private final Map<Integer, Integer> updaters = new HashMap<>();
 
     RegisterAnomalyScan(
-            TransactionsByOutcome<RegisterOp> transactions, RegisterAccessIndex versions, AnomalyCollector findings) {
+            TransactionsByOutcome<RegisterOp> transactions, RegisterVersionIndex versions, AnomalyCollector findings) {
         this.transactions = transactions;
         this.versions = versions;
         this.findings = findings;
@@ -103,7 +103,7 @@ final class RegisterAnomalyScan {
     private void findLostUpdates(int t) {
         for (var access : versions.accesses(t)) {
             int read = access.read();
-            if (read == Versions.NONE || access.write() == Versions.NONE || versions.writer(read) == t) {
+            if (read == VersionIndex.NONE || access.write() == VersionIndex.NONE || versions.writer(read) == t) {
                 continue;
             }
             Integer other = updaters.putIfAbsent(read, t);

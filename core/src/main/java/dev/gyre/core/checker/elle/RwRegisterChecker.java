@@ -52,14 +52,14 @@ public final class RwRegisterChecker {
         var transactions = new TransactionsByOutcome<>(history, RwRegisterChecker::answers, findings);
         var tolerated = List.of(AnomalyType.UNWRITTEN_READ);
         var verdict = new VerdictBuilder<>(settings, transactions, findings, TransactionText::of, tolerated);
-        var versions = new RegisterAccessIndex(transactions);
+        var versions = new RegisterVersionIndex(transactions);
         if (versions.repeated().isPresent()) {
             return verdict.ambiguous(versions.repeated().get());
         }
         new RegisterAnomalyScan(transactions, versions, findings).run();
         var versionOrder = new InferredVersionOrder(transactions, versions, findings, settings.dependenciesMax());
         versionOrder.run(assumptions);
-        return verdict.of(new RegisterDependencies(transactions, versions, versionOrder));
+        return verdict.of(new RegisterDependencyInference(transactions, versions, versionOrder));
     }
 
     private static boolean answers(RegisterOp request, RegisterOp answer) {

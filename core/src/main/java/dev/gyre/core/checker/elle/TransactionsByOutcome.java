@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * @param <M> the parts of transactions
  */
 final class TransactionsByOutcome<M> {
-    private static final int FIRST_FAILED = Versions.NONE - 1;
+    private static final int FIRST_FAILED = VersionIndex.NONE - 1;
 
     private final Vertices<Operation<List<M>, List<M>>> vertices;
     private final List<List<M>> answers = new ArrayList<>();
@@ -79,7 +79,7 @@ final class TransactionsByOutcome<M> {
         return failed.size();
     }
 
-    /** Visits all parts of all requests, each with its transaction. Those that failed come last, with numbers below {@link Versions#NONE}. */
+    /** Visits all parts of all requests, each with its transaction. Those that failed come last, with numbers below {@link VersionIndex#NONE}. */
     void forEachRequestedPart(ObjIntConsumer<M> visit) {
         for (int t = 0; t < size(); t++) {
             for (var part : request(t)) {

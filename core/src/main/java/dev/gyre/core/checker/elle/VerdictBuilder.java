@@ -51,7 +51,7 @@ record VerdictBuilder<M>(
     }
 
     /** What to say of the findings so far, and of the cycles among these dependencies. */
-    CheckResult of(Dependencies dependencies) {
+    CheckResult of(DependencyInference dependencies) {
         var graph = new DependencyGraph.Builder(transactions.size(), settings.dependenciesMax());
         var seen = findCycles(dependencies, graph);
         var bad = bad();
@@ -91,7 +91,7 @@ record VerdictBuilder<M>(
     }
 
     /** Fills the graph and notes its cycles. If nothing is forbidden so far, goes on to the orders of versions that it leaves open. */
-    private Seen findCycles(Dependencies dependencies, DependencyGraph.Builder graph) {
+    private Seen findCycles(DependencyInference dependencies, DependencyGraph.Builder graph) {
         var order = ConsistencyModel.order(settings.models());
         dependencies.addTo(graph);
         transactions.vertices().addOrder(graph, order);

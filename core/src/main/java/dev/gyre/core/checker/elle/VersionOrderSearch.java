@@ -7,7 +7,7 @@ import dev.gyre.core.checker.elle.graph.CycleKind;
 import dev.gyre.core.checker.elle.graph.CycleKind.Order;
 import dev.gyre.core.checker.elle.graph.CycleKind.Shape;
 import dev.gyre.core.checker.elle.graph.DependencyGraph;
-import dev.gyre.core.checker.elle.graph.RegisterAccesses;
+import dev.gyre.core.checker.elle.graph.KeyReadsAndWrites;
 import dev.gyre.core.checker.elle.graph.Step;
 import dev.gyre.core.checker.elle.graph.TransactionOrderSearch;
 import dev.gyre.core.checker.elle.graph.TransactionOrderSearch.Result;
@@ -28,7 +28,7 @@ import java.util.function.Function;
 record VersionOrderSearch(
         DependencyGraph known,
         DependencyGraph inTime,
-        List<RegisterAccesses> registers,
+        List<KeyReadsAndWrites> registers,
         Function<Step, String> explain) {
     private static final long STEPS_MAX = SearchBudget.DEFAULT.steps();
 

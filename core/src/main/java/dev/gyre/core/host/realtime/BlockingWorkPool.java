@@ -21,7 +21,7 @@ final class BlockingWorkPool {
     private static final Logger log = LoggerFactory.getLogger(BlockingWorkPool.class);
 
     private final String nodeId;
-    private final BackgroundThreads threads;
+    private final BackgroundExecutor threads;
     private final InboxMemory.Part room = InboxMemory.OF_PROCESS.part();
 
     /**
@@ -32,7 +32,7 @@ final class BlockingWorkPool {
      */
     BlockingWorkPool(String nodeId, String name, Consumer<Runnable> loop) {
         this.nodeId = nodeId;
-        this.threads = new BackgroundThreads(name, THREADS, loop);
+        this.threads = new BackgroundExecutor(name, THREADS, loop);
     }
 
     /** Has a work done. How many there may be, the node's loop sees to; what they hold is bounded here. */

@@ -45,7 +45,7 @@ public final class Inbox<E> {
     private final InboxMemory.Part room = InboxMemory.OF_PROCESS.part();
     private final ConcurrentLinkedQueue<Runnable> actions = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isParked = new AtomicBoolean();
-    private final @Nullable Poller poller;
+    private final @Nullable SocketPoller poller;
     private @Nullable Thread owner;
     private volatile boolean isStopping;
     private volatile boolean isComplete;
@@ -68,11 +68,11 @@ public final class Inbox<E> {
     }
 
     /** An empty one as of {@link #Inbox(int)}, whose node serves sockets itself. */
-    public static <E> Inbox<E> polling(int capacity, Poller poller) {
+    public static <E> Inbox<E> polling(int capacity, SocketPoller poller) {
         return new Inbox<>(capacity, message -> 0, poller);
     }
 
-    private Inbox(int capacity, ToIntFunction<? super E> weight, @Nullable Poller poller) {
+    private Inbox(int capacity, ToIntFunction<? super E> weight, @Nullable SocketPoller poller) {
         this.poller = poller;
         this.messages = new MpscAtomicArrayQueue<>(capacity);
         this.weight = weight;

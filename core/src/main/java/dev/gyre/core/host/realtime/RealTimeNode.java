@@ -62,7 +62,7 @@ public final class RealTimeNode implements AutoCloseable {
 
     private final Inbox<?> inbox;
     private final Transport transport;
-    private final NodeFiles files;
+    private final NodeStorageAndIoThreads files;
     private final BlockingWorkPool works;
     private final Thread thread = Thread.currentThread();
     private final RandomGenerator random;
@@ -86,10 +86,10 @@ public final class RealTimeNode implements AutoCloseable {
     }
 
     /** A node that has no service yet. */
-    public RealTimeNode(Setup setup, Inbox<?> inbox, Transport transport, LazyStorage disk) {
+    public RealTimeNode(Setup setup, Inbox<?> inbox, Transport transport, StorageOpener disk) {
         this.inbox = inbox;
         this.transport = transport;
-        this.files = new NodeFiles(setup.id, setup.threads, disk, inbox::perform);
+        this.files = new NodeStorageAndIoThreads(setup.id, setup.threads, disk, inbox::perform);
         this.works = new BlockingWorkPool(setup.id, setup.threads + "work", inbox::perform);
         this.random = new SplittableRandom(System.nanoTime()
                 ^ Long.rotateLeft(ProcessHandle.current().pid(), 32)

@@ -12,9 +12,9 @@ import java.util.SplittableRandom;
 
 /** Requests to stores, and answers in short: {@code ok}, a value, or {@code error 20}. */
 final class KvSupport {
-    private final KvService store;
+    private final AbstractKvService store;
 
-    KvSupport(KvService store) {
+    KvSupport(AbstractKvService store) {
         this.store = store;
     }
 

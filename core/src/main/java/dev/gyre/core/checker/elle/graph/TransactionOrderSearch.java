@@ -1,7 +1,7 @@
 package dev.gyre.core.checker.elle.graph;
 
 import dev.gyre.core.checker.elle.graph.IncrementalEventOrder.Edge;
-import dev.gyre.core.checker.elle.graph.RegisterAccesses.Write;
+import dev.gyre.core.checker.elle.graph.KeyReadsAndWrites.Write;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -42,7 +42,7 @@ public final class TransactionOrderSearch {
 
     private static final Result FOUND = new Result.Found();
 
-    private final List<RegisterAccesses> registers;
+    private final List<KeyReadsAndWrites> registers;
     private final Write[][] writes;
     private final List<List<Integer>> registersOf = new ArrayList<>();
     private final IncrementalEventOrder order;
@@ -70,7 +70,7 @@ public final class TransactionOrderSearch {
         }
     }
 
-    private TransactionOrderSearch(DependencyGraph graph, List<RegisterAccesses> registers, CycleKind kind) {
+    private TransactionOrderSearch(DependencyGraph graph, List<KeyReadsAndWrites> registers, CycleKind kind) {
         this.registers = registers;
         order = new IncrementalEventOrder(graph, kind);
         writes = new Write[registers.size()][];
@@ -97,7 +97,7 @@ public final class TransactionOrderSearch {
      * @param stepsMax after how many steps to give up; a machine does tens of millions a second
      */
     public static Result search(
-            DependencyGraph graph, List<RegisterAccesses> registers, CycleKind kind, long stepsMax) {
+            DependencyGraph graph, List<KeyReadsAndWrites> registers, CycleKind kind, long stepsMax) {
         var open = registers.stream()
                 .filter(register -> !register.reads().isEmpty()
                         || (kind.nonadjacent() && register.writes().size() > 1))
@@ -192,7 +192,7 @@ public final class TransactionOrderSearch {
                     order.start(read.reader()),
                     order.commit(between.writer()),
                     new Step(read.reader(), between.writer(), Relation.RW, read.version(), between.version()));
-            if (read.writer() == RegisterAccesses.INITIAL) {
+            if (read.writer() == KeyReadsAndWrites.INITIAL) {
                 return List.of(readBefore);
             }
             var before = overwrites(between, new Write(read.writer(), read.version()));

@@ -1,0 +1,104 @@
+package dev.gyre.bench.stream.gyre;
+
+import dev.gyre.bench.stream.Event;
+import dev.gyre.bench.stream.Feed;
+import dev.gyre.bench.stream.MapFilterChain;
+import dev.gyre.bench.stream.StreamContender;
+import dev.gyre.bench.stream.Workload;
+import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.Windows;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The keyed dataflow of this project. */
+public final class LocalJobContenders {
+    static final long NANOS_PER_MILLI = 1_000_000;
+
+    private static final String SETTINGS = "LocalJob, two workers, snapshots in memory, rehearsed for W2";
+
+    /** With records that are objects. */
+    public static final StreamContender OBJECTS =
+            new StreamContender("ours", SETTINGS, workload -> run(workload, false));
+
+    /** With keys and values that are numbers from end to end. */
+    public static final StreamContender NUMBERS = new StreamContender(
+            "ours-numbers",
+            SETTINGS + "; numbersBy instead of keyBy",
+            workload -> workload == Workload.SUM || workload == Workload.SUM_WITH_SNAPSHOTS
+                    ? Optional.empty()
+                    : Optional.of("as ours"),
+            workload -> run(workload, true));
+
+    private LocalJobContenders() {}
+
+    private static void run(Workload workload, boolean isNumeric) throws InterruptedException {
+        var settings = LocalJob.Settings.workers(Feed.PARTITIONS);
+        if (workload.hasSnapshots()) {
+            settings = settings.snapshotEvery(Duration.ofMillis(Workload.SNAPSHOT_INTERVAL_MILLIS));
+            LocalJob.rehearse();
+        }
+        try (var running = LocalJob.start(isNumeric ? numbers() : job(workload), settings)) {
+            running.await();
+            running.failure().ifPresent(failure -> {
+                throw failure;
+            });
+        }
+    }
+
+    /** The job of a workload. */
+    public static Job job(Workload workload) {
+        return switch (workload) {
+            case SUM, SUM_WITH_SNAPSHOTS -> sum();
+            case STATELESS -> stateless();
+            case WINDOWS, LATENCY -> windows(workload.windowMillis());
+            case Q0, Q1, Q2, Q3, Q5, Q7, Q8 -> NexmarkJobs.of(workload);
+        };
+    }
+
+    private static Job windows(long millis) {
+        return Job.named(
+                "windows",
+                flow -> flow.types(Event.class)
+                        .source("feed", FeedSource.ofEvents())
+                        .assignTimestamps(event -> event.millis() * NANOS_PER_MILLI)
+                        .inOrder()
+                        .keyBy("key", event -> Long.valueOf(event.key()))
+                        .window(Windows.tumbling(Duration.ofMillis(millis)))
+                        .count("count")
+                        .entries()
+                        .sink("tally", TallySink.ofWindows()));
+    }
+
+    private static Job sum() {
+        return Job.named(
+                "sum",
+                flow -> flow.types(Event.class)
+                        .source("feed", FeedSource.ofEvents())
+                        .keyBy("key", event -> Long.valueOf(event.key()))
+                        .fold("sum", 0L, (sum, event) -> sum + event.value())
+                        .entries()
+                        .sink("tally", TallySink.ofSums()));
+    }
+
+    private static Job numbers() {
+        return Job.named(
+                "sum of numbers",
+                flow -> flow.source("feed", FeedSource.ofEvents())
+                        .numbersBy("key", Event::key, Event::value)
+                        .sum("sum")
+                        .sink("tally", TallySink.ofNumberedSums()));
+    }
+
+    private static Job stateless() {
+        return Job.named(
+                "stateless",
+                flow -> flow.source("feed", FeedSource.of(Feed::number))
+                        .map(MapFilterChain::shrink)
+                        .filter(MapFilterChain::isNoMultipleOf16)
+                        .map(MapFilterChain::scramble)
+                        .filter(MapFilterChain::isNoMultipleOf5)
+                        .map(MapFilterChain::fold)
+                        .sink("tally", TallySink.ofNumbers()));
+    }
+}

@@ -1,0 +1,202 @@
+package dev.gyre.flink;
+
+import dev.gyre.core.InvariantViolation;
+import dev.gyre.stream.Job;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.exchange.Item;
+import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.worker.ExternallyHostedStage;
+import java.util.ArrayList;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.flink.api.common.operators.MailboxExecutor;
+import org.apache.flink.api.common.state.ListState;
+import org.apache.flink.configuration.CheckpointingOptions;
+import org.apache.flink.runtime.execution.SuppressRestartsException;
+import org.apache.flink.runtime.state.StateInitializationContext;
+import org.apache.flink.runtime.state.StateSnapshotContext;
+import org.apache.flink.streaming.api.operators.AbstractStreamOperatorV2;
+import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
+import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
+import org.apache.flink.util.OutputTag;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One stage of a job as an operator of Flink: what is common to those behind a source and those behind an exchange. See the package for how they share the work with Flink.
+ *
+ * @param <S> the stage
+ */
+@SuppressWarnings("serial") // Flink makes operators where they run, and serializes none
+abstract class AbstractStageOperator<S extends ExternallyHostedStage> extends AbstractStreamOperatorV2<StageMessage> {
+    /** What comes of records waits so long for more to go with it. Each stage on the way adds that much at most. */
+    private static final long GATHER_MILLIS = 5;
+
+    /** A sink does not say when it is ready again, so it is asked this often. */
+    private static final long SINK_POLL_MILLIS = 1;
+
+    /** Restarts of one task between two checkpoints that a generation can tell apart. */
+    private static final long ATTEMPTS = 1 << 20;
+
+    private final Job job;
+    private final Plan.StagePlan plan;
+    private final MailboxExecutor mailbox;
+    private final boolean hasLastCheckpoint;
+    private final TreeMap<Integer, OutputTag<StageMessage>> outputs = new TreeMap<>();
+    private @Nullable S stage;
+    private @Nullable ListState<byte[]> prepared;
+    private long latestCheckpoint;
+    private boolean isFlushDue;
+    private boolean isFinished;
+
+    AbstractStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage, int inputs) {
+        super(parameters, inputs);
+        job = stage.job();
+        plan = stage.plan();
+        mailbox = parameters.getMailboxExecutor();
+        var configuration = parameters.getContainingTask().getJobConfiguration();
+        hasLastCheckpoint = CheckpointingOptions.isCheckpointingEnabled(configuration)
+                && configuration.get(CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH);
+        stage.edges().forEach(edge -> outputs.put(edge.number(), stage.sideOutput(edge.number())));
+    }
+
+    /** Makes the stage of this subtask. */
+    abstract S make(Job job, Plan.StagePlan own, ExternallyHostedStage.Site site);
+
+    final S stage() {
+        return Objects.requireNonNull(stage, "the operator is not open");
+    }
+
+    @Override
+    public void initializeState(StateInitializationContext context) throws Exception {
+        super.initializeState(context);
+        var list = context.getOperatorStateStore().getListState(PreparedOutputCodec.descriptor());
+        prepared = list;
+        var task = getRuntimeContext().getTaskInfo();
+        // Our key groups and Flink's are the same, and so is the rule by which both share them out.
+        var workers =
+                IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList();
+        long generation = (context.getRestoredCheckpointId().orElse(-1) + 1) * ATTEMPTS + task.getAttemptNumber();
+        var site = new ExternallyHostedStage.Site(
+                Assignment.of(0, job.plan().groups(), workers),
+                task.getIndexOfThisSubtask(),
+                generation,
+                PreparedOutputCodec.read(job.types(), list.get()));
+        run(() -> {
+            var made = make(job, plan, site);
+            stage = made;
+            restore(made, site, context);
+        });
+    }
+
+    /** Gives the stage its state by key, if it has any. */
+    void restore(S made, ExternallyHostedStage.Site site, StateInitializationContext context) {}
+
+    /** Work of the job's own operators. */
+    @FunctionalInterface
+    interface Work {
+        void run() throws Exception;
+    }
+
+    /** Does some of a job's work. What would fail again however often it were tried ends the job at once, whatever Flink's strategy for restarts. */
+    static void run(Work work) throws Exception {
+        try {
+            work.run();
+        } catch (PermanentFailure | InvariantViolation e) {
+            throw new SuppressRestartsException(e);
+        } catch (RuntimeException e) {
+            throw PermanentFailure.in(e).isPresent() ? new SuppressRestartsException(e) : e;
+        }
+    }
+
+    /** Sends what the stage gives. Flink makes it wait while the receiver has no room. */
+    final void send(int edge, int worker, Item item) {
+        var task = getRuntimeContext().getTaskInfo();
+        var sent = new StageMessage.Sent(
+                edge, task.getIndexOfThisSubtask(), worker, task.getNumberOfParallelSubtasks(), item);
+        output.collect(Objects.requireNonNull(outputs.get(edge)), new StreamRecord<>(sent));
+    }
+
+    /** Waits while a sink takes nothing. What it may wait for, such as the end of a checkpoint, is let in. */
+    final void awaitSinks() throws InterruptedException {
+        while (!stage().isReady()) {
+            if (!mailbox.tryYield()) {
+                Thread.sleep(SINK_POLL_MILLIS);
+            }
+        }
+    }
+
+    /** Waits while a sink shows in the background what belongs to an earlier checkpoint. */
+    private void awaitShown() throws InterruptedException {
+        while (!stage().hasShown()) {
+            Thread.sleep(SINK_POLL_MILLIS);
+        }
+    }
+
+    /** Something was taken: what comes of it is sent soon. */
+    final void flushSoon() {
+        if (!isFlushDue) {
+            isFlushDue = true;
+            var clock = getProcessingTimeService();
+            var unused = clock.registerTimer(clock.getCurrentProcessingTime() + GATHER_MILLIS, time -> {
+                isFlushDue = false;
+                run(stage()::flush);
+            });
+        }
+    }
+
+    @Override
+    public void prepareSnapshotPreBarrier(long checkpoint) throws Exception {
+        run(stage()::passBarrier);
+    }
+
+    @Override
+    public void snapshotState(StateSnapshotContext context) throws Exception {
+        super.snapshotState(context);
+        latestCheckpoint = context.getCheckpointId();
+        var entries = new ArrayList<byte[]>();
+        run(() -> {
+            awaitShown();
+            stage().prepare(latestCheckpoint)
+                    .forEach((sink, one) -> entries.add(PreparedOutputCodec.toBytes(job.types(), sink, one)));
+        });
+        Objects.requireNonNull(prepared).update(entries);
+    }
+
+    @Override
+    public void notifyCheckpointComplete(long checkpoint) throws Exception {
+        super.notifyCheckpointComplete(checkpoint);
+        run(() -> {
+            stage().committed(checkpoint);
+            if (isFinished) {
+                awaitShown(); // the task ends behind this
+            }
+        });
+    }
+
+    /** All records were taken. Behind that comes a last checkpoint; where there is none, what sinks have is shown now. */
+    @Override
+    public void finish() throws Exception {
+        isFinished = true;
+        run(() -> {
+            stage().flush();
+            if (!hasLastCheckpoint) {
+                stage().prepare(latestCheckpoint + 1);
+                stage().committed(latestCheckpoint + 1);
+                awaitShown();
+            }
+        });
+        super.finish();
+    }
+
+    @Override
+    public void close() throws Exception {
+        var open = stage;
+        stage = null;
+        if (open != null) {
+            open.close();
+        }
+        super.close();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.gyre.jdbc;
+
+import dev.gyre.jdbc.PartitionRowFetcher.Piece;
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.Source;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/** Hands out what a {@link PartitionRowFetcher} has read, while that reads the next piece. */
+final class TablePartitionReader<T> implements Source.Partition<T> {
+    /** Until a query is asked after again: what a quick one takes. */
+    private static final Polled SOON = Polled.later(Duration.ofMillis(1));
+
+    private final ConnectionThread session;
+    private final PartitionRowFetcher<T> reader;
+    private final TableScanSettings<T> scan;
+    /** All rows up to here have been emitted. */
+    private long read;
+
+    private Piece<T> piece;
+    private int next;
+    private @Nullable Future<Piece<T>> reading;
+
+    TablePartitionReader(DataSource database, TableScanSettings<T> scan, int partition, long read) {
+        this.session = new ConnectionThread(database, scan.table(), false);
+        this.reader = new PartitionRowFetcher<>(scan, partition);
+        this.scan = scan;
+        this.read = read;
+        this.piece = new Piece<>(List.of(), read, 0, false);
+    }
+
+    @Override
+    public Polled poll(Output<T> out, int max) {
+        var rows = piece.rows();
+        if (next == rows.size()) {
+            return take();
+        }
+        // Rows with one value go together: the position is behind all of them, or before.
+        for (int done = 0; next < rows.size() && (done < max || rows.get(next).at() == read); done++) {
+            var row = rows.get(next++);
+            read = row.at();
+            out.emit(row.value());
+        }
+        if (next == rows.size()) {
+            read = piece.upTo();
+        }
+        return Polled.MORE;
+    }
+
+    /** Goes on to the next piece, if it is there. */
+    private Polled take() {
+        var asked = reading;
+        if (asked == null) {
+            readBehind(piece);
+            return SOON;
+        }
+        if (!asked.isDone()) {
+            return SOON;
+        }
+        reading = null;
+        piece = ConnectionThread.result(asked);
+        next = 0;
+        if (!piece.rows().isEmpty()) {
+            readBehind(piece);
+            return Polled.MORE;
+        }
+        read = piece.upTo();
+        if (piece.isEnd()) {
+            return Polled.FINISHED;
+        }
+        return piece.waitNanos() > 0 ? Polled.later(Duration.ofNanos(piece.waitNanos())) : Polled.MORE;
+    }
+
+    private void readBehind(Piece<T> last) {
+        reading = session.run(connection -> reader.next(connection, last.upTo()));
+    }
+
+    @Override
+    public boolean isReady() {
+        return reading != null && reading.isDone() && next == piece.rows().size();
+    }
+
+    @Override
+    public Object position() {
+        return scan.position(read);
+    }
+
+    @Override
+    public void close() {
+        session.close();
+    }
+}

@@ -1,0 +1,166 @@
+package dev.gyre.jdbc;
+
+import dev.gyre.stream.api.PermanentFailure;
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes rows of records, and writes them to a table.
+ *
+ * @param keys of upserts; none: rows are appended
+ * @param statement of the user, with a place for each column; absent: what the database takes
+ */
+record TableRowWriter<T>(TableName table, List<Column<T>> keys, List<Column<T>> others, Optional<String> statement) {
+    /** Rows that go to the database at once: more gain nothing, and are in memory twice. */
+    private static final int BATCH = 1_000;
+
+    /** What a column is given of a record. */
+    record Column<T>(String name, Function<? super T, ? extends @Nullable Object> value) {}
+
+    TableRowWriter {
+        keys = List.copyOf(keys);
+        others = List.copyOf(others);
+        var names = Stream.concat(keys.stream(), others.stream()).map(Column::name);
+        var twice = names.collect(Collectors.groupingBy(name -> name, Collectors.counting()));
+        if (twice.containsValue(2L)) {
+            throw new IllegalArgumentException(table + " is given a column twice: " + twice);
+        }
+    }
+
+    private List<Column<T>> columns() {
+        return Stream.concat(keys.stream(), others.stream()).toList();
+    }
+
+    /**
+     * The row of a record.
+     *
+     * @throws IllegalArgumentException when a value is none that a column can have, or a part of the key is missing
+     */
+    List<@Nullable Object> row(T value) {
+        var row = new ArrayList<@Nullable Object>(keys.size() + others.size());
+        for (var column : keys) {
+            var part = ColumnValueBinder.of(column.name(), column.value().apply(value));
+            if (part == null) {
+                throw new IllegalArgumentException(
+                        "column \"" + column.name() + "\" of " + table + " is a part of the key, and is given null");
+            }
+            row.add(part);
+        }
+        for (var column : others) {
+            row.add(ColumnValueBinder.of(column.name(), column.value().apply(value)));
+        }
+        return row;
+    }
+
+    /** What makes two rows one. */
+    List<Object> key(List<@Nullable Object> row) {
+        var key = new ArrayList<Object>(keys.size());
+        for (var part : row.subList(0, keys.size())) {
+            key.add(part instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : String.valueOf(part));
+        }
+        return key;
+    }
+
+    private String sql(Connection connection) throws SQLException {
+        if (statement.isPresent()) {
+            return statement.get();
+        }
+        var name = table.quoted(connection);
+        var all = new ArrayList<String>();
+        for (var column : columns()) {
+            all.add(TableName.quoted(connection, column.name()));
+        }
+        var keyNames = all.subList(0, keys.size());
+        var otherNames = all.subList(keys.size(), all.size());
+        var insert = "INSERT INTO " + name + " (" + String.join(", ", all) + ") VALUES ("
+                + String.join(", ", Collections.nCopies(all.size(), "?")) + ")";
+        return keys.isEmpty() ? insert : UpsertDialect.of(connection).upsert(name, keyNames, otherNames, insert);
+    }
+
+    /** Finds out whether there are such a table and such columns, as far as the database tells without a row. */
+    void check(Connection connection) throws SQLException {
+        try (var prepared = connection.prepareStatement(sql(connection))) {
+            int places = prepared.getParameterMetaData().getParameterCount();
+            if (places != columns().size()) {
+                throw new PermanentFailure(
+                        table.toString(),
+                        "has " + columns().size() + " columns to write, and the statement " + places
+                                + " places for them: it needs a ? for each, in their order");
+            }
+        }
+    }
+
+    /**
+     * Writes rows, in their order.
+     *
+     * @throws PermanentFailure when the database refuses one: names it
+     */
+    void write(Connection connection, Iterable<List<@Nullable Object>> rows) throws SQLException {
+        boolean hasUuids = UpsertDialect.hasUuids(connection);
+        try (var prepared = connection.prepareStatement(sql(connection))) {
+            int waiting = 0;
+            for (var row : rows) {
+                bind(prepared, row, hasUuids);
+                prepared.addBatch();
+                if (++waiting == BATCH) {
+                    prepared.executeBatch();
+                    waiting = 0;
+                }
+            }
+            if (waiting > 0) {
+                prepared.executeBatch();
+            }
+        } catch (SQLException e) {
+            if (DatabaseException.isOfARow(e)) {
+                connection.rollback();
+                name(connection, rows, hasUuids);
+            }
+            throw e;
+        }
+    }
+
+    /** Writes one row after the other, as drivers do not tell which of many was refused. The transaction comes to nothing anyway. */
+    private void name(Connection connection, Iterable<List<@Nullable Object>> rows, boolean hasUuids)
+            throws SQLException {
+        try (var prepared = connection.prepareStatement(sql(connection))) {
+            for (var row : rows) {
+                try {
+                    bind(prepared, row, hasUuids);
+                    prepared.executeUpdate();
+                } catch (SQLException e) {
+                    if (DatabaseException.isOfARow(e)) {
+                        throw new PermanentFailure(
+                                table.toString(), "refuses the row " + shown(row) + ": " + e.getMessage(), e);
+                    }
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static void bind(PreparedStatement prepared, List<@Nullable Object> row, boolean hasUuids)
+            throws SQLException {
+        for (int i = 0; i < row.size(); i++) {
+            ColumnValueBinder.bind(prepared, i + 1, row.get(i), hasUuids);
+        }
+    }
+
+    private String shown(List<@Nullable Object> row) {
+        var columns = columns();
+        var text = new ArrayList<String>();
+        for (int i = 0; i < row.size(); i++) {
+            text.add(columns.get(i).name() + " = " + ColumnValueBinder.shown(row.get(i)));
+        }
+        return String.join(", ", text);
+    }
+}

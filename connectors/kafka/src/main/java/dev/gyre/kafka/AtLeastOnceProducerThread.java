@@ -1,0 +1,103 @@
+package dev.gyre.kafka;
+
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives records to a producer without transactions, on a thread of its own: a producer blocks whoever gives it one while it does not know the topic, or has no memory left. */
+final class AtLeastOnceProducerThread {
+    private static final Logger log = LoggerFactory.getLogger(AtLeastOnceProducerThread.class);
+
+    /** For what is on its way when the writer ends: the last snapshot has what is not there by then. */
+    private static final Duration GOODBYE = Duration.ofSeconds(1);
+
+    private final ClientProperties brokers;
+    private final LinkedBlockingQueue<Sent> due = new LinkedBlockingQueue<>();
+    private final Thread thread;
+    private volatile @Nullable RuntimeException failure;
+
+    /**
+     * A batch on its way.
+     *
+     * @param number in the order of the writer
+     * @param missing how many of its records are not acknowledged
+     */
+    record Sent(SnapshotRecordBatch batch, long number, AtomicLong missing) {
+        boolean isThere() {
+            return missing.get() == 0;
+        }
+    }
+
+    AtLeastOnceProducerThread(ClientProperties brokers) {
+        this.brokers = brokers;
+        this.thread = Thread.ofPlatform().name("gyre-kafka-sender").daemon().start(this::run);
+    }
+
+    Sent send(SnapshotRecordBatch batch, long number) {
+        var sent = new Sent(batch, number, new AtomicLong(batch.records()));
+        due.add(sent);
+        return sent;
+    }
+
+    /** Throws what has gone wrong, if something has. */
+    void check() {
+        var why = failure;
+        if (why != null) {
+            throw why;
+        }
+    }
+
+    private void run() {
+        try (var producer =
+                new KafkaProducer<>(brokers.producer(), new ByteArraySerializer(), new ByteArraySerializer())) {
+            try {
+                while (failure == null) {
+                    var sent = due.take();
+                    sent.batch().forEachRecord(record -> send(producer, sent, record));
+                }
+            } catch (InterruptedException | InterruptException e) {
+                log.trace("the writer has ended", e);
+            }
+            boolean unused = Thread.interrupted(); // else it could not be closed
+            producer.close(GOODBYE);
+        } catch (RuntimeException e) {
+            failed(ClientExceptionTranslator.of("records cannot be written", brokers, e));
+        }
+    }
+
+    private void send(KafkaProducer<byte[], byte[]> producer, Sent sent, ProducerRecord<byte[], byte[]> record) {
+        Future<?> unused = producer.send(record, (where, why) -> {
+            if (why == null) {
+                sent.missing().decrementAndGet();
+            } else {
+                failed(ClientExceptionTranslator.of(
+                        ClientExceptionTranslator.name(record) + " cannot be written", brokers, why));
+            }
+        });
+    }
+
+    private void failed(RuntimeException why) {
+        if (failure == null) {
+            failure = why;
+        }
+    }
+
+    /** Sends what is due, as far as it can at once. */
+    void close() {
+        thread.interrupt();
+        try {
+            TimeUnit.MILLISECONDS.timedJoin(thread, GOODBYE.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package dev.gyre.examples.wordcount;
+
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.Source;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** A source with a limited rate that counts its records. For the thread of one node. */
+final class RateLimitedSource<T> implements Source<T> {
+    /** The records per batch: large enough for a fast rate, and small enough for an even one. */
+    private static final int PORTION = 64;
+
+    private final Source<T> source;
+    private final LongSupplier nowNanos;
+    private final double nanosARecord;
+    private long freeAtNanos = Long.MIN_VALUE;
+    private long count;
+
+    /**
+     * Limits a source.
+     *
+     * @param nowNanos the node's clock
+     * @param perSecond records per second, at least 1
+     */
+    RateLimitedSource(Source<T> source, LongSupplier nowNanos, int perSecond) {
+        this.source = source;
+        this.nowNanos = nowNanos;
+        this.nanosARecord = (double) TimeUnit.SECONDS.toNanos(1) / perSecond;
+    }
+
+    /** How many records were read at this node. */
+    long count() {
+        return count;
+    }
+
+    @Override
+    public List<String> partitions() {
+        return source.partitions();
+    }
+
+    @Override
+    public Partition<T> open(String name, Optional<Object> position) {
+        var partition = source.open(name, position);
+        return new Partition<>() {
+            @Override
+            public Polled poll(Output<T> out, int max) {
+                return RateLimitedSource.this.poll(partition, out, max);
+            }
+
+            @Override
+            public Object position() {
+                return partition.position();
+            }
+
+            @Override
+            public void committed(Object position) {
+                partition.committed(position);
+            }
+
+            @Override
+            public void close() {
+                partition.close();
+            }
+        };
+    }
+
+    private Polled poll(Partition<T> partition, Output<T> out, int max) {
+        long now = nowNanos.getAsLong();
+        if (now < freeAtNanos) {
+            return Polled.later(Duration.ofNanos(freeAtNanos - now));
+        }
+        long before = count;
+        var polled = partition.poll(new Counted(out), Math.min(max, PORTION));
+        freeAtNanos = Math.max(now, freeAtNanos) + (long) ((count - before) * nanosARecord);
+        return polled;
+    }
+
+    /** Forwards records and counts them. */
+    private final class Counted implements Output<T> {
+        private final Output<T> out;
+
+        Counted(Output<T> out) {
+            this.out = out;
+        }
+
+        @Override
+        public void emit(T value) {
+            count++;
+            out.emit(value);
+        }
+
+        @Override
+        public void emit(T value, long time) {
+            count++;
+            out.emit(value, time);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package dev.gyre.maelstrom.engine;
+
+import dev.gyre.core.simulation.Timeline;
+import dev.gyre.maelstrom.engine.FaultAndRequestSchedule.Request;
+import dev.gyre.maelstrom.workload.MalformedReply;
+import dev.gyre.maelstrom.workload.StoredHistoryEvent;
+import dev.gyre.maelstrom.workload.Workload;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+
+/** Starts the operations of a {@link FaultAndRequestSchedule}, each at its time. A worker that is still busy then begins it as soon as it is idle. */
+final class ReplayOperationScheduler<I, O> implements OperationScheduler {
+    private final Timeline timeline;
+    private final List<ClientWorker<I, ?>> workers;
+    private final List<Due<I>> operations = new ArrayList<>();
+    private final List<Queue<Due<I>>> waiting = new ArrayList<>();
+    private boolean isStopped;
+
+    private record Due<I>(Request request, I input) {}
+
+    /**
+     * Operations that have not begun.
+     *
+     * @throws IllegalArgumentException if the workload has no such operation, or there is no such worker
+     */
+    ReplayOperationScheduler(
+            Timeline timeline, List<ClientWorker<I, ?>> workers, Workload<I, O> workload, List<Request> requests) {
+        this.timeline = timeline;
+        this.workers = workers;
+        for (var request : requests) {
+            if (request.worker() < 0 || request.worker() >= workers.size()) {
+                throw new IllegalArgumentException("operation " + operations.size() + " of the schedule is for worker "
+                        + request.worker() + ", but there are " + workers.size() + ", from 0");
+            }
+            operations.add(new Due<>(request, input(workload, request)));
+        }
+        workers.forEach(worker -> waiting.add(new ArrayDeque<>()));
+    }
+
+    private I input(Workload<I, O> workload, Request request) {
+        try {
+            return workload.readInput(new StoredHistoryEvent(request.function(), request.value(), request.details()));
+        } catch (MalformedReply e) {
+            throw new IllegalArgumentException(
+                    "operation " + operations.size() + " of the schedule cannot be read: " + e.problem(), e);
+        }
+    }
+
+    @Override
+    public void start() {
+        for (var operation : operations) {
+            if (operation.request.atNanos() == 0) {
+                due(operation);
+            } else {
+                timeline.after(operation.request.atNanos(), () -> due(operation));
+            }
+        }
+    }
+
+    private void due(Due<I> operation) {
+        waiting.get(operation.request.worker()).add(operation);
+        freed();
+    }
+
+    @Override
+    public void stop() {
+        isStopped = true;
+    }
+
+    @Override
+    public void freed() {
+        for (var worker : workers) {
+            var queue = waiting.get(worker.index());
+            if (!isStopped && !worker.isBusy() && !queue.isEmpty()) {
+                var next = queue.remove();
+                worker.invoke(next.input, next.request.newClient());
+            }
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package dev.gyre.maelstrom.nemesis;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/** Random choices of faults, and their descriptions. */
+final class FaultArguments {
+    static final String NO_LINKS = "nothing to cut: there is one node";
+
+    private FaultArguments() {}
+
+    static List<String> shuffled(List<String> nodes, RandomGenerator random) {
+        var result = new ArrayList<>(nodes);
+        Collections.shuffle(result, random);
+        return result;
+    }
+
+    /** Rejects names that no node has. */
+    static void checkNodes(String fault, List<String> named, List<String> nodes) {
+        for (var node : named) {
+            if (!nodes.contains(node)) {
+                throw new IllegalArgumentException(
+                        "the fault " + fault + " strikes \"" + node + "\", but the nodes are " + group(nodes));
+            }
+        }
+    }
+
+    static double number(String fault, String text) {
+        try {
+            return Double.parseDouble(text);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException("the fault " + fault + " needs a number, not \"" + text + "\"", e);
+        }
+    }
+
+    /** In order, such as {@code [n0 n2]}. */
+    static String group(List<String> names) {
+        return "[" + String.join(" ", names.stream().sorted().toList()) + "]";
+    }
+}

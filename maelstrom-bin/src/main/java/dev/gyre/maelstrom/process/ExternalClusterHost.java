@@ -1,0 +1,185 @@
+package dev.gyre.maelstrom.process;
+
+import dev.gyre.core.simulation.Letter;
+import dev.gyre.maelstrom.engine.ClusterHost;
+import dev.gyre.maelstrom.engine.LineDecoder;
+import dev.gyre.maelstrom.engine.NodeEvent;
+import dev.gyre.net.Address;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+
+/**
+ * Nodes that run already, as servers anywhere. A run is their client and leaves them as they are. Somebody else may stop one and start it again: then the run connects to it anew.
+ */
+public final class ExternalClusterHost implements ClusterHost, AutoCloseable {
+    /** As many as a burst of answers has. */
+    private static final int EVENTS_MAX = 1 << 14;
+
+    /** Longer than any way there and back takes. */
+    private static final int CONNECT_MILLIS = 2_000;
+
+    private static final long AGAIN_MILLIS = 100;
+
+    private final Map<String, Address> places;
+    private final BlockingQueue<NodeEvent> events = new ArrayBlockingQueue<>(EVENTS_MAX);
+    private final Map<String, Connection> connections = new TreeMap<>();
+
+    /** @param places where the nodes listen, by their names */
+    public ExternalClusterHost(Map<String, Address> places) {
+        this.places = new TreeMap<>(places);
+    }
+
+    /** Answers of all nodes, in the order of arrival. */
+    public BlockingQueue<NodeEvent> events() {
+        return events;
+    }
+
+    private Connection connection(String node) {
+        return Objects.requireNonNull(connections.get(node), node);
+    }
+
+    @Override
+    public Optional<String> start(String node) {
+        var place = Objects.requireNonNull(places.get(node), node);
+        try {
+            connections.put(node, new Connection(node, place));
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(
+                    "nothing answers at " + place + " (" + e.getMessage() + "); is it where --connect says?");
+        }
+    }
+
+    @Override
+    public void kill(String node) {
+        throw notOurs();
+    }
+
+    @Override
+    public void pause(String node) {
+        throw notOurs();
+    }
+
+    @Override
+    public void resume(String node) {
+        throw notOurs();
+    }
+
+    private static IllegalStateException notOurs() {
+        return new IllegalStateException("a node that somebody else runs is left as it is");
+    }
+
+    @Override
+    public boolean connectsNodes() {
+        return true;
+    }
+
+    @Override
+    public void deliver(String node, long number, Letter letter) {
+        if (letter.type().equals("init")) {
+            events.add(NodeEvent.Sent.initOk(letter));
+        } else {
+            connection(node).input.write(ProcessClusterHost.line(number, letter));
+        }
+    }
+
+    @Override
+    public Optional<String> refusal(String node) {
+        var connection = connection(node);
+        if (connection.isLost) {
+            return Optional.of(node + " is down");
+        }
+        return connection.input.isFull() ? Optional.of(node + " does not read its input") : Optional.empty();
+    }
+
+    @Override
+    public List<String> logTail(String node) {
+        return List.of("(its log is where it runs, at " + places.get(node) + ")");
+    }
+
+    @Override
+    public void close() {
+        connections.values().forEach(Connection::close);
+    }
+
+    /** The way to a node and back. */
+    private final class Connection {
+        private final String node;
+        private final Address place;
+        private volatile Socket socket;
+        private volatile StdinWriter input;
+        private volatile boolean isLost;
+        private volatile boolean isClosed;
+
+        Connection(String node, Address place) throws IOException {
+            this.node = node;
+            this.place = place;
+            socket = connect();
+            input = open(socket);
+            Thread.ofVirtual().name("answers of " + node).start(this::read);
+        }
+
+        private Socket connect() throws IOException {
+            var made = new Socket();
+            try {
+                made.connect(new InetSocketAddress(place.host(), place.port()), CONNECT_MILLIS);
+                made.setTcpNoDelay(true);
+                return made;
+            } catch (IOException e) {
+                made.close();
+                throw e;
+            }
+        }
+
+        private StdinWriter open(Socket made) throws IOException {
+            var next = new StdinWriter(made.getOutputStream());
+            Thread.ofVirtual().name("requests to " + node).start(next);
+            return next;
+        }
+
+        private void read() {
+            while (!isClosed) {
+                try {
+                    if (isLost) {
+                        socket = connect();
+                        input = open(socket);
+                        isLost = false;
+                    }
+                    var lines = new LineReader(socket.getInputStream());
+                    for (var line = lines.next(); line.isPresent(); line = lines.next()) {
+                        events.put(LineDecoder.decode(node, line.get()));
+                    }
+                    input.write(""); // which it cannot any more, and so it ends
+                } catch (IOException e) {
+                    // It has ended, or is not there yet again.
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                    return;
+                }
+                isLost = true;
+                rest();
+            }
+        }
+
+        private void rest() {
+            try {
+                Thread.sleep(AGAIN_MILLIS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        void close() {
+            isClosed = true;
+            TcpProxy.close(socket);
+        }
+    }
+}

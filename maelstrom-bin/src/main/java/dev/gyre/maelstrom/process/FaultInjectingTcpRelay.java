@@ -1,0 +1,120 @@
+package dev.gyre.maelstrom.process;
+
+import dev.gyre.core.simulation.Latency;
+import java.io.IOException;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One direction of a connection between two servers. Bytes take their time, and wait while the link is cut: TCP sends again what a network has lost, so nothing is missing
+ * afterwards, unless an end has given the connection up.
+ */
+final class FaultInjectingTcpRelay {
+    private static final int PIECE_BYTES = 1 << 16;
+
+    /** With the largest pieces 4 MiB: as much as sockets keep for a receiver that is slow. Then the sender has to wait. */
+    private static final int PIECES_MAX = 64;
+
+    private static final Piece END = new Piece(new byte[0], 0);
+
+    private final String src;
+    private final String dest;
+    private final Socket from;
+    private final Socket to;
+    private final LinkFaultStates links;
+    private final Latency latency;
+    private final BlockingQueue<Piece> underWay = new ArrayBlockingQueue<>(PIECES_MAX);
+    private final SplittableRandom random = new SplittableRandom(System.nanoTime());
+
+    /** What was read at once, and when it may arrive. */
+    @SuppressWarnings("ArrayRecordComponent") // shared with nobody
+    private record Piece(byte[] bytes, long dueNanos) {
+        boolean isEnd() {
+            return bytes.length == 0;
+        }
+    }
+
+    /**
+     * A direction that has not begun.
+     *
+     * @param src who sends
+     * @param dest who receives
+     * @param from the connection to the sender
+     * @param to the connection to the receiver, which is closed when the sender's has ended
+     */
+    FaultInjectingTcpRelay(String src, String dest, Socket from, Socket to, LinkFaultStates links, Latency latency) {
+        this.src = src;
+        this.dest = dest;
+        this.from = from;
+        this.to = to;
+        this.links = links;
+        this.latency = latency;
+    }
+
+    /**
+     * Begins.
+     *
+     * @param first what was read from the sender already
+     */
+    void start(byte[] first) throws InterruptedException {
+        if (first.length > 0) {
+            put(first);
+        }
+        Thread.ofVirtual().name("relay from " + src).start(this::read);
+        Thread.ofVirtual().name("relay to " + dest).start(this::write);
+    }
+
+    private void put(byte[] bytes) throws InterruptedException {
+        long delayNanos = Math.round(latency.sampleNanos(random) * links.slowness(src, dest));
+        underWay.put(new Piece(bytes, System.nanoTime() + delayNanos));
+    }
+
+    private void read() {
+        try {
+            try {
+                var buffer = new byte[PIECE_BYTES];
+                for (int count = from.getInputStream().read(buffer);
+                        count >= 0;
+                        count = from.getInputStream().read(buffer)) {
+                    put(Arrays.copyOf(buffer, count));
+                }
+            } catch (IOException e) {
+                // The sender was killed, or is not interested any more: for the receiver that is the end.
+            }
+            underWay.put(END);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void write() {
+        try {
+            for (var piece = arrived(); !piece.isEnd(); piece = to.isClosed() ? underWay.take() : arrived()) {
+                try {
+                    to.getOutputStream().write(piece.bytes);
+                } catch (IOException e) {
+                    TcpProxy.close(
+                            to); // The receiver has gone. The sender learns that from the other direction, if the link
+                    // lets it.
+                }
+            }
+            TcpProxy.close(to);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Piece arrived() throws InterruptedException {
+        var next = underWay.take();
+        long wait = next.dueNanos - System.nanoTime();
+        if (!next.isEnd() && wait > 0) {
+            TimeUnit.NANOSECONDS.sleep(wait);
+        }
+        links.awaitOpen(src, dest);
+        return next;
+    }
+}

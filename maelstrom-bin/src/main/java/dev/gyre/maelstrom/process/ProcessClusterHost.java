@@ -1,0 +1,173 @@
+package dev.gyre.maelstrom.process;
+
+import dev.gyre.core.simulation.Letter;
+import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.maelstrom.engine.ClusterHost;
+import dev.gyre.maelstrom.engine.NodeEvent;
+import dev.gyre.maelstrom.json.Json;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+
+/** Runs nodes as processes. They are killed when this is closed, and when the JVM ends. */
+public final class ProcessClusterHost implements ClusterHost, AutoCloseable {
+    /** Bound of the queue of node events that the driver has not read: enough for any burst. When it is full, nodes block on their pipes. */
+    private static final int EVENTS_MAX = 1 << 14;
+
+    /** How long a killed process may take to end and to release its folder. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** Nodes are killed on close: nothing that they have is needed any more. */
+    private static final Duration LAST_PATIENCE = Duration.ofSeconds(1);
+
+    private final ProcessSpec spec;
+    private final Duration patience;
+    private final Optional<ServerNetwork> network;
+    private final BlockingQueue<NodeEvent> events = new ArrayBlockingQueue<>(EVENTS_MAX);
+    private final Map<String, NodeProcess> processes = new TreeMap<>();
+    private final Thread hook = new Thread(this::killAll, "end nodes");
+
+    /** A host of nodes that all run the same way. */
+    public ProcessClusterHost(ProcessSpec spec) {
+        this(spec, Optional.empty());
+    }
+
+    /**
+     * A host of nodes that all run the same way.
+     *
+     * @param network if there is one, they are servers on it
+     */
+    public ProcessClusterHost(ProcessSpec spec, Optional<ServerNetwork> network) {
+        this(spec, PATIENCE, network);
+    }
+
+    /** @param patience how long a start waits for the end of the process before */
+    ProcessClusterHost(ProcessSpec spec, Duration patience, Optional<ServerNetwork> network) {
+        this.spec = spec;
+        this.network = network;
+        this.patience = patience;
+        Runtime.getRuntime().addShutdownHook(hook);
+    }
+
+    /** Events of all nodes, in the order of arrival. */
+    public BlockingQueue<NodeEvent> events() {
+        return events;
+    }
+
+    @Override
+    public synchronized Optional<String> start(String node) {
+        try {
+            var earlier = processes.get(node);
+            if (earlier != null && !earlier.awaitEnd(patience)) { // what it had locked must be free
+                return Optional.of(
+                        "process " + earlier.pid() + ", which it was before, was killed and has not ended within "
+                                + patience.toMillis() + " ms; does its disk hang?");
+            }
+            processes.put(node, NodeProcess.start(node, spec, network, events));
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(Objects.requireNonNullElse(e.getMessage(), e.toString())
+                    + "; is it an executable, or a script whose first line names its interpreter?");
+        }
+    }
+
+    @Override
+    public void kill(String node) {
+        process(node).kill();
+        network.ifPresent(it -> it.ends(node));
+    }
+
+    @Override
+    public void pause(String node) {
+        process(node).signal("STOP");
+    }
+
+    @Override
+    public void resume(String node) {
+        process(node).signal("CONT");
+    }
+
+    @Override
+    public void deliver(String node, long number, Letter letter) {
+        if (network.isPresent() && letter.type().equals("init")) {
+            process(node).answer(letter);
+        } else {
+            process(node).write(line(number, letter));
+        }
+    }
+
+    @Override
+    public boolean connectsNodes() {
+        return network.isPresent();
+    }
+
+    @Override
+    public void followLinks(SimulatedNetwork links) {
+        network.ifPresent(it -> it.follow(links));
+    }
+
+    /** The line that a node receives for a message, without the line feed. */
+    static String line(long number, Letter letter) {
+        var line = Json.object().put("id", number).put("src", letter.src()).put("dest", letter.dest());
+        line.set("body", letter.toBody());
+        return Json.write(line);
+    }
+
+    @Override
+    public Optional<String> refusal(String node) {
+        return process(node).refusal();
+    }
+
+    @Override
+    public synchronized Optional<String> unfinishedOutput(String node) {
+        var process = processes.get(node);
+        return process == null ? Optional.empty() : process.unfinishedOutput();
+    }
+
+    @Override
+    public synchronized List<String> logTail(String node) {
+        var process = processes.get(node);
+        return process == null ? List.of() : process.logTail();
+    }
+
+    /** The process id of a running node, for debugging. */
+    public long pid(String node) {
+        return process(node).pid();
+    }
+
+    private synchronized NodeProcess process(String node) {
+        return Objects.requireNonNull(processes.get(node), node);
+    }
+
+    /** Leaves the nodes to themselves: nothing kills them any more. Returns their process ids. */
+    public synchronized SequencedMap<String, Long> leave() {
+        var left = new TreeMap<String, Long>();
+        processes.forEach((node, process) -> left.put(node, process.pid()));
+        processes.clear();
+        return left;
+    }
+
+    private synchronized void killAll() {
+        processes.values().forEach(NodeProcess::kill);
+    }
+
+    @Override
+    public void close() {
+        killAll();
+        // Readers that wait for room in the queue must see that nobody cares any more.
+        events.clear();
+        processes.values().forEach(process -> process.awaitEnd(LAST_PATIENCE));
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException e) {
+            // The JVM is on its way out: the hook does the same again, to no effect.
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.gyre.maelstrom.simulate;
+
+import dev.gyre.core.simulation.Letter;
+import dev.gyre.core.simulation.RandomStreams;
+import dev.gyre.core.simulation.SimulatedNode;
+import dev.gyre.core.simulation.Timeline;
+import dev.gyre.maelstrom.engine.ClusterHost;
+import dev.gyre.maelstrom.engine.NodeEvent;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Runs nodes in this process, on the timeline of the run. A node is up as soon as it is started. It answers {@code init} only so that the
+ * run has the same phases as with processes. For one thread.
+ */
+final class SimulatedClusterHost implements ClusterHost {
+    private final Program<?, ?> program;
+    private final List<String> nodeIds;
+    private final Timeline timeline;
+    private final RandomStreams streams;
+    private final Map<String, SimulatedNode<?, ?>> nodes = new LinkedHashMap<>();
+    private Consumer<NodeEvent> events = event -> {};
+
+    SimulatedClusterHost(Program<?, ?> program, List<String> nodeIds, Timeline timeline, RandomStreams streams) {
+        this.program = program;
+        this.nodeIds = nodeIds;
+        this.timeline = timeline;
+        this.streams = streams;
+    }
+
+    /** Sets the receiver of node events. */
+    void connect(Consumer<NodeEvent> newEvents) {
+        events = newEvents;
+    }
+
+    @Override
+    public Optional<String> start(String node) {
+        var starting = nodes.computeIfAbsent(node, id -> node(id, program));
+        timeline.after(0, () -> {
+            try {
+                starting.start();
+            } catch (RuntimeException e) { // its constructor, which nobody else watches
+                failed(node, e);
+            }
+        });
+        return Optional.empty();
+    }
+
+    private <M, S> SimulatedNode<M, S> node(String id, Program<M, S> runs) {
+        var identity = new SimulatedNode.Identity(id, nodeIds, runs.arguments());
+        return new SimulatedNode.Builder<>(identity, runs.payloads(), runs.factory(), streams, this::failed)
+                .on(timeline, letter -> events.accept(new NodeEvent.Sent(id, Optional.empty(), letter)));
+    }
+
+    private void failed(String node, Throwable failure) {
+        events.accept(new NodeEvent.Ended(node, "threw " + failure));
+    }
+
+    @Override
+    public void kill(String node) {
+        running(node).crash();
+    }
+
+    @Override
+    public void pause(String node) {
+        running(node).pause();
+    }
+
+    @Override
+    public void resume(String node) {
+        running(node).resume();
+    }
+
+    @Override
+    public void deliver(String node, long number, Letter letter) {
+        if (letter.type().equals("init")) {
+            events.accept(NodeEvent.Sent.initOk(letter));
+        } else {
+            running(node).receive(letter);
+        }
+    }
+
+    private SimulatedNode<?, ?> running(String node) {
+        var running = nodes.get(node);
+        if (running == null) {
+            throw new IllegalArgumentException(node + " was never started");
+        }
+        return running;
+    }
+
+    @Override
+    public Optional<String> refusal(String node) {
+        return running(node).refusal();
+    }
+
+    @Override
+    public Optional<SimulatedNode<?, ?>> simulated(String node) {
+        return Optional.of(running(node));
+    }
+
+    @Override
+    public List<String> logTail(String node) {
+        return List.of();
+    }
+}

@@ -1,0 +1,12 @@
+package dev.gyre.maelstrom.workload;
+
+import dev.gyre.core.checker.kafka.KafkaReply;
+import dev.gyre.core.checker.kafka.KafkaRequest;
+
+/**
+ * A request of a {@code kafka} client with its reply.
+ *
+ * @param asked the request; for a poll with the offsets from which it read
+ * @param reply the reply
+ */
+record AnsweredKafkaRequest(KafkaRequest asked, KafkaReply reply) {}

@@ -1,0 +1,143 @@
+package dev.gyre.maelstrom.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.NullNode;
+import dev.gyre.core.checker.CheckResult;
+import dev.gyre.core.checker.SetFullChecker;
+import dev.gyre.core.checker.SetInput;
+import dev.gyre.core.checker.SetOutput;
+import dev.gyre.core.history.Operation;
+import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.workload.Session.Step;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * {@code broadcast} and {@code g-set}: a set that only grows. Half of the operations add the next integer, half read; at the end
+ * each worker reads once. The two differ in words alone, and in that broadcast tells nodes of a topology first.
+ */
+final class BroadcastAndGSetWorkload implements Workload<SetInput, SetOutput> {
+    private static final ReplySchema TOPOLOGY_OK = ReplySchema.of("topology_ok");
+
+    private final Words words;
+    private final Optional<Greeting> greeting;
+
+    /** The names of request types and fields, which differ between the two workloads. */
+    private record Words(String name, String add, String element, String elements) {}
+
+    private BroadcastAndGSetWorkload(Words words, Optional<Greeting> greeting) {
+        this.words = words;
+        this.greeting = greeting;
+    }
+
+    static BroadcastAndGSetWorkload broadcast(List<String> nodes, Topology topology) {
+        var greeting = new Greeting(Json.body("topology").set("topology", topology.neighbours(nodes)), TOPOLOGY_OK);
+        return new BroadcastAndGSetWorkload(
+                new Words("broadcast", "broadcast", "message", "messages"), Optional.of(greeting));
+    }
+
+    static BroadcastAndGSetWorkload gSet() {
+        return new BroadcastAndGSetWorkload(new Words("g-set", "add", "element", "value"), Optional.empty());
+    }
+
+    @Override
+    public Generator<SetInput> generator(RandomGenerator random) {
+        return new Generator<>() {
+            private long nextElement;
+
+            @Override
+            public Optional<SetInput> next(int worker) {
+                return Optional.of(random.nextBoolean() ? new SetInput.Add(nextElement++) : new SetInput.Read());
+            }
+        };
+    }
+
+    @Override
+    public Optional<Generator<SetInput>> finalGenerator() {
+        return Optional.of(new OncePerWorkerGenerator<>(new SetInput.Read()));
+    }
+
+    @Override
+    public Optional<Greeting> greeting() {
+        return greeting;
+    }
+
+    @Override
+    public Session<SetInput, SetOutput> session() {
+        var added = ReplySchema.of(words.add + "_ok");
+        var read = ReplySchema.of("read_ok", words.elements, ReplySchema.Kind.INTEGERS);
+        return input -> switch (input) {
+            case SetInput.Add(long element) ->
+                Step.call(Json.body(words.add).put(words.element, element), added, reply -> new SetOutput.Added());
+            case SetInput.Read() ->
+                Step.call(Json.body("read"), read, reply -> elements(reply.required(words.elements)));
+        };
+    }
+
+    /** Of an array of integers; {@code null} is an empty one. */
+    private static SetOutput elements(JsonNode array) {
+        long[] values = new long[array.size()];
+        Arrays.setAll(values, i -> array.get(i).longValue());
+        return SetOutput.Elements.of(values);
+    }
+
+    @Override
+    public String function(SetInput input) {
+        return input instanceof SetInput.Add ? words.add : "read";
+    }
+
+    @Override
+    public boolean readOnly(SetInput input) {
+        return input instanceof SetInput.Read;
+    }
+
+    @Override
+    public JsonNode inputValue(SetInput input) {
+        return input instanceof SetInput.Add(long element)
+                ? JsonNodeFactory.instance.numberNode(element)
+                : NullNode.getInstance();
+    }
+
+    @Override
+    public JsonNode outputValue(SetInput input, SetOutput output) {
+        if (!(output instanceof SetOutput.Elements elements)) {
+            return inputValue(input);
+        }
+        var array = JsonNodeFactory.instance.arrayNode(elements.size());
+        for (int i = 0; i < elements.size(); i++) {
+            array.add(elements.get(i));
+        }
+        return array;
+    }
+
+    @Override
+    public SetInput readInput(StoredHistoryEvent invocation) throws MalformedReply {
+        if (invocation.function().equals(words.add)) {
+            return new SetInput.Add(invocation.number());
+        }
+        if (invocation.function().equals("read")) {
+            return new SetInput.Read();
+        }
+        throw invocation.unknownFunction(words.name);
+    }
+
+    @Override
+    public SetOutput readOutput(SetInput input, StoredHistoryEvent answer) throws MalformedReply {
+        if (input instanceof SetInput.Add) {
+            return new SetOutput.Added();
+        }
+        var array = answer.array(-1);
+        if (!ReplySchema.Kind.INTEGERS.accepts(array)) {
+            throw answer.wrong("an integer of 64 bits");
+        }
+        return elements(array);
+    }
+
+    @Override
+    public CheckResult check(List<Operation<SetInput, SetOutput>> history) {
+        return SetFullChecker.check(history);
+    }
+}

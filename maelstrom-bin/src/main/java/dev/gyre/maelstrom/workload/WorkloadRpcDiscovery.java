@@ -1,0 +1,89 @@
+package dev.gyre.maelstrom.workload;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.Outcome;
+import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.workload.Session.Step;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/** The requests of a workload and the shapes of their replies, found out by playing its client: so they are what runs use. */
+public final class WorkloadRpcDiscovery {
+    /** So many operations have all kinds of requests among them. */
+    private static final int DRAWN = 1_000;
+
+    private final SequencedMap<String, Rpc> rpcs = new TreeMap<>();
+
+    /**
+     * A request and its reply.
+     *
+     * @param request the body of one, as an example
+     * @param reply the shape of its reply, for people
+     */
+    public record Rpc(ObjectNode request, String reply) {}
+
+    private WorkloadRpcDiscovery() {}
+
+    /** The requests of a workload, by their types. */
+    public static SequencedMap<String, Rpc> of(String workload) {
+        var settings = new Workloads.Settings(List.of("n1", "n2", "n3"), Topology.LINE);
+        var protocol = new WorkloadRpcDiscovery();
+        protocol.explore(Workloads.create(workload, settings).orElseThrow());
+        return protocol.rpcs;
+    }
+
+    private <I, O> void explore(Workload<I, O> workload) {
+        workload.greeting().ifPresent(greeting -> add(greeting.request(), greeting.reply()));
+        var generator = workload.generator(new SplittableRandom(1));
+        var session = workload.session();
+        for (int i = 0; i < DRAWN; i++) {
+            generator.next(0).ifPresent(input -> converse(workload, input, session.begin(input)));
+        }
+    }
+
+    private <I, O> void converse(Workload<I, O> workload, I input, Step<O> step) {
+        switch (step) {
+            case Step.Done<O>(var output) -> workload.ended(0, input, new Outcome.Ok<>(output));
+            case Step.Ask<O> ask -> {
+                add(ask.body(), ask.schema());
+                reply(ask.body()).ifPresent(reply -> converse(workload, input, next(ask, reply)));
+            }
+        }
+    }
+
+    private static <O> Step<O> next(Step.Ask<O> ask, ObjectNode reply) {
+        try {
+            return ask.next(reply);
+        } catch (MalformedReply e) {
+            throw new IllegalStateException("a right reply was refused: " + reply, e);
+        }
+    }
+
+    /** Clients of kafka go on to other requests when they were answered; all others ask everything anyway. */
+    private static Optional<ObjectNode> reply(ObjectNode request) {
+        var reply = Json.body(request.path("type").asText() + "_ok");
+        switch (request.path("type").asText()) {
+            case "list_committed_offsets" -> reply.putObject("offsets");
+            case "poll" -> {
+                var logs = reply.putObject("msgs");
+                request.path("offsets")
+                        .fieldNames()
+                        .forEachRemaining(
+                                key -> logs.putArray(key).addArray().add(0).add(1));
+            }
+            case "commit_offsets" -> {}
+            default -> {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(reply);
+    }
+
+    private void add(ObjectNode request, ReplySchema reply) {
+        rpcs.putIfAbsent(
+                request.path("type").asText(), new Rpc(request.deepCopy().put("msg_id", 1), reply.toString()));
+    }
+}

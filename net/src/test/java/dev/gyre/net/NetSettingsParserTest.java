@@ -1,0 +1,82 @@
+package dev.gyre.net;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.core.host.NetworkHost;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NetSettingsParserTest {
+    private static NetSettings read(Map<String, String> environment, String... arguments) {
+        return NetSettingsParser.read(List.of(arguments), name -> Optional.ofNullable(environment.get(name)));
+    }
+
+    @Test
+    void flagsComeBeforeTheEnvironmentAndThatBeforeTheFile(@TempDir Path folder) throws Exception {
+        var file = folder.resolve("node.properties");
+        Files.writeString(file, "node=n9\ncluster=shop\npeers=n1=db-1:7001\nstop-timeout=3\n");
+
+        var settings = read(
+                Map.of("GYRE_NODE", "n8", "GYRE_DATA_DIR", "/data", "GYRE_CLUSTER", "store"),
+                "--node",
+                "n0",
+                "--listen",
+                "[::1]:7000",
+                "--copies",
+                "3",
+                "--insecure",
+                "--config",
+                file.toString());
+
+        assertThat(settings.nodeId()).isEqualTo("n0");
+        assertThat(settings.cluster()).isEqualTo("store");
+        assertThat(settings.listen()).isEqualTo(new Address("::1", 7000));
+        assertThat(settings.peers()).isEqualTo(Map.of("n1", new Address("db-1", 7001)));
+        assertThat(settings.folder()).contains(Path.of("/data"));
+        assertThat(settings.stopTimeout()).isEqualTo(Duration.ofSeconds(3));
+        assertThat(settings.isInsecure()).isTrue();
+        assertThat(settings.arguments()).containsExactly("--copies", "3");
+        assertThat(settings.nodeIds()).containsExactly("n0", "n1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--listen localhost:1                              | --node is missing: set it, or GYRE_NODE",
+                "--node n0                                         | --listen is missing",
+                "--node c1 --listen localhost:1                    | --node: \"c1\" is no node's id",
+                "--node n0 --listen 7001                           | --listen: an address is host:port",
+                "--node n0 --listen localhost:70000                | --listen: a port is 0 to 65535, not 70000",
+                "--node n0 --listen localhost:1 --peers n1         | --peers: peers are n0=host:port",
+                "--node n0 --listen localhost:1 --peers n1=a:1,n1=b:1 | --peers: n1 is there twice",
+                "--node n0 --listen localhost:1 --stop-timeout 5s  | --stop-timeout: it is a whole number of seconds",
+                "--node n0 --listen localhost:1 --node n1          | --node is there twice",
+                "--node n0 --listen                                | --listen needs a value"
+            })
+    void wrongValueIsNamedWithWhatWasExpected(String line, String message) {
+        assertThatThrownBy(() -> read(Map.of(), line.strip().split(" ")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageStartingWith(message);
+    }
+
+    @Test
+    void flagsThatServicesDoNotSeeAreThoseThatAreReadHere() {
+        var all = new TreeSet<>(NetworkHost.FLAGS);
+        all.addAll(NetworkHost.SWITCHES);
+        all.remove("--help");
+
+        assertThat(NetSettingsParser.names()).containsExactlyInAnyOrderElementsOf(all);
+        all.forEach(name -> assertThat(NetSettingsParser.help()).contains(name + " "));
+    }
+}
