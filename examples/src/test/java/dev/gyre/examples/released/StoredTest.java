@@ -8,8 +8,10 @@ import com.example.v1.Orders;
 import com.example.v1.Sales;
 import com.example.v2.Cards;
 import com.example.v2.Shards;
+import dev.gyre.core.host.DirectoryStorage;
 import dev.gyre.core.host.LocalClient;
 import dev.gyre.examples.streamcount.StreamCountNode;
+import dev.gyre.raft.storage.RaftLogReader;
 import dev.gyre.stream.io.TextFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,6 +65,17 @@ class StoredTest {
                 assertBalances(client, booked + 50);
                 assertThat(host.failures()).isEmpty();
             }
+        }
+    }
+
+    /** A node repairs much of what it cannot read, and would hide that a part of a format is not understood any more. */
+    @ParameterizedTest
+    @MethodSource(RELEASES)
+    void raftLogNeedsNoRepair(Path release) throws Exception {
+        Archive.unpack(release.resolve(MakeRelease.RAFT_LOG), folder);
+        try (var files = new DirectoryStorage(folder.resolve("n0"), Runnable::run, Runnable::run)) {
+            assertThat(new RaftLogReader(files, "ledger").repair())
+                    .isEqualTo(new RaftLogReader.Repair(List.of(), Optional.empty()));
         }
     }
 
