@@ -4,6 +4,7 @@
 # The caller sets gyre_home to this folder (links resolved) and calls: gyre_start PROGRAM ARGUMENT...
 #
 # Environment: GYRE_JAVA names the java to use. GYRE_NO_CACHE=1 starts without a class cache, and makes none.
+# GYRE_PREPARE=1 makes the class cache if it is missing, and ends without starting the program.
 
 gyre_target=$gyre_home/target
 gyre_work=$gyre_target/launch
@@ -296,6 +297,13 @@ gyre_start() {
     { [ ! -d "$gyre_work/build.lock" ] && gyre_class_path; } || gyre_build
     gyre_describe "$program"
     gyre_cache_of "$program"
+    if [ -n "${GYRE_PREPARE:-}" ]; then
+        if [ -z "${GYRE_NO_CACHE:-}" ] && ! gyre_cache_is_fresh "$cache" && mkdir -p "$gyre_work" 2>/dev/null; then
+            echo "gyre: preparing faster starts of $program" >&2
+            gyre_train "$program"
+        fi
+        exit 0
+    fi
     gyre_use_cache "$program"
     if [ "$program" = maelstrom ]; then
         terminal=false

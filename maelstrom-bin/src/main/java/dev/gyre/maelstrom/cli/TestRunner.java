@@ -117,6 +117,7 @@ record TestRunner(Path store, Console console) {
                 return drive(settings, workload, host, host.events(), observer);
             }
         }
+        ClassCachePreparer.prepare(settings.command());
         var spec = processSpec(
                 settings.command(),
                 folder,

@@ -74,6 +74,20 @@ class ClassCacheTest extends LaunchFixture {
     }
 
     @Test
+    void preparingWaitsForTheCacheOnceAndStartsNothing() throws Exception {
+        var environment = Map.of("GYRE_JAVA", java25(), "GYRE_PREPARE", "1");
+
+        assertThat(run(environment, script("echo")))
+                .isEqualTo(new Ended(0, "", "gyre: preparing faster starts of echo\n"));
+        assertThat(run(environment, script("echo"))).isEqualTo(new Ended(0, "", ""));
+        assertThat(recordings()).isEqualTo(1);
+        assertThat(logged()).noneMatch(it -> it.startsWith("started"));
+
+        run(withCaches(), script("echo"));
+        assertThat(logged().getLast()).startsWith("started").contains("-XX:AOTCache=");
+    }
+
+    @Test
     void theWorkbenchRehearses() throws Exception {
         run(withCaches(), script("maelstrom"));
         awaitCache("maelstrom");
