@@ -79,8 +79,6 @@ public final class StreamRescale extends AbstractBenchCommand {
                     "--rehearsed=" + isRehearsed);
             status = Math.max(status, jvm.run(StreamRescale.class, arguments));
         }
-        System.out.println(
-                "\nElsewhere: Flink's adaptive scheduler 51-117 ms at 10 k keys with replay, Jet's restart 150-300 ms.");
         return status;
     }
 }
