@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** {@code lin-kv}: each key is an atomic cell; a request sees all that came before it. */
-public final class LinKvService extends AbstractKvService {
+public final class LinKvService extends KvService {
     private final Map<JsonNode, JsonNode> cells = new LinkedHashMap<>();
 
     /** A store without keys. It needs nothing of its node; it takes one to be a factory of services by its constructor. */

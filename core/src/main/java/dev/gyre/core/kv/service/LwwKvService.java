@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
  * two. A write gets the replica's clock as its timestamp; a merge keeps the later one, and on a tie that of the source.
  * {@code cas} knows no {@code create_if_not_exists}.
  */
-public final class LwwKvService extends AbstractKvService {
+public final class LwwKvService extends KvService {
     private final RandomGenerator random;
     private final List<Replica> replicas = List.of(new Replica(), new Replica());
 

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>A state is not copied: each key keeps its values with the number of the state that brought it.
  */
-public final class SeqKvService extends AbstractKvService {
+public final class SeqKvService extends KvService {
     /** How many states a client may lag behind, the latest included. */
     static final int STATES = 32;
 

@@ -12,9 +12,9 @@ import java.util.SplittableRandom;
 
 /** Requests to stores, and answers in short: {@code ok}, a value, or {@code error 20}. */
 final class KvSupport {
-    private final AbstractKvService store;
+    private final KvService store;
 
-    KvSupport(AbstractKvService store) {
+    KvSupport(KvService store) {
         this.store = store;
     }
 

@@ -10,8 +10,7 @@ import dev.gyre.core.Service;
 import dev.gyre.core.kv.KvMessage;
 
 /** What the key-value services have in common: they answer each request at once. */
-abstract sealed class AbstractKvService implements Service<KvMessage, Void>
-        permits LinKvService, LwwKvService, SeqKvService {
+abstract sealed class KvService implements Service<KvMessage, Void> permits LinKvService, LwwKvService, SeqKvService {
     /**
      * Serves a request.
      *
