@@ -9,12 +9,12 @@ public final class FeedPartitionCursor {
     private final long recordsPerMilli;
     private final long recordNanos;
     private final long startNanos = Feed.startNanos();
-    private long position;
+    private final PaddedCounter position = new PaddedCounter();
 
     FeedPartitionCursor(Workload workload, int index, long position) {
         this.workload = workload;
         this.index = index;
-        this.position = position;
+        this.position.add(position);
         recordNanos = workload.recordNanos();
         recordsPerMilli = NANOS_PER_MILLI / recordNanos;
     }
@@ -28,7 +28,7 @@ public final class FeedPartitionCursor {
             return max;
         }
         long due = (System.nanoTime() - startNanos) / recordNanos;
-        return Math.clamp(due - position, 0, max);
+        return Math.clamp(due - position(), 0, max);
     }
 
     /** Whether nothing more will come. */
@@ -38,27 +38,27 @@ public final class FeedPartitionCursor {
 
     /** How many records have been emitted. */
     public long position() {
-        return position;
+        return position.get();
     }
 
     /** The number of the next record among those of all partitions. */
     public long sequence() {
-        return Feed.sequence(index, position);
+        return Feed.sequence(index, position());
     }
 
     /** Event time of the next record. */
     public long millis() {
-        return position / recordsPerMilli;
+        return position() / recordsPerMilli;
     }
 
     /** The next record is emitted. */
     public void advance() {
-        position++;
+        position.add(1);
     }
 
     /** Tells how many have been emitted: at the end of a batch, and before it reads that nothing is available. */
     public void count() {
-        Feed.emitted(index, position);
+        Feed.emitted(index, position());
     }
 
     /** Event time of the first record of the window after the one that the next record is in. */

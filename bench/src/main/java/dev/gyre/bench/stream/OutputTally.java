@@ -15,8 +15,8 @@ public final class OutputTally {
     private final long[] last = new long[Feed.KEYS];
     private final boolean isPaced = Feed.workload().isPaced();
     private final Recorder latencies = new Recorder(LONGEST_LATENCY_NANOS, DIGITS);
-    private long records;
-    private long checksum;
+    private final PaddedCounter records = new PaddedCounter();
+    private final PaddedCounter checksum = new PaddedCounter();
 
     private OutputTally() {}
 
@@ -29,14 +29,14 @@ public final class OutputTally {
 
     /** The sum of a key after a record. */
     public void sum(long key, long sum) {
-        records++;
+        records.add(1);
         last[(int) key] = sum;
     }
 
     /** The number of records of a key in a window. */
     public void window(long endMillis, long key, long count) {
-        records += count;
-        checksum += ExpectedOutput.hash(endMillis, key, count);
+        records.add(count);
+        checksum.add(ExpectedOutput.hash(endMillis, key, count));
         if (isPaced) {
             long due = Feed.startNanos() + TimeUnit.MILLISECONDS.toNanos(endMillis);
             latencies.recordValue(Math.clamp(System.nanoTime() - due, 0, LONGEST_LATENCY_NANOS));
@@ -45,14 +45,14 @@ public final class OutputTally {
 
     /** A number that came through all operators. */
     public void number(long number) {
-        records++;
-        checksum += number;
+        records.add(1);
+        checksum.add(number);
     }
 
     /** A result of which only a checksum is to be kept. */
     public void answer(long hash) {
-        records++;
-        checksum += hash;
+        records.add(1);
+        checksum.add(hash);
     }
 
     /** Latencies since this was asked last. */
@@ -68,8 +68,8 @@ public final class OutputTally {
         long checksum = 0;
         long[] sums = new long[Feed.KEYS];
         for (var tally : ALL) {
-            records += tally.records;
-            checksum += tally.checksum;
+            records += tally.records.get();
+            checksum += tally.checksum.get();
             for (int key = 0; key < Feed.KEYS; key++) {
                 sums[key] = Math.max(sums[key], tally.last[key]);
             }
