@@ -204,16 +204,17 @@ gyre_cache_is_fresh() {
     done
 }
 
-# Runs a command with a file as its input, silently, for 30 s at most. A trial run is a node n0, too: it must not find
-# the folder of the node n0 that is about to start, or has been killed and comes back.
+# Runs a command on the input and the data in a folder, silently, for 30 s at most. A trial run is a node n0, too: it
+# must not find the folder of the node n0 that is about to start, or has been killed and comes back.
 gyre_quietly() {
-    input=$1
+    trial=$1
     shift
     (
-        unset GYRE_DATA_DIR GYRE_LISTEN
+        unset GYRE_LISTEN
+        export GYRE_DATA_DIR="$trial/data"
         cd "$gyre_home" || exit
         exec "$@"
-    ) <"$input" >/dev/null 2>&1 &
+    ) <"$trial/input" >/dev/null 2>&1 &
     child=$!
     waited=0
     while kill -0 "$child" 2>/dev/null && [ "$waited" -lt 300 ]; do
@@ -231,10 +232,13 @@ gyre_cache_of() {
     cache=$gyre_work/$1-$java_version-${key##*/}.aot
 }
 
-# Writes what a program reads in its trial run: as a node, an init and the requests.
+# Writes what a program reads in its trial run: as a node, the requests, behind an init unless they begin with one.
 gyre_trial() {
-    [ -n "$requests" ] || return 0
-    echo '{"id":0,"src":"c0","dest":"n0","body":{"type":"init","node_id":"n0","node_ids":["n0"],"msg_id":1}}'
+    case $requests in
+        '') return 0 ;;
+        '{"type":"init"'*) ;;
+        *) echo '{"id":0,"src":"c0","dest":"n0","body":{"type":"init","node_id":"n0","node_ids":["n0"],"msg_id":1}}' ;;
+    esac
     printf '%s\n' "$requests" | while IFS= read -r body; do
         printf '{"id":1,"src":"c1","dest":"n0","body":%s}\n' "$body"
     done
@@ -256,13 +260,15 @@ gyre_train() {
     else
         record=-XX:ArchiveClassesAtExit=$cache.new
     fi
-    gyre_trial >"$cache.trial"
+    rm -rf "$cache.trial"
+    mkdir "$cache.trial"
+    gyre_trial >"$cache.trial/input"
     # shellcheck disable=SC2086
     gyre_quietly "$cache.trial" "$java" $gyre_flags "$record" -cp "$class_path" "$main" $trial_arguments
     # An empty file says that none can be made here; it is tried again when the jars change.
     [ -f "$cache.new" ] || : >"$cache.new"
     mv -f "$cache.new" "$cache"
-    rm -f "$cache.new".* "$cache.trial"
+    rm -rf "$cache.new".* "$cache.trial"
     gyre_unlock "$train_lock"
 }
 

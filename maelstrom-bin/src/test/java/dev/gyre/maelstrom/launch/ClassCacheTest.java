@@ -34,7 +34,7 @@ class ClassCacheTest extends LaunchFixture {
         run(withCaches(), script("broadcast"));
         awaitCache("broadcast");
         assertThat(logged())
-                .anyMatch(it -> it.startsWith("recording") && it.endsWith("dev.gyre.examples.broadcast.BroadcastNode"))
+                .anyMatch(it -> it.startsWith("recording") && it.endsWith("broadcast.BroadcastNode --batch-ms 0"))
                 .anyMatch(it -> it.contains("\"type\":\"init\""))
                 .anyMatch(it -> it.contains("\"type\":\"broadcast\",\"message\":1"))
                 .anyMatch(it -> it.startsWith("started") && !it.contains("AOTCache"));
@@ -47,10 +47,23 @@ class ClassCacheTest extends LaunchFixture {
                 .contains("-XX:AOTCache=" + bin + "/target/launch/broadcast-25-");
     }
 
+    /** Alone it would send nothing, and every node would load the classes for that at its first broadcast. */
+    @Test
+    void theTrialRunOfBroadcastHasANeighbour() throws Exception {
+        run(withCaches(), script("broadcast"));
+        awaitCache("broadcast");
+
+        assertThat(logged())
+                .filteredOn(it -> it.contains("\"type\":\"init\""))
+                .singleElement()
+                .asString()
+                .contains("\"node_ids\":[\"n0\",\"n1\"]");
+    }
+
     /** A trial run is a node n0, and so may the node be that starts: it would find its folder in use, or a log that is not its own. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aTrialRunHasNoFolderOfNodes(boolean isBuilt) throws Exception {
+    void aTrialRunHasAFolderOfItsOwn(boolean isBuilt) throws Exception {
         var environment = new TreeMap<>(withCaches());
         environment.put(Node.DATA_VARIABLE, "/the folder of nodes");
         if (!isBuilt) {
@@ -66,7 +79,10 @@ class ClassCacheTest extends LaunchFixture {
         assertThat(logged())
                 .filteredOn(it -> it.startsWith("recording"))
                 .hasSize(trials)
-                .allMatch(it -> it.startsWith("recording, data in none: "));
+                .allMatch(it -> it.startsWith("recording, data in " + bin + "/target/launch/"));
+        try (var files = Files.list(bin.resolve("target/launch"))) {
+            assertThat(files).noneMatch(it -> it.toString().endsWith(".trial"));
+        }
         assertThat(logged())
                 .filteredOn(it -> it.startsWith("started"))
                 .hasSize(1)
