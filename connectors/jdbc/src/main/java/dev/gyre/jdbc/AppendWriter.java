@@ -121,14 +121,14 @@ final class AppendWriter<T> implements Sink.Writer<T> {
 
     @Override
     public boolean hasShown() {
-        if (made.isDone()) {
-            ConnectionThread.result(made);
+        if (!ConnectionThread.hasSucceeded(made)) {
+            return false;
         }
-        while (!writing.isEmpty() && writing.element().done().isDone()) {
-            ConnectionThread.result(writing.element().done());
+        while (!writing.isEmpty()
+                && ConnectionThread.hasSucceeded(writing.element().done())) {
             writing.remove();
         }
-        return made.isDone() && writing.isEmpty();
+        return writing.isEmpty();
     }
 
     /** What is committed is still written. */

@@ -58,6 +58,15 @@ final class ConnectionThread implements AutoCloseable {
         return thread.submit(() -> repeated(work));
     }
 
+    /** Whether work is done; throws what it has thrown. A caller asks once for each decision: the work may end between two questions. */
+    static boolean hasSucceeded(Future<?> work) {
+        if (!work.isDone()) {
+            return false;
+        }
+        result(work);
+        return true;
+    }
+
     /** What has come of work that {@linkplain Future#isDone is done}; throws what it has thrown. */
     static <R> R result(Future<R> done) {
         try {

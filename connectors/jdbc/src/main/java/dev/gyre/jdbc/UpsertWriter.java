@@ -65,11 +65,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     /** Sends the next batch, if none is on its way. */
     @Override
     public void flush() {
-        if (!sending.isDone()) {
-            return;
-        }
-        ConnectionThread.result(sending);
-        if (!next.isEmpty()) {
+        if (ConnectionThread.hasSucceeded(sending) && !next.isEmpty()) {
             var rows = next.values();
             next = new LinkedHashMap<>();
             sent++;
@@ -91,7 +87,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     @Override
     public boolean hasArrived() {
         flush();
-        return sending.isDone();
+        return next.isEmpty() && ConnectionThread.hasSucceeded(sending);
     }
 
     @Override

@@ -1,0 +1,68 @@
+package dev.gyre.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.Sink;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A writer's work ends on another thread, at any moment. These tests ask without a pause, so that it ends in the middle of a question. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class BackgroundWorkTest {
+    private static final int ROUNDS = 100;
+    private static final Sink.Context FRESH = new Sink.Context(0, 1, List.of());
+
+    private Tables tables;
+
+    @BeforeEach
+    void makeDatabase() throws SQLException {
+        tables = Tables.fresh();
+    }
+
+    private static void spinUntil(BooleanSupplier condition) {
+        boolean holds;
+        do {
+            holds = condition.getAsBoolean();
+        } while (!holds);
+    }
+
+    @Test
+    void snapshotIsNotShownBeforeItsLastUpsertIsInTheTable() throws SQLException {
+        tables.run("CREATE TABLE t (n int PRIMARY KEY)");
+        try (var writer =
+                JdbcSink.<Integer>upserts(tables.database(), "t", "n", n -> n).open(FRESH)) {
+            for (int round = 1; round <= ROUNDS; round++) {
+                writer.write(round, 0);
+                writer.flush();
+                writer.write(-round, 0); // waits behind the batch that is on its way
+                assertThat(writer.prepare(round)).isEmpty();
+                spinUntil(writer::hasShown);
+                assertThat(tables.rows("SELECT n FROM t")).hasSize(2 * round);
+            }
+        }
+    }
+
+    @Test
+    void failureOfUpsertsIsNeverTakenForSuccess() {
+        alwaysFails(JdbcSink.upserts(tables.database(), "missing", "n", n -> n));
+    }
+
+    @Test
+    void failureOfAppendsIsNeverTakenForSuccess() {
+        alwaysFails(JdbcSink.appends(tables.database(), "missing", "n", n -> n));
+    }
+
+    private static void alwaysFails(JdbcSink<Integer> sink) {
+        for (int round = 0; round < ROUNDS; round++) {
+            try (var writer = sink.open(FRESH)) {
+                assertThatThrownBy(() -> spinUntil(writer::hasShown)).isInstanceOf(PermanentFailure.class);
+            }
+        }
+    }
+}
