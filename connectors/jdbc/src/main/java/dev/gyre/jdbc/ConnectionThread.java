@@ -58,7 +58,7 @@ final class ConnectionThread implements AutoCloseable {
         return thread.submit(() -> repeated(work));
     }
 
-    /** Whether work is done; throws what it has thrown. A caller asks once for each decision: the work may end between two questions. */
+    /** Whether work has ended well; throws what it has thrown. {@link Future#isDone} alone is also true of work that has just failed. */
     static boolean hasSucceeded(Future<?> work) {
         if (!work.isDone()) {
             return false;
