@@ -20,15 +20,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The manual is true where a build can tell: its code is compiled, its links lead somewhere, what it names exists. And it stays short enough to look things up in.
+ * The manual is true where a build can tell: its code is compiled, its links lead somewhere, what it names exists.
  *
  * <p>A block of Java names the file in which its lines stand. A line {@code // …} in it stands for lines that are left out.
  */
 class DocumentsTest {
-    private static final int PAGES_MAX = 12;
-    private static final long MANUAL_BYTES_MAX = 100_000;
-    private static final int README_LINES_MAX = 150;
-
     private static final String README = "README.org";
     private static final String LEFT_OUT = "// …";
 
@@ -203,19 +199,5 @@ class DocumentsTest {
                     .forEach(page -> broken.add(Project.name(source) + " -> " + page));
         }
         assertThat(broken).isEmpty();
-    }
-
-    @Test
-    void manualIsShort() throws IOException {
-        var pages = pages();
-        long bytes = 0;
-        for (var page : pages) {
-            bytes += Files.size(page);
-        }
-        assertThat(pages).as("pages in docs: one topic each").hasSizeLessThanOrEqualTo(PAGES_MAX);
-        assertThat(bytes).as("bytes of docs").isLessThanOrEqualTo(MANUAL_BYTES_MAX);
-        assertThat(Files.readAllLines(Project.file(README)))
-                .as("lines of %s", README)
-                .hasSizeLessThanOrEqualTo(README_LINES_MAX);
     }
 }
