@@ -30,6 +30,10 @@ public record ErrorCode(int value) {
     public static final ErrorCode PRECONDITION_FAILED = new ErrorCode(22);
     /** The transaction conflicts with another and did not happen. */
     public static final ErrorCode TXN_CONFLICT = new ErrorCode(30);
+    /** The client's credentials are missing or invalid; the request did not happen. Not one of Maelstrom's codes. */
+    public static final ErrorCode UNAUTHENTICATED = new ErrorCode(401);
+    /** The sender may not send this request, which did not happen. Not one of Maelstrom's codes. */
+    public static final ErrorCode PERMISSION_DENIED = new ErrorCode(403);
 
     /** The first code that is free for applications. */
     public static final int FIRST_CUSTOM = 1000;
@@ -45,7 +49,9 @@ public record ErrorCode(int value) {
             Map.entry(20, "key-does-not-exist"),
             Map.entry(21, "key-already-exists"),
             Map.entry(22, "precondition-failed"),
-            Map.entry(30, "txn-conflict"));
+            Map.entry(30, "txn-conflict"),
+            Map.entry(401, "unauthenticated"),
+            Map.entry(403, "permission-denied"));
 
     /** Rejects negative numbers. */
     public ErrorCode {

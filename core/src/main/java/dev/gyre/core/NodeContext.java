@@ -77,6 +77,16 @@ public interface NodeContext<M, S> {
      */
     default void gauge(String name, String which, double value) {}
 
+    /** Returns the metrics and readiness of this node. */
+    default Monitoring monitoring() {
+        return Monitoring.NONE;
+    }
+
+    /** Returns the members of the cluster and their addresses. */
+    default PeerDirectory peers() {
+        return PeerDirectory.NONE;
+    }
+
     /** The time since some fixed moment, in nanoseconds; never goes backwards. */
     long nowNanos();
 

@@ -9,6 +9,9 @@ import dev.gyre.raft.storage.SnapshotReader;
 import dev.gyre.raft.storage.SnapshotWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -154,6 +157,43 @@ public final class RaftService<E> {
      */
     public Promise<Membership> changeMembership(Membership target) {
         return part.node().guarded(group.changeMembership(target));
+    }
+
+    /**
+     * Adds a voter to the group. The new node must have been started with {@link Membership#NONE}. It catches up as a
+     * learner before it votes.
+     *
+     * @param address where the node listens, as {@code host:port}; if empty, the address that the node advertises
+     * @return a promise with the same outcomes as that of {@link #changeMembership}
+     * @throws IllegalArgumentException if the address is malformed
+     * @throws IllegalStateException if the log is still being read
+     */
+    public Promise<Membership> addMember(String node, Optional<String> address) {
+        address.ifPresent(at -> part.node().peers().introduce(node, at));
+        var voters = new ArrayList<>(status().core().membership().voters());
+        voters.add(node);
+        return changeMembership(Membership.of(voters));
+    }
+
+    /**
+     * Removes a voter or a learner from the group.
+     *
+     * @return a promise with the same outcomes as that of {@link #changeMembership}
+     * @throws IllegalStateException if the log is still being read
+     */
+    public Promise<Membership> removeMember(String node) {
+        var voters = new ArrayList<>(status().core().membership().voters());
+        voters.remove(node);
+        return changeMembership(Membership.of(voters));
+    }
+
+    /** Returns the addresses of the members by node id. It is empty on hosts without a real network. */
+    public SortedMap<String, String> addresses() {
+        var addresses = new TreeMap<String, String>();
+        for (var member : status().core().membership().all()) {
+            part.node().peers().addressOf(member).ifPresent(address -> addresses.put(member, address));
+        }
+        return addresses;
     }
 
     /**

@@ -1,11 +1,17 @@
 package dev.gyre.core.codec;
 
+import dev.gyre.core.Principal;
 import java.util.OptionalLong;
 
 /** A message as a host hands it in: addressed, but its payload not yet taken for any record. */
 public interface IncomingMessage {
     /** The sender. */
     String src();
+
+    /** Returns who the sender is. Hosts without authentication go by its id: those of clients begin with {@code c}. */
+    default Principal principal() {
+        return src().startsWith("c") ? new Principal.Anonymous(true) : new Principal.Peer(src());
+    }
 
     /** The receiver that the message names. */
     String dest();

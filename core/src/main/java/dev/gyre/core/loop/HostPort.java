@@ -1,6 +1,9 @@
 package dev.gyre.core.loop;
 
+import dev.gyre.core.Authorizer;
 import dev.gyre.core.FileWork;
+import dev.gyre.core.Monitoring;
+import dev.gyre.core.PeerDirectory;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
@@ -63,6 +66,21 @@ public interface HostPort {
      * @return failed, when there is no room for more
      */
     <T> Promise<T> background(Callable<T> work, @Nullable Object request);
+
+    /** See {@link dev.gyre.core.NodeContext#monitoring}. */
+    default Monitoring monitoring() {
+        return Monitoring.NONE;
+    }
+
+    /** Returns the host's addresses of peers. The node's loop tracks membership itself. */
+    default PeerDirectory peers() {
+        return PeerDirectory.NONE;
+    }
+
+    /** Returns the authorizer for requests of clients. */
+    default Authorizer authorizer() {
+        return Authorizer.BY_ROLE;
+    }
 
     /** See {@link dev.gyre.core.NodeContext#gauge}. */
     default void gauge(String name, String which, double value) {}

@@ -6,8 +6,10 @@ import dev.gyre.core.EventSender;
 import dev.gyre.core.Farewell;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Message;
+import dev.gyre.core.Monitoring;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.PeerDirectory;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
 import dev.gyre.core.Storage;
@@ -98,6 +100,16 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
     @Override
     public int maxMessageBytes() {
         return node.port.maxMessageBytes();
+    }
+
+    @Override
+    public Monitoring monitoring() {
+        return node.port.monitoring();
+    }
+
+    @Override
+    public PeerDirectory peers() {
+        return node.members;
     }
 
     @Override

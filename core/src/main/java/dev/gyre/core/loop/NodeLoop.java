@@ -64,6 +64,7 @@ public final class NodeLoop {
     final List<String> arguments;
     final TimerQueue timers;
     final PendingCalls calls;
+    final MemberDirectory members;
     private final ServiceExceptionLog defects;
     private final Map<String, HostedService<?, ?>> routes = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> signals = new ArrayDeque<>();
@@ -83,6 +84,7 @@ public final class NodeLoop {
      */
     public NodeLoop(HostPort port, String nodeId, List<String> nodeIds, List<String> arguments) {
         this.port = port;
+        this.members = new MemberDirectory(port);
         this.nodeId = nodeId;
         this.nodeIds = List.copyOf(nodeIds);
         this.arguments = List.copyOf(arguments);
@@ -224,7 +226,8 @@ public final class NodeLoop {
     }
 
     /** The request at hand, if the node is serving one. */
-    @Nullable Message<?> current() {
+    @Nullable
+    Message<?> current() {
         return current;
     }
 

@@ -1,5 +1,7 @@
 package dev.gyre.raft.wire;
 
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.SnapshotChunk;
 import java.util.List;
@@ -9,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The messages of {@link dev.gyre.raft.core.Message}, with the name of the group, and without sender and receiver, which every host tells; and
  * those by which nodes hand proposals to the leader. Their meaning is told there.
  */
+@Requires(Role.PEER)
 public sealed interface RaftWire {
     /** A message of one group. */
     sealed interface OfGroup extends RaftWire {
@@ -24,7 +27,8 @@ public sealed interface RaftWire {
          * The number of the group; below zero as long as nothing is known to be committed in it, and 0 of one that is older than such numbers. Absent when the sender has none, or does not know of
          * numbers.
          */
-        @Nullable Long id();
+        @Nullable
+        Long id();
 
         /** The sender's. */
         long term();

@@ -1,6 +1,9 @@
 package dev.gyre.core.host.realtime;
 
+import dev.gyre.core.Authorizer;
 import dev.gyre.core.FileWork;
+import dev.gyre.core.Monitoring;
+import dev.gyre.core.PeerDirectory;
 import dev.gyre.core.Promise;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Storage;
@@ -268,6 +271,21 @@ public final class RealTimeNode implements AutoCloseable {
         @Override
         public int maxMessageBytes() {
             return transport.maxMessageBytes();
+        }
+
+        @Override
+        public Monitoring monitoring() {
+            return transport.monitoring();
+        }
+
+        @Override
+        public PeerDirectory peers() {
+            return transport.peers();
+        }
+
+        @Override
+        public Authorizer authorizer() {
+            return transport.authorizer();
         }
 
         @Override

@@ -1,5 +1,8 @@
 package dev.gyre.core.host.realtime;
 
+import dev.gyre.core.Authorizer;
+import dev.gyre.core.Monitoring;
+import dev.gyre.core.PeerDirectory;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.PayloadTypes;
 import java.util.OptionalLong;
@@ -9,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** How messages come to a node and leave it: all in which hosts with real time differ. Called on the node's thread. */
 public interface Transport {
     /** The next message that has come, if there is one: most often the next of the node's {@link Inbox}. */
-    @Nullable IncomingMessage poll();
+    @Nullable
+    IncomingMessage poll();
 
     /**
      * Sends a message, or keeps it until {@link #flush}. Never blocks for the receiver's sake.
@@ -49,6 +53,21 @@ public interface Transport {
     /** See {@link dev.gyre.core.NodeContext#maxMessageBytes}. */
     default int maxMessageBytes() {
         return Integer.MAX_VALUE;
+    }
+
+    /** See {@link dev.gyre.core.NodeContext#monitoring}. */
+    default Monitoring monitoring() {
+        return Monitoring.NONE;
+    }
+
+    /** Returns the host's addresses of peers. The node's loop tracks membership itself. */
+    default PeerDirectory peers() {
+        return PeerDirectory.NONE;
+    }
+
+    /** Returns the authorizer for requests of clients. */
+    default Authorizer authorizer() {
+        return Authorizer.BY_ROLE;
     }
 
     /** See {@link dev.gyre.core.NodeContext#gauge}. */

@@ -1,0 +1,38 @@
+package dev.gyre.core;
+
+import java.util.function.DoubleConsumer;
+import java.util.function.LongConsumer;
+
+/**
+ * The metrics and readiness that a service reports to operators. Hosts that export neither ignore them. For the node's
+ * thread only.
+ *
+ * <p>A meter has a {@code name} of lower-case words with underscores, a {@code help} sentence, and a label
+ * {@code which} that distinguishes instances, such as Raft groups. It is exported as {@code gyre_NAME{of="WHICH"}}, with
+ * the suffix {@code _total} for a counter and {@code _seconds} for a timer.
+ */
+public interface Monitoring {
+    /** Discards everything. */
+    Monitoring NONE = new Monitoring() {};
+
+    /** Registers a gauge, and returns the function that sets its value. */
+    default DoubleConsumer gauge(String name, String help, String which) {
+        return value -> {};
+    }
+
+    /** Registers a counter, and returns the function that adds to it. */
+    default LongConsumer counter(String name, String help, String which) {
+        return increment -> {};
+    }
+
+    /** Registers a histogram of durations, and returns the function that records one, in nanoseconds. */
+    default LongConsumer timer(String name, String help, String which) {
+        return nanos -> {};
+    }
+
+    /** Reports that {@code component} cannot serve. The node is not ready until the component calls {@link #ready}. */
+    default void notReady(String component, String reason) {}
+
+    /** Reports that {@code component} can serve. */
+    default void ready(String component) {}
+}

@@ -1,0 +1,43 @@
+package dev.gyre.core;
+
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The members of the cluster and their addresses. A part of a node that manages membership, such as a Raft group,
+ * publishes it here, and the host connects to the members. Addresses have the form {@code host:port}; hosts without a
+ * real network ignore them. For the node's thread only.
+ */
+public interface PeerDirectory {
+    /** The directory of a host that routes by node id and treats every node as a member. */
+    PeerDirectory NONE = new PeerDirectory() {};
+
+    /**
+     * Returns the address of a node, if the host knows one. For this node, it is the advertised address. For another
+     * node, it is the address that the node advertised when it last connected, or else the published or configured one.
+     */
+    default Optional<String> addressOf(String node) {
+        return Optional.empty();
+    }
+
+    /**
+     * Replaces the members that {@code group} has published. The host connects to them, and disconnects from former
+     * members that no other group lists. A published address takes precedence over a configured one.
+     *
+     * @param addresses the addresses of those members whose address is known
+     */
+    default void publish(String group, Collection<String> members, Map<String, String> addresses) {}
+
+    /**
+     * Gives the host an address at which to try a node, without making that node a member.
+     *
+     * @throws IllegalArgumentException if the host uses addresses and this one is malformed
+     */
+    default void introduce(String node, String address) {}
+
+    /** Returns whether a group lists this node. Until a group has published its members, every node is a member. */
+    default boolean isMember(String node) {
+        return true;
+    }
+}

@@ -1,0 +1,41 @@
+package dev.gyre.core;
+
+/** The sender of a message, as the host has established it. */
+public sealed interface Principal {
+    /** Returns the name to use in logs and error messages. */
+    String name();
+
+    /**
+     * Another node, or this one.
+     *
+     * @param name the node's id
+     */
+    record Peer(String name) implements Principal {}
+
+    /**
+     * A client that has proved its identity with a certificate or a token.
+     *
+     * @param role {@link Role#READ}, {@link Role#WRITE} or {@link Role#ADMIN}
+     */
+    record Client(String name, Role role) implements Principal {
+        /** Rejects the roles of nodes. */
+        public Client {
+            if (role == Role.MEMBER || role == Role.PEER) {
+                throw new IllegalArgumentException(
+                        "client \"" + name + "\": the role must be READ, WRITE or ADMIN, but was " + role);
+            }
+        }
+    }
+
+    /**
+     * A client that has presented no credentials.
+     *
+     * @param isTrusted whether the host admits such clients because it has no client authentication configured
+     */
+    record Anonymous(boolean isTrusted) implements Principal {
+        @Override
+        public String name() {
+            return "anonymous";
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package dev.gyre.core.loop;
+
+import dev.gyre.core.PeerDirectory;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Tracks membership in the same way on every host, and leaves addresses to the host's own directory. */
+final class MemberDirectory implements PeerDirectory {
+    private final HostPort port;
+    private final Map<String, List<String>> membersByGroup = new HashMap<>();
+
+    /** The number of groups that list each member. */
+    private final Map<String, Integer> listings = new HashMap<>();
+
+    MemberDirectory(HostPort port) {
+        this.port = port;
+    }
+
+    @Override
+    public Optional<String> addressOf(String node) {
+        return port.peers().addressOf(node);
+    }
+
+    @Override
+    public void publish(String group, Collection<String> members, Map<String, String> addresses) {
+        var former = membersByGroup.put(group, List.copyOf(members));
+        members.forEach(member -> listings.merge(member, 1, Integer::sum));
+        if (former != null) {
+            former.forEach(member -> listings.computeIfPresent(member, (id, count) -> count == 1 ? null : count - 1));
+        }
+        port.peers().publish(group, members, addresses);
+    }
+
+    @Override
+    public void introduce(String node, String address) {
+        port.peers().introduce(node, address);
+    }
+
+    @Override
+    public boolean isMember(String node) {
+        return membersByGroup.isEmpty() || listings.containsKey(node);
+    }
+}
