@@ -15,35 +15,25 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * All connections of a node: its port, where peers and clients come in, and a {@link PeerLink} to each peer. For any thread; nothing blocks but the
+ * All connections of a node: its port, where peers and clients come in, and its {@link PeerLinks}. For any thread; nothing blocks but the
  * beginning and the end.
  */
 final class ConnectionManager implements AutoCloseable {
     /** For clients, and for callers until they have said who they are. On a small machine a second thread only adds wake-ups. */
     private static final int THREADS = Runtime.getRuntime().availableProcessors() > 2 ? 2 : 1;
-
-    /** Each node has a connection to each other: no cluster is that large, and a stranger cannot make it so. */
-    private static final int MAX_PEERS = 1000;
 
     /** Connections that the system keeps until they are accepted: as many as may come back at once when a node does. */
     private static final int BACKLOG = 1024;
@@ -51,29 +41,17 @@ final class ConnectionManager implements AutoCloseable {
     /** How long what has been handed over may take to leave when the node ends. */
     private static final long END_SECONDS = 2;
 
-    /** Peers that are sent to before they have called; there are more only if the service makes ids up. */
-    private static final int MAX_AWAITED = 100;
-
     private final InboundSink intake;
     private final NetSettings settings;
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
             THREADS, new DefaultThreadFactory("gyre-net", true), NioIoHandler.newFactory());
-    private final ThreadlessPeerEventLoop peerLoop;
     private final Channel door;
     private final Optional<Channel> httpDoor;
-    private final OutboundPeerHandler.Setting calls;
-    private final SplittableRandom random = new SplittableRandom(System.nanoTime());
-    private final Map<String, PeerLink> peers = new ConcurrentHashMap<>();
-    /** Who wants to know of peers; it and new peers are guarded by the map of peers. */
-    private final List<BiConsumer<String, PeerLink>> watchers = new ArrayList<>();
-
-    /** Links to peers that have no address and have not called yet; guarded by the map of peers. */
-    private final Map<String, PeerLink> awaited = new TreeMap<>();
-
+    private final PeerLinks peers;
     private final Map<Long, SendQueue> clients = new ConcurrentHashMap<>();
 
     /** Starts far from the numbers of an earlier life: a late reply to one of its clients must not reach another. */
-    private final AtomicLong lastClient = new AtomicLong(random.nextLong(1L << 52));
+    private final AtomicLong lastClient = new AtomicLong(new SplittableRandom(System.nanoTime()).nextLong(1L << 52));
 
     private final LoopbackLink itself;
     private final Optional<TlsContexts> certificates;
@@ -102,18 +80,12 @@ final class ConnectionManager implements AutoCloseable {
         this.certificates = settings.tls().map(TlsContexts::new);
         this.itself = new LoopbackLink(settings.nodeId(), intake);
         this.door = open(settings.listen(), channel -> channel.pipeline().addLast(new ProtocolDetector(this)));
-        var own = Hello.of(
-                settings.cluster(),
-                settings.nodeId(),
-                random.nextLong(),
-                address().port());
-        this.calls = new OutboundPeerHandler.Setting(own, new HostResolver(), certificates);
         this.httpDoor = settings.http().map(at -> open(at, channel -> openHttp(channel, operations)));
-        this.peerLoop = new ThreadlessPeerEventLoop(node);
+        this.peers = new PeerLinks(settings, address(), certificates, node);
     }
 
-    ThreadlessPeerEventLoop peerLoop() {
-        return peerLoop;
+    PeerLinks peers() {
+        return peers;
     }
 
     private void openHttp(Channel channel, HttpServerConnectionHandler.Operations operations) {
@@ -155,32 +127,7 @@ final class ConnectionManager implements AutoCloseable {
     void begin() {
         door.config().setAutoRead(true);
         httpDoor.ifPresent(channel -> channel.config().setAutoRead(true));
-        settings.peers().forEach((peer, address) -> {
-            if (!peer.equals(settings.nodeId())) {
-                link(peer, Optional.of(address)).connect();
-            }
-        });
-    }
-
-    private PeerLink link(String peer, Optional<Address> address) {
-        synchronized (peers) {
-            var known = peers.get(peer);
-            if (known != null) {
-                return known;
-            }
-            var made = Objects.requireNonNullElseGet(awaited.remove(peer), () -> newLink(peer, address));
-            peers.put(peer, made);
-            watchers.forEach(watcher -> watcher.accept(peer, made));
-            return made;
-        }
-    }
-
-    private PeerLink newLink(String peer, Optional<Address> address) {
-        var link = new PeerLink(peer, new PeerAddressSelector(address), calls, peerLoop, new Backoff(random.split()));
-        if (address.isEmpty()) {
-            link.awaitCall();
-        }
-        return link;
+        peers.start();
     }
 
     /** Where the node listens, with the port that the system gave. */
@@ -196,7 +143,7 @@ final class ConnectionManager implements AutoCloseable {
 
     /** How this node introduces itself. */
     Hello own() {
-        return calls.own();
+        return peers.own();
     }
 
     /** With which connections are made secure; without them none is. */
@@ -238,14 +185,6 @@ final class ConnectionManager implements AutoCloseable {
         return refused.get();
     }
 
-    /** Tells of each peer, and of those that are found later; the watcher is told on any thread. */
-    void onPeer(BiConsumer<String, PeerLink> watcher) {
-        synchronized (peers) {
-            watchers.add(watcher);
-            peers.forEach(watcher);
-        }
-    }
-
     /** Lets nobody in any more; who is there already gets answers still. */
     void takeNoMore() {
         intake.close();
@@ -258,37 +197,7 @@ final class ConnectionManager implements AutoCloseable {
     }
 
     NetStatus status() {
-        var links = new TreeMap<>(peers).values().stream().map(PeerLink::status).toList();
-        return new NetStatus(settings.nodeId(), address(), links, clients.size(), refused.get());
-    }
-
-    /**
-     * A peer has called. One that the settings do not name is a newcomer: it can be reached from now on.
-     *
-     * @throws Hello.Refused when there are too many of those
-     */
-    void heard(Hello hello, InetAddress from) throws Hello.Refused {
-        if (peers.size() >= MAX_PEERS && !peers.containsKey(hello.node())) {
-            throw new Hello.Refused("there are " + MAX_PEERS + " nodes already");
-        }
-        link(hello.node(), Optional.empty()).heard(hello, from);
-    }
-
-    /** The way to a peer, also to one that has yet to call; null if there are too many of those. */
-    @Nullable PeerLink peer(String id) {
-        var known = peers.get(id);
-        return known != null ? known : awaited(id);
-    }
-
-    private @Nullable PeerLink awaited(String id) {
-        synchronized (peers) {
-            var link = peers.containsKey(id) ? peers.get(id) : awaited.get(id);
-            if (link == null && awaited.size() < MAX_AWAITED) {
-                link = newLink(id, Optional.empty());
-                awaited.put(id, link);
-            }
-            return link;
-        }
+        return new NetStatus(settings.nodeId(), address(), peers.status(), clients.size(), refused.get());
     }
 
     /** The way back to a client, if it is still there. */
@@ -312,20 +221,15 @@ final class ConnectionManager implements AutoCloseable {
     public void close() {
         door.close().awaitUninterruptibly();
         httpDoor.ifPresent(FireAndForgetChannelOps::close);
-        synchronized (peers) {
-            awaited.values().forEach(PeerLink::end);
-        }
         var open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-        for (var link : Stream.concat(peers.values().stream(), clients.values().stream())
-                .toList()) {
+        for (var link : clients.values()) {
             var connection = link.connection();
             if (connection != null) {
                 open.add(connection);
             }
             link.end();
         }
-        peerLoop.end(open.newCloseFuture(), Duration.ofSeconds(END_SECONDS));
+        peers.close(open, Duration.ofSeconds(END_SECONDS));
         threads.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
-        calls.names().close();
     }
 }

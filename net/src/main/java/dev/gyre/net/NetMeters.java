@@ -19,7 +19,7 @@ record NetMeters(ConnectionManager wire) implements MeterBinder {
                 .tags(own)
                 .description("Messages that have come and did not fit into the node's inbox")
                 .register(registry);
-        wire.onPeer((peer, link) -> {
+        wire.peers().onPeer((peer, link) -> {
             var tags = own.and("peer", peer);
             Gauge.builder("gyre.net.peer.connected", link, one -> one.isUp() ? 1 : 0)
                     .tags(tags)

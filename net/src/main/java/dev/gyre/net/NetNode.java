@@ -13,8 +13,6 @@ import dev.gyre.core.host.DirectoryStorage;
 import dev.gyre.core.host.realtime.Inbox;
 import dev.gyre.core.host.realtime.RealTimeNode;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.util.Optional;
@@ -62,7 +60,8 @@ public final class NetNode<M, S> implements AutoCloseable {
     private final Door door = new Door();
     private final ConnectionManager wire;
     private final InProcessCalls<M> calls;
-    private final ServiceGaugeMeterBinder gauges;
+    private final NodeMonitor monitor;
+    private final PrometheusExporter exporter = new PrometheusExporter(this::bindTo);
     private final Thread thread;
     private final CompletableFuture<EventSender<S>> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -73,10 +72,10 @@ public final class NetNode<M, S> implements AutoCloseable {
         this.factory = factory;
         this.thread =
                 new FastThreadLocalThread(this::run, "gyre-" + settings.nodeId()); // has a cache of Netty's buffers
+        this.monitor = new NodeMonitor(settings.nodeId());
         this.wire = new ConnectionManager(settings, door, new Operating(), thread);
-        this.inbox = Inbox.polling(INBOX_MESSAGES, wire.peerLoop());
+        this.inbox = Inbox.polling(INBOX_MESSAGES, wire.peers().loop());
         this.calls = new InProcessCalls<>(settings.nodeId(), types, door);
-        this.gauges = new ServiceGaugeMeterBinder(settings.nodeId());
         thread.setDaemon(true);
     }
 
@@ -156,7 +155,7 @@ public final class NetNode<M, S> implements AutoCloseable {
     /** Adds the node's meters to a registry: those that it also shows over HTTP. */
     public void bindTo(MeterRegistry registry) {
         new NetMeters(wire).bindTo(registry);
-        gauges.bindTo(registry);
+        monitor.bindTo(registry);
     }
 
     /** Is completed when the node has ended: normally if somebody wanted it, else with the reason. */
@@ -208,6 +207,7 @@ public final class NetNode<M, S> implements AutoCloseable {
         door.close();
         wire.close();
         calls.end();
+        exporter.close();
         if (cause == null) {
             ended.complete(null);
         } else {
@@ -223,7 +223,7 @@ public final class NetNode<M, S> implements AutoCloseable {
     private void live() throws InterruptedException {
         var setup = new RealTimeNode.Setup(
                 settings.nodeId(), settings.nodeIds(), settings.arguments(), "gyre-" + settings.nodeId() + "-", SPIN);
-        var transport = new NetTransport(settings.nodeId(), inbox, wire, calls, gauges);
+        var transport = new NetTransport(settings.nodeId(), inbox, wire, calls, monitor);
         try (var node = new RealTimeNode(setup, inbox, transport, this::openFiles)) {
             wire.begin();
             var signals = new CompletableFuture<EventSender<S>>();
@@ -253,12 +253,9 @@ public final class NetNode<M, S> implements AutoCloseable {
         /** What a service with a dataflow in it is asked for how that stands. */
         private static final String JOB = "job_status";
 
-        private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        private boolean isBound;
-
         @Override
         public boolean isReady() {
-            return ready.isDone() && !inbox.isStopping();
+            return ready.isDone() && !inbox.isStopping() && monitor.notReadyReasons().isEmpty();
         }
 
         @Override
@@ -270,12 +267,8 @@ public final class NetNode<M, S> implements AutoCloseable {
         }
 
         @Override
-        public synchronized String metrics() {
-            if (!isBound) {
-                isBound = true;
-                bindTo(registry);
-            }
-            return registry.scrape();
+        public String metrics() {
+            return exporter.scrape();
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.gyre.net;
 
+import dev.gyre.core.Monitoring;
+import dev.gyre.core.PeerDirectory;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.LineEncoder;
 import dev.gyre.core.codec.LineWriteBuffer;
@@ -18,7 +20,7 @@ final class NetTransport implements Transport {
     private final Inbox<InboundMessage> inbox;
     private final ConnectionManager wire;
     private final InProcessCalls<?> calls;
-    private final ServiceGaugeMeterBinder gauges;
+    private final NodeMonitor monitor;
     private final LineWriteBuffer lines = new LineWriteBuffer();
     private final LineEncoder encoder = new LineEncoder(lines);
     private final List<SendQueue> open = new ArrayList<>();
@@ -28,17 +30,27 @@ final class NetTransport implements Transport {
             Inbox<InboundMessage> inbox,
             ConnectionManager wire,
             InProcessCalls<?> calls,
-            ServiceGaugeMeterBinder gauges) {
+            NodeMonitor monitor) {
         this.nodeId = nodeId;
         this.inbox = inbox;
         this.wire = wire;
         this.calls = calls;
-        this.gauges = gauges;
+        this.monitor = monitor;
     }
 
     @Override
     public void gauge(String name, String which, double value) {
-        gauges.set(name, which, value);
+        monitor.set(name, which, value);
+    }
+
+    @Override
+    public Monitoring monitoring() {
+        return monitor;
+    }
+
+    @Override
+    public PeerDirectory peers() {
+        return wire.peers();
     }
 
     @Override
@@ -75,7 +87,7 @@ final class NetTransport implements Transport {
             }
             return;
         }
-        var link = dest.equals(nodeId) ? wire.itself() : wire.peer(dest);
+        var link = dest.equals(nodeId) ? wire.itself() : wire.peers().linkTo(dest);
         if (link != null) {
             Frame.write(link.batch(), link.protocol(), msgId, inReplyTo, payload, types);
             written(link);

@@ -7,7 +7,6 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.LineBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -94,23 +93,12 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             if (tls.isPresent()) {
                 TlsContexts.requireNode(tls.get(), hello.node());
             }
-            wire.heard(hello, ((InetSocketAddress) context.channel().remoteAddress()).getAddress());
-            admitPeer(context, hello.node());
+            wire.peers().accept(hello, context.channel(), wire);
+            context.pipeline().remove(this); // hands on what it has read
         } catch (Hello.Refused e) {
             FireAndForgetChannelOps.send(context.channel(), Hello.refusal(String.valueOf(e.getMessage())));
             refuse(context, in, String.valueOf(e.getMessage()));
         }
-    }
-
-    /** The connection moves to the node's thread, which answers the hello. */
-    private void admitPeer(ChannelHandlerContext context, String peer) {
-        var channel = context.channel();
-        channel.pipeline().addLast("frames", new InboundPeerHandler(wire, peer, new ReadThrottle(channel)));
-        channel.pipeline().remove(this); // hands on what it has read
-        FireAndForgetChannelOps.move(channel, wire.peerLoop(), () -> {
-            channel.pipeline().addBefore("frames", "idle", OutboundPeerHandler.idleness());
-            FireAndForgetChannelOps.send(channel, wire.own().line());
-        });
     }
 
     @Override
