@@ -27,8 +27,10 @@ public final class NetHost implements NetworkHost {
         forgetNames();
         NetNode<M, S> node;
         NetSettings settings;
+        NetOptions options;
         try {
             settings = NetSettingsParser.read(arguments, name -> Optional.ofNullable(System.getenv(name)));
+            options = NetSettingsParser.options(arguments, name -> Optional.ofNullable(System.getenv(name)));
             node = NetNode.start(settings, payloads, factory);
         } catch (IllegalArgumentException e) {
             System.err.println("error: " + e.getMessage());

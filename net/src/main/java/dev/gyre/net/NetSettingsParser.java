@@ -36,6 +36,8 @@ final class NetSettingsParser {
     /** In the order of the help. */
     private static final SequencedMap<String, Flag> FLAGS = new LinkedHashMap<>();
 
+    private static final Map<String, BiFunction<NetOptions, String, NetOptions>> OPTIONS = new LinkedHashMap<>();
+
     static {
         add("node", "ID", "the node's own id, for ever (needed)", (settings, id) -> settings);
         add("listen", "HOST:PORT", "where peers and clients come in (needed)", NetSettings::listeningAt);
@@ -56,6 +58,13 @@ final class NetSettingsParser {
                 "SECONDS",
                 "how long the node may take to end in good order",
                 (settings, time) -> settings.stoppingWithin(seconds(time)));
+        option("advertise", "HOST:PORT", "where other nodes reach this one", NetOptions::withAdvertise);
+        option("probes", "HOST:PORT", "a port for health probes and metrics only", NetOptions::withProbes);
+        option("auth-tokens", "FILE", "bearer tokens with their names and roles", (o, file) -> o.withAuthTokens(Path.of(file)));
+        option("auth-clients", "FILE", "the roles of client certificates", (o, file) -> o.withAuthClients(Path.of(file)));
+        option("tls-client-ca", "FILE", "the authorities of client certificates", (o, file) -> o.withTlsClientCa(Path.of(file)));
+        option("max-connections", "N", "the limit on client connections", (o, count) -> o.withMaxConnections(Integer.parseInt(count)));
+        option("idle-timeout", "SECONDS", "closes idle client connections", (o, time) -> o.withIdleTimeout(seconds(time)));
         add("config", "FILE", "properties with the same names, without --", (settings, file) -> settings);
     }
 
@@ -64,8 +73,32 @@ final class NetSettingsParser {
         FLAGS.put(name, new Flag(value, purpose, step));
     }
 
+    private static void option(
+            String name, String value, String purpose, BiFunction<NetOptions, String, NetOptions> step) {
+        add(name, value, purpose, (settings, text) -> settings);
+        OPTIONS.put(name, step);
+    }
+
     /** The settings, whose arguments are those of the service alone. */
     static NetSettings read(List<String> arguments, Function<String, Optional<String>> environment) {
+        return settings(given(arguments, environment))
+                .withArguments(List.of(NetworkHost.withoutFlags(arguments.toArray(String[]::new))));
+    }
+
+    /** Returns the optional settings. */
+    static NetOptions options(List<String> arguments, Function<String, Optional<String>> environment) {
+        var options = NetOptions.DEFAULT;
+        for (var given : given(arguments, environment).entrySet()) {
+            var step = OPTIONS.get(given.getKey());
+            if (step != null) {
+                var before = options;
+                options = named(given.getKey(), () -> step.apply(before, given.getValue()));
+            }
+        }
+        return options;
+    }
+
+    private static Map<String, String> given(List<String> arguments, Function<String, Optional<String>> environment) {
         Map<String, String> given = new LinkedHashMap<>();
         for (int i = 0; i < arguments.size(); i++) {
             var name = arguments.get(i).startsWith("--") ? arguments.get(i).substring(2) : "";
@@ -85,7 +118,7 @@ final class NetSettingsParser {
         if (given.containsKey("config")) {
             properties(Path.of(given.get("config"))).forEach((name, value) -> given.putIfAbsent(name, value));
         }
-        return settings(given).withArguments(List.of(NetworkHost.withoutFlags(arguments.toArray(String[]::new))));
+        return given;
     }
 
     /** The variable of the environment that stands for a flag. */
@@ -160,7 +193,7 @@ final class NetSettingsParser {
     }
 
     /** What is made of a value; an error says whose value is wrong. */
-    private static NetSettings named(String name, Supplier<NetSettings> next) {
+    private static <T> T named(String name, Supplier<T> next) {
         try {
             return next.get();
         } catch (IllegalArgumentException e) {

@@ -42,6 +42,13 @@ public interface NetworkHost {
             "--tls-key",
             "--tls-ca",
             "--stop-timeout",
+            "--advertise",
+            "--probes",
+            "--auth-tokens",
+            "--auth-clients",
+            "--tls-client-ca",
+            "--max-connections",
+            "--idle-timeout",
             CONFIG,
             Node.DATA_DIR);
 
