@@ -1,0 +1,51 @@
+package dev.gyre.core;
+
+import java.util.OptionalInt;
+
+/**
+ * The means by which a replicated service lets the simulator test it more thoroughly. Outside a simulation every method
+ * does nothing. Gyre's Raft calls these hooks itself, so only a service with its own state machine or its own
+ * replication protocol needs them:
+ *
+ * <pre>{@code
+ * hooks = SimulationHooks.of(node);
+ * ...
+ * state.apply(entry);
+ * hooks.applied("accounts", index, state);
+ * }</pre>
+ *
+ * <p>For the node's thread only.
+ */
+public interface SimulationHooks {
+    /** The hooks of a node that is not simulated. */
+    SimulationHooks NONE = new SimulationHooks() {};
+
+    /** Returns the hooks of the simulation in which {@code node} runs, or {@link #NONE}. */
+    static SimulationHooks of(NodeContext<?, ?> node) {
+        // The simulator is the monitoring system of its nodes.
+        return node.monitoring() instanceof SimulationHooks hooks ? hooks : NONE;
+    }
+
+    /**
+     * Returns the number of bytes of log after which the service should take a snapshot, or nothing if it should use its
+     * own setting. The number is small, so that short runs write, transfer and restore snapshots.
+     */
+    default OptionalInt snapshotAfterBytes() {
+        return OptionalInt.empty();
+    }
+
+    /**
+     * Reports the state of this replica after it has applied an entry. The run fails if another replica of the group had
+     * a different state at the same index. The state is read during the call and may change afterwards.
+     */
+    default void applied(String group, long index, Object state) {}
+
+    /**
+     * Reports the state that this replica has restored from a snapshot. The run fails if it differs from the state that
+     * was {@linkplain #applied reported} for the last entry up to {@code index}.
+     */
+    default void restored(String group, long index, Object state) {}
+
+    /** Lets the simulated operator change the members of the cluster through this node. A later call replaces an earlier one. */
+    default void administer(Administration administration) {}
+}
