@@ -6,6 +6,7 @@ module dev.gyre.core {
     requires transitive com.fasterxml.jackson.databind;
     requires com.fasterxml.jackson.datatype.jdk8;
     requires com.fasterxml.jackson.module.paramnames;
+    requires java.naming;
     requires org.jctools.core;
     requires org.slf4j;
 
@@ -19,6 +20,7 @@ module dev.gyre.core {
     exports dev.gyre.core.kv;
     exports dev.gyre.core.kv.service;
     exports dev.gyre.core.link;
+    exports dev.gyre.core.security;
     exports dev.gyre.core.simulation;
     exports dev.gyre.core.codec to
             dev.gyre.net;

@@ -1,0 +1,79 @@
+package dev.gyre.core.security;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A value that is loaded from files, and loaded again when one of them has changed. If the new content is unusable, the
+ * previous value stays in effect and loading is retried, because time alone can make it usable: a renewed certificate
+ * may not be valid yet. Thread-safe.
+ */
+final class Reloading<T> {
+    private static final long RETRY_NANOS = 1_000_000_000L;
+    private static final Logger log = LoggerFactory.getLogger(Reloading.class);
+
+    private final List<Path> files;
+    private final Supplier<T> loader;
+    private T value;
+    private List<String> versions;
+    private @Nullable String failure;
+    private long attemptNanos;
+
+    /**
+     * Loads the first value.
+     *
+     * @param loader throws {@link IllegalArgumentException} if the files are unusable, as this constructor then does
+     */
+    Reloading(List<Path> files, Supplier<T> loader) {
+        this.files = List.copyOf(files);
+        this.loader = loader;
+        this.versions = versions(files); // before loading, so that a concurrent change is noticed the next time
+        this.value = loader.get();
+    }
+
+    /** Returns the value of the files as they are now, or the last usable one. */
+    synchronized T get() {
+        var current = versions(files);
+        if (!current.equals(versions) || (failure != null && System.nanoTime() - attemptNanos >= RETRY_NANOS)) {
+            versions = current;
+            reload();
+        }
+        return value;
+    }
+
+    private void reload() {
+        attemptNanos = System.nanoTime();
+        try {
+            value = loader.get();
+            failure = null;
+            log.info("reloaded {}", files);
+        } catch (IllegalArgumentException e) {
+            var reason = String.valueOf(e.getMessage());
+            if (!reason.equals(failure)) {
+                log.warn("the previous content of {} stays in effect: {}", files, reason);
+            }
+            failure = reason;
+        }
+    }
+
+    private static List<String> versions(List<Path> files) {
+        return files.stream().map(Reloading::version).toList();
+    }
+
+    /** The file key reveals a replacement that keeps time and size, such as a swapped symbolic link. */
+    private static String version(Path file) {
+        try {
+            var attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return attributes.lastModifiedTime().toInstant() + " " + attributes.size() + " " + attributes.fileKey();
+        } catch (IOException e) {
+            return "unreadable"; // the loader reports why
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package dev.gyre.core.security;
+
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The certificate and key of a server, and the authorities that it trusts. The files are PEM; a key is RSA, EC or
+ * Ed25519, in PKCS#8, PKCS#1 or SEC1, without a password. New connections use the files as they are at that moment, or
+ * the last usable ones. Thread-safe.
+ *
+ * <p>A certificate identifies either a node or a client, never both. It is a node's if the nodes' authority has issued
+ * it, it has a DNS name, and its extended key usage allows it to serve TLS. If clients have an authority of their own,
+ * nothing that this authority has issued is a node's.
+ */
+public final class ServerTls {
+    private final Reloading<Loaded> loaded;
+    private final SSLContext serverContext;
+    private final SSLContext peerContext;
+
+    /**
+     * The content of the files at one moment.
+     *
+     * @param isShared whether the clients' authorities also vouch for this server, and so for other nodes
+     */
+    record Loaded(
+            X509Certificate own,
+            Authorities nodes,
+            Authorities clients,
+            boolean isShared,
+            SSLContext server,
+            SSLContext peer) {
+        /** Returns why the chain is not that of a node, or nothing if it is. */
+        Optional<String> objectionToNode(List<X509Certificate> chain) {
+            if (CertificateNames.nodeIds(chain.getFirst()).isEmpty()) {
+                return Optional.of("it has no DNS name");
+            }
+            if (!isShared && clients.objectionToClient(chain).isEmpty()) {
+                return Optional.of("the clients' authority has issued it");
+            }
+            return nodes.objectionToServer(chain);
+        }
+    }
+
+    private ServerTls(Path certificate, Path key, Optional<Path> nodeAuthorities, Optional<Path> clientAuthorities) {
+        var files = Stream.of(Optional.of(certificate), Optional.of(key), nodeAuthorities, clientAuthorities)
+                .flatMap(Optional::stream)
+                .toList();
+        var reloading = new Reloading<>(files, () -> load(certificate, key, nodeAuthorities, clientAuthorities));
+        this.loaded = reloading;
+        this.serverContext = new ReloadingContext(() -> reloading.get().server());
+        this.peerContext = new ReloadingContext(() -> reloading.get().peer());
+    }
+
+    /**
+     * Reads the files of a node, which both accepts connections and connects to its peers.
+     *
+     * @param certificate the node's certificate, followed by any intermediate ones
+     * @param authorities the authorities that issue the certificates of nodes, including this one
+     * @param clientAuthorities the authorities that issue the certificates of clients; if empty, those of nodes
+     * @throws IllegalArgumentException if a file is unusable, or peers would refuse the certificate
+     */
+    public static ServerTls forNode(Path certificate, Path key, Path authorities, Optional<Path> clientAuthorities) {
+        return new ServerTls(certificate, key, Optional.of(authorities), clientAuthorities);
+    }
+
+    /**
+     * Reads the files of a server that has no peers.
+     *
+     * @param certificate the server's certificate, followed by any intermediate ones
+     * @param clientAuthorities the authorities that issue the certificates of clients, if clients have any
+     * @throws IllegalArgumentException if a file is unusable
+     */
+    public static ServerTls forServer(Path certificate, Path key, Optional<Path> clientAuthorities) {
+        return new ServerTls(certificate, key, Optional.empty(), clientAuthorities);
+    }
+
+    private static Loaded load(Path certificate, Path key, Optional<Path> nodeFile, Optional<Path> clientFile) {
+        var identity = Identity.read(certificate, key);
+        var chain = identity.chain();
+        var ofNodes = nodeFile.map(Pem::certificates).map(Authorities::new);
+        var objection =
+                ofNodes.flatMap(nodes -> nodes.objectionToServer(chain).or(() -> nodes.objectionToClient(chain)));
+        if (objection.isPresent()) {
+            throw new IllegalArgumentException("peers would refuse the certificate in " + certificate + " ("
+                    + objection.get() + "): an authority in " + nodeFile.orElseThrow()
+                    + " must have issued it, for both serverAuth and clientAuth");
+        }
+        var clients = clientFile
+                .map(Pem::certificates)
+                .map(Authorities::new)
+                .or(() -> ofNodes)
+                .orElse(Authorities.NONE);
+        boolean isShared = clients.objectionToServer(chain).isEmpty();
+        var nodes = ofNodes.orElse(isShared ? clients : Authorities.NONE);
+        var all = new Authorities(Stream.concat(nodes.certificates().stream(), clients.certificates().stream())
+                .distinct()
+                .toList());
+        var keys = identity.keyManagers();
+        return new Loaded(
+                chain.getFirst(),
+                nodes,
+                clients,
+                isShared,
+                ReloadingContext.fixed(keys, all.trustManagers()),
+                ReloadingContext.fixed(keys, nodes.trustManagers()));
+    }
+
+    /**
+     * Returns the context for accepting connections. Its engines and default parameters allow TLS 1.3 only. A server
+     * that accepts certificates must also call {@code setWantClientAuth(true)}, and leave it to an {@link
+     * Authenticator} to decide whom a certificate identifies.
+     */
+    public SSLContext serverContext() {
+        return serverContext;
+    }
+
+    /** Returns the context in which a node connects to a peer. {@link Authenticator#authenticatePeer} must follow. */
+    public SSLContext peerContext() {
+        return peerContext;
+    }
+
+    /** Returns the DNS names in the server's own certificate, which are the ids that it may use as a node. */
+    public List<String> names() {
+        return CertificateNames.nodeIds(current().own());
+    }
+
+    Loaded current() {
+        return loaded.get();
+    }
+}
