@@ -3,6 +3,7 @@ package dev.gyre.core;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Where a service sends to. Sending never blocks and never fails at once: a message may be lost, delayed or doubled on
@@ -18,6 +19,18 @@ public interface Network<M> {
 
     /** The ids of all nodes of the cluster, this one included, in the order that all of them see. */
     List<String> nodeIds();
+
+    /**
+     * Returns the sender of the request that the node is serving. That is the message of the current step or, in a
+     * callback of {@link #rpc}, {@link NodeContext#background} or {@link NodeContext#guarded}, the message during which
+     * that call was made. The result is empty while the node handles a signal or a timer.
+     *
+     * <p>Only the node that received a request knows its sender. A replicated state machine that needs the name must
+     * put it into the entry that it proposes.
+     */
+    default Optional<Principal> principal() {
+        return Optional.empty();
+    }
 
     /** Sends a message that asks for no reply. */
     void send(String dest, M payload);

@@ -1,6 +1,7 @@
 package dev.gyre.core;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -86,6 +87,22 @@ public interface NodeContext<M, S> {
     default PeerDirectory peers() {
         return PeerDirectory.NONE;
     }
+
+    /** Returns the sender of the request that the node is serving, as {@link Network#principal} does. */
+    default Optional<Principal> principal() {
+        return network().principal();
+    }
+
+    /**
+     * Sets the function that computes the role required for each request of this service whose type has no {@link
+     * Requires} annotation. Call it in the service's factory. The function runs on the node's thread before the request
+     * is delivered. What it throws is answered as if the step had thrown it, and the request is not delivered.
+     *
+     * <pre>{@code
+     * node.requireRoles(request -> request instanceof Msg.Query query && query.isReadOnly() ? Role.READ : Role.WRITE);
+     * }</pre>
+     */
+    default void requireRoles(Function<? super M, Role> roleOfRequest) {}
 
     /** The time since some fixed moment, in nanoseconds; never goes backwards. */
     long nowNanos();

@@ -30,9 +30,13 @@ public sealed interface Principal {
     /**
      * A client that has presented no credentials.
      *
-     * @param isTrusted whether the host admits such clients because it has no client authentication configured
+     * @param isTrusted whether the host admits such clients because it has no client authentication configured, or
+     *     because the client is the application that the node runs in
      */
     record Anonymous(boolean isTrusted) implements Principal {
+        /** A client that the host admits without credentials. */
+        public static final Anonymous TRUSTED = new Anonymous(true);
+
         @Override
         public String name() {
             return "anonymous";

@@ -128,7 +128,7 @@ class RaftServiceTest {
         };
         assertThatThrownBy(() -> run(probes, run -> proposeAt(run, seconds(1), "n0", "raft", 3)))
                 .isInstanceOf(SimulationFailure.class)
-                .hasMessageContaining("n2 failed on what it may not skip")
+                .hasMessageContaining("n2 is stopping because its service threw an exception on")
                 .hasMessageContaining("Committed[index=3");
         assertThat(probes.at("n2").committed.get("raft")).containsExactly(1L, 2L);
     }

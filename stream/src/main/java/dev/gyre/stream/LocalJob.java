@@ -172,7 +172,7 @@ public final class LocalJob implements AutoCloseable {
         // The one that decides comes last: whom it cannot reach at first it leaves alone until its patience, of
         // seconds, is over.
         for (var id : host.nodeIds().reversed()) {
-            var loop = new Loop(id, host.sender("c-store-" + id, JobMessage.class));
+            var loop = new Loop(id, host.sender(id, JobMessage.class));
             var run = new JobSettings(
                     job.plan(),
                     job.types(),

@@ -5,12 +5,17 @@ import java.util.OptionalLong;
 
 /** A message as a host hands it in: addressed, but its payload not yet taken for any record. */
 public interface IncomingMessage {
+    /** Returns whether an id has the form of a client's. */
+    static boolean isClientId(String id) {
+        return id.startsWith("c");
+    }
+
     /** The sender. */
     String src();
 
     /** Returns who the sender is. Hosts without authentication go by its id: those of clients begin with {@code c}. */
     default Principal principal() {
-        return src().startsWith("c") ? new Principal.Anonymous(true) : new Principal.Peer(src());
+        return isClientId(src()) ? Principal.Anonymous.TRUSTED : new Principal.Peer(src());
     }
 
     /** The receiver that the message names. */

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import dev.gyre.core.Role;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +24,15 @@ public final class PayloadType<M> {
 
     private final String name;
     private final Class<? extends M> payloadClass;
+    private final Optional<Role> requiredRole;
     private final boolean isEmpty;
     private final Optional<FlatRecord> plain;
     private volatile @Nullable ObjectReader reader;
     private volatile @Nullable JsonSerializer<Object> fields;
 
-    PayloadType(String name, Class<? extends M> payloadClass) {
+    PayloadType(String name, Class<? extends M> payloadClass, Optional<Role> requiredRole) {
         this.name = name;
+        this.requiredRole = requiredRole;
         this.payloadClass = payloadClass;
         this.plain = FlatRecord.of(payloadClass);
         this.isEmpty = payloadClass.getRecordComponents().length == 0;
@@ -43,6 +46,11 @@ public final class PayloadType<M> {
     /** The record. */
     public Class<? extends M> payloadClass() {
         return payloadClass;
+    }
+
+    /** Returns the role that the record, or the nearest interface above it, {@linkplain dev.gyre.core.Requires declares}. */
+    public Optional<Role> requiredRole() {
+        return requiredRole;
     }
 
     /** The short cut for this record, if it has one. */

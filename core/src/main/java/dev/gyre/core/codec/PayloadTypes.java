@@ -2,6 +2,9 @@ package dev.gyre.core.codec;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,6 +29,7 @@ public final class PayloadTypes<M> {
     private final Map<Class<?>, PayloadType<? extends M>> byClass = new HashMap<>();
 
     private Optional<String> boundToProcess = Optional.empty();
+    private boolean hasDeclarations;
 
     private PayloadTypes(Class<M> protocol) {
         this.protocol = protocol;
@@ -70,7 +74,7 @@ public final class PayloadTypes<M> {
 
     private static <M> PayloadTypes<M> checked(Class<M> protocol, Set<String> taken) {
         var types = new PayloadTypes<M>(protocol);
-        types.add(protocol);
+        types.add(protocol, inheritedRole(protocol));
         for (var type : types.byName.values()) {
             var bound = RoundTripTypeCheck.check(type.payloadClass(), taken);
             types.boundToProcess = types.boundToProcess.or(() -> bound);
@@ -78,10 +82,23 @@ public final class PayloadTypes<M> {
         return types;
     }
 
-    private void add(Class<? extends M> type) {
+    /** Returns the role that the nearest interface above a protocol declares: it may be part of a larger protocol. */
+    private static Optional<Role> inheritedRole(Class<?> type) {
+        return Arrays.stream(type.getInterfaces())
+                .flatMap(parent -> declaredRole(parent).or(() -> inheritedRole(parent)).stream())
+                .findFirst();
+    }
+
+    private static Optional<Role> declaredRole(Class<?> type) {
+        return Optional.ofNullable(type.getAnnotation(Requires.class)).map(Requires::value);
+    }
+
+    private void add(Class<? extends M> type, Optional<Role> inherited) {
+        var role = declaredRole(type).or(() -> inherited);
+        hasDeclarations |= role.isPresent();
         if (type.isSealed()) {
             for (var permitted : type.getPermittedSubclasses()) {
-                add(permitted.asSubclass(protocol));
+                add(permitted.asSubclass(protocol), role);
             }
             return;
         }
@@ -91,7 +108,7 @@ public final class PayloadTypes<M> {
                             + " declare payloads as records, and what they share as a sealed interface");
         }
         ModuleAccessCheck.check(type);
-        var payloadType = new PayloadType<M>(nameOf(type), type);
+        var payloadType = new PayloadType<M>(nameOf(type), type, role);
         var other = byName.putIfAbsent(payloadType.name(), payloadType);
         if (other != null) {
             throw new IllegalArgumentException(
@@ -112,6 +129,11 @@ public final class PayloadTypes<M> {
             throw new IllegalArgumentException(boundToProcess.get());
         }
         return this;
+    }
+
+    /** Returns whether any type of this protocol has a {@link Requires} annotation. */
+    public boolean hasDeclarations() {
+        return hasDeclarations;
     }
 
     /** The interface whose payloads these are. */

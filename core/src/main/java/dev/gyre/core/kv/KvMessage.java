@@ -2,6 +2,8 @@ package dev.gyre.core.kv;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
 import org.jspecify.annotations.Nullable;
 
 /** The protocol of the key-value services (Maelstrom, "Services"). Keys and values are any JSON. */
@@ -13,12 +15,14 @@ public sealed interface KvMessage {
     }
 
     /** Asks for the value of a key. */
+    @Requires(Role.READ)
     record Read(JsonNode key) implements Request {}
 
     /** The value of a key. */
     record ReadOk(JsonNode value) implements KvMessage {}
 
     /** Sets the value of a key. */
+    @Requires(Role.WRITE)
     record Write(JsonNode key, JsonNode value) implements Request {}
 
     /** The value was set. */
@@ -29,6 +33,7 @@ public sealed interface KvMessage {
      *
      * @param createIfNotExists whether a key that does not exist yet is given the value too; absent means no
      */
+    @Requires(Role.WRITE)
     record Cas(
             JsonNode key,
             JsonNode from,

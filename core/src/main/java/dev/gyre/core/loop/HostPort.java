@@ -82,6 +82,11 @@ public interface HostPort {
         return Authorizer.BY_ROLE;
     }
 
+    /** Returns whether the host has client authentication configured, and so does not trust anonymous clients. */
+    default boolean authenticatesClients() {
+        return false;
+    }
+
     /** See {@link dev.gyre.core.NodeContext#gauge}. */
     default void gauge(String name, String which, double value) {}
 

@@ -1,6 +1,5 @@
 package dev.gyre.core.loop;
 
-import dev.gyre.core.Body;
 import dev.gyre.core.Event;
 import dev.gyre.core.EventSender;
 import dev.gyre.core.Farewell;
@@ -10,16 +9,18 @@ import dev.gyre.core.Monitoring;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.PeerDirectory;
+import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
+import dev.gyre.core.Role;
 import dev.gyre.core.Service;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.Timer;
 import dev.gyre.core.Timers;
-import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.PayloadTypes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -34,6 +35,7 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
     private final Consumer<Event<M, S>> step = this::step;
     private final Consumer<S> stepOrEnd = this::stepOrEnd;
     private @Nullable Service<M, S> service;
+    private @Nullable Function<? super M, Role> roles;
 
     HostedService(NodeLoop node, PayloadTypes<M> types) {
         this.node = node;
@@ -49,20 +51,33 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
         return types;
     }
 
-    void receive(IncomingMessage incoming, M payload) {
-        var body = new Body<>(incoming.msgId(), incoming.inReplyTo(), payload);
-        var message = new Message<>(incoming.src(), incoming.dest(), body);
-        node.guard(message, step, new Event.Received<>(message));
+    boolean computesRoles() {
+        return roles != null;
+    }
+
+    Role roleOf(M request) {
+        return Objects.requireNonNull(
+                Objects.requireNonNull(roles).apply(request), "the function given to requireRoles returned null");
+    }
+
+    @Override
+    public void requireRoles(Function<? super M, Role> roleOfRequest) {
+        node.requireOwnThread("requireRoles(…)");
+        roles = roleOfRequest;
+    }
+
+    void receive(Message<M> message, Principal sender) {
+        node.guard(message, sender, step, new Event.Received<>(message));
     }
 
     void deliver(Event<M, S> event) {
-        node.guard(null, step, event);
+        node.guard(null, null, step, event);
     }
 
     private void step(Event<M, S> event) {
         if (service == null) {
             throw new IllegalStateException(
-                    "an event before the service was made: " + ServiceExceptionLog.typeOf(event));
+                    "an event arrived before the service's factory returned: " + ServiceExceptionLog.typeOf(event));
         }
         service.step(event, network);
     }
@@ -131,7 +146,7 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
     public EventSender<S> vitalSignals() {
         return signal -> {
             node.requireOwnThread("vitalSignals().send");
-            node.signal(() -> node.guard(null, stepOrEnd, signal));
+            node.signal(() -> node.guard(null, null, stepOrEnd, signal));
         };
     }
 
@@ -157,7 +172,8 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
             throw e;
         } catch (Exception e) {
             throw new InvariantViolation(
-                    node.nodeId + " failed on what it may not skip, " + ServiceExceptionLog.nameOf(signal) + ": "
+                    node.nodeId + " is stopping because its service threw an exception on "
+                            + ServiceExceptionLog.nameOf(signal) + ", which cannot be skipped: "
                             + ServiceExceptionLog.text(e),
                     e);
         }

@@ -2,14 +2,17 @@ package dev.gyre.core.loop;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Network;
+import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Request;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.PayloadNullAndMutationCheck;
 import dev.gyre.core.codec.PayloadTypes;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The network as one protocol sees it. Neighbours are a matter of each part: those of one do not change another's. */
@@ -33,6 +36,12 @@ final class HostedServiceNetwork<M> implements Network<M> {
     @Override
     public List<String> nodeIds() {
         return node.nodeIds;
+    }
+
+    @Override
+    public Optional<Principal> principal() {
+        node.requireOwnThread("principal()");
+        return Optional.ofNullable(node.currentSender());
     }
 
     @Override
@@ -80,7 +89,7 @@ final class HostedServiceNetwork<M> implements Network<M> {
 
     /** Nodes refuse payloads that are not complete. Clients may be written otherwise: to them a null goes as something that is not there. */
     private static void requireComplete(String dest, Object payload) {
-        if (!dest.startsWith("c")) {
+        if (!IncomingMessage.isClientId(dest)) {
             PayloadNullAndMutationCheck.requireComplete(payload);
         }
     }

@@ -1,5 +1,6 @@
 package dev.gyre.core.loop;
 
+import dev.gyre.core.Body;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Farewell;
@@ -7,6 +8,7 @@ import dev.gyre.core.IdCounter;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Message;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Request;
 import dev.gyre.core.RpcError;
@@ -20,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -31,29 +32,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One node, whatever host it is on: hands each message to the part of the node that it belongs to, fires timers, delivers
- * local signals, and answers for what is wrong with a message. Its caller is the host, on one thread; all that it does to
- * the world goes through its {@link HostPort}.
+ * The event loop of one node, on any host. It routes each message to the part of the node that it belongs to, fires
+ * timers and delivers local signals. The host calls it on one thread, and all its effects go through a {@link HostPort}.
  *
- * <p>What becomes of each kind of bad input is decided here, so that it is the same on every host:
+ * <p>Bad input is handled here, so that every host treats it alike:
  *
  * <ul>
- *   <li>a message for another node, and a reply that nobody awaits or that comes too late, is logged and dropped;
- *   <li>a request of a type that no part of the node knows is answered with {@link ErrorCode#NOT_SUPPORTED};
+ *   <li>a message for another node, and a reply that no call waits for, is dropped;
+ *   <li>a request of an unknown type is answered with {@link ErrorCode#NOT_SUPPORTED};
+ *   <li>a request that its sender {@linkplain dev.gyre.core.Requires may not send} is answered with {@link
+ *       ErrorCode#UNAUTHENTICATED} or {@link ErrorCode#PERMISSION_DENIED};
  *   <li>a body that does not fit its record is answered with {@link ErrorCode#MALFORMED_REQUEST};
- *   <li>an exception from a step is answered with its code, or with {@link ErrorCode#CRASH}; but a
- *       broken invariant or a {@link StorageException} ends the node;
- *   <li>what cannot be answered, since it has no {@code msg_id} or is itself an error, is logged instead.
+ *   <li>an exception from a step is answered with its code, or with {@link ErrorCode#CRASH}, but a broken invariant or a
+ *       {@link StorageException} ends the node;
+ *   <li>a message that has no {@code msg_id}, or is itself an error, is not answered.
  * </ul>
+ *
+ * <p>These cases are also logged, at a limited rate.
  */
 public final class NodeLoop {
-    /** More local signals than this means that a service sends itself more than it can ever take. */
+    /** A longer queue means that a service signals itself faster than it can ever handle the signals. */
     static final int MAX_SIGNALS = 1 << 16;
 
-    /** Work that waits or goes on holds what it was asked for. A node that has this much of it under way gets more than it can do. */
+    /** Each background task retains its request. A node with this many unfinished tasks is overloaded. */
     static final int MAX_WORKS = 1 << 14;
 
-    /** Whoever ends a process waits for it some ten seconds, and then kills it. */
+    /** Process supervisors typically wait about ten seconds before they kill a process. */
     private static final Duration FAREWELL_MAX = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger(NodeLoop.class);
@@ -65,11 +69,14 @@ public final class NodeLoop {
     final TimerQueue timers;
     final PendingCalls calls;
     final MemberDirectory members;
+    final AccessControl access;
+    final RejectionLog rejections;
     private final ServiceExceptionLog defects;
-    private final Map<String, HostedService<?, ?>> routes = new LinkedHashMap<>();
+    private final Map<String, Route> routes = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> signals = new ArrayDeque<>();
     private final Runnable signalDelivery = this::deliverSignals;
     private @Nullable Message<?> current;
+    private @Nullable Principal currentSender;
     private final List<Farewell> farewells = new ArrayList<>();
     private int openFarewells;
     private int works;
@@ -89,7 +96,9 @@ public final class NodeLoop {
         this.nodeIds = List.copyOf(nodeIds);
         this.arguments = List.copyOf(arguments);
         this.timers = new TimerQueue(port::nowNanos, this::requireOwnThread);
-        this.defects = new ServiceExceptionLog(log, nodeId);
+        this.access = new AccessControl(port, nodeId, nodeIds, members);
+        this.rejections = new RejectionLog(log, nodeId, port::nowNanos, access::isClient);
+        this.defects = new ServiceExceptionLog(log, nodeId, port::nowNanos);
         this.calls = new PendingCalls(this, new IdCounter(port.firstMessageId()));
     }
 
@@ -104,63 +113,107 @@ public final class NodeLoop {
 
     void addRoutes(PayloadTypes<?> types, HostedService<?, ?> endpoint) {
         if (isStarted) {
-            throw new IllegalStateException(nodeId + " runs already: embed services while its own is made");
+            throw new IllegalStateException(
+                    nodeId + " is already running: embed services in the factory of its own service");
         }
-        for (var name : types.byName().keySet()) {
-            var other = routes.putIfAbsent(name, endpoint);
+        for (var type : types.byName().values()) {
+            var name = type.name();
+            var other = routes.putIfAbsent(
+                    name, new Route(endpoint, type.requiredRole().orElse(null)));
             if (other != null) {
                 throw new IllegalArgumentException("\"" + name + "\" is a message of both "
                         + types.protocol().getName() + " and "
-                        + other.types().protocol().getName()
+                        + other.service().types().protocol().getName()
                         + ": rename one, or give it another name with @JsonTypeName");
             }
         }
     }
 
-    /** The protocol that messages of a type belong to. Does not change once the node has started; for any thread then. */
+    /** Returns the protocol that a message type belongs to. Any thread may call it once the node has started. */
     public @Nullable PayloadTypes<?> protocolOf(String type) {
-        var endpoint = routes.get(type);
-        return endpoint == null ? null : endpoint.types();
+        var route = routes.get(type);
+        return route == null ? null : route.service().types();
     }
 
-    /** Takes a message. */
+    /** Handles a message. */
     public void receive(IncomingMessage message) {
         if (!message.dest().equals(nodeId)) {
-            log.warn("{}: dropped a message for {}: this is {}", message.where(), message.dest(), nodeId);
+            rejections.warn(
+                    message.where(),
+                    message.src(),
+                    "dropped a message for " + LogText.truncate(message.dest()) + ": this is " + nodeId);
         } else if (message.inReplyTo().isPresent()) {
-            calls.complete(message);
+            calls.complete(message, access.principalOf(message));
         } else {
-            var endpoint = routes.get(message.type());
-            if (endpoint == null) {
-                refuseUnknown(message);
+            var route = routes.get(message.type());
+            if (route == null) {
+                refuseUnknown(message, access.principalOf(message));
             } else {
-                receive(message, endpoint);
+                receive(message, access.principalOf(message, route), route, route.service());
             }
         }
         deliverSignals();
     }
 
-    private <M, S> void receive(IncomingMessage incoming, HostedService<M, S> endpoint) {
+    private <M, S> void receive(IncomingMessage incoming, Principal sender, Route route, HostedService<M, S> service) {
+        var refusal = access.checkType(sender, incoming.type(), route);
+        if (refusal != null) {
+            refuse(incoming, refusal);
+            return;
+        }
         M payload;
         try {
-            payload = incoming.payload(endpoint.types());
+            payload = incoming.payload(service.types());
         } catch (MalformedPayload e) {
-            log.warn("{}: from {}: {}", incoming.where(), incoming.src(), e.getMessage());
-            answer(new Request(incoming.src(), incoming.msgId()), new RpcError(ErrorCode.MALFORMED_REQUEST, text(e)));
+            refuseMalformed(incoming, sender, route, e);
             return;
         }
-        endpoint.receive(incoming, payload);
+        var body = new Body<>(incoming.msgId(), incoming.inReplyTo(), payload);
+        var message = new Message<>(incoming.src(), incoming.dest(), body);
+        try {
+            var required = route.hasComputedRole() ? service.roleOf(payload) : route.declared();
+            refusal = required == null ? null : access.checkRequest(sender, incoming.type(), route, required, payload);
+        } catch (Exception | StackOverflowError e) { // from the service's role function or a custom authorizer
+            fail(message, e);
+            return;
+        }
+        if (refusal == null) {
+            service.receive(message, sender);
+        } else {
+            refuse(incoming, refusal);
+        }
     }
 
-    private void refuseUnknown(IncomingMessage message) {
-        if (message.type().equals(ErrorBody.TYPE)) {
-            log.warn("{}: dropped an error from {} that answers nothing", message.where(), message.src());
+    private void refuseMalformed(IncomingMessage message, Principal sender, Route route, MalformedPayload cause) {
+        var refusal = access.checkUnreadable(sender, message.type(), route);
+        if (refusal != null) {
+            refuse(message, refusal);
             return;
         }
-        var text = nodeId + " knows no message of type \"" + ServiceExceptionLog.cut(message.type()) + "\", only "
-                + routes.keySet();
-        log.warn("{}: from {}: {}", message.where(), message.src(), text);
-        answer(new Request(message.src(), message.msgId()), new RpcError(ErrorCode.NOT_SUPPORTED, text));
+        var detail = String.valueOf(cause.getMessage());
+        rejections.warn(
+                message.where(), message.src(), "refused a malformed \"" + message.type() + "\" message", detail);
+        sendError(message.src(), message.msgId(), new RpcError(ErrorCode.MALFORMED_REQUEST, detail));
+    }
+
+    private void refuseUnknown(IncomingMessage message, Principal sender) {
+        if (message.type().equals(ErrorBody.TYPE)) {
+            rejections.warn(message.where(), message.src(), "dropped an error that has no in_reply_to");
+            return;
+        }
+        var problem = nodeId + " knows no message of type \"" + LogText.truncate(message.type()) + "\"";
+        rejections.warn(message.where(), message.src(), problem);
+        var permitted = routes.entrySet().stream()
+                .filter(route -> access.isListed(sender, route.getKey(), route.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        var text = permitted.isEmpty() ? problem : problem + ", only " + permitted;
+        sendError(message.src(), message.msgId(), new RpcError(ErrorCode.NOT_SUPPORTED, text));
+    }
+
+    private void refuse(IncomingMessage message, RpcError refusal) {
+        rejections.warn(message.where(), message.src(), "refused: " + refusal.text());
+        sendError(message.src(), message.msgId(), refusal);
     }
 
     void beforeEnd(Farewell farewell) {
@@ -168,9 +221,10 @@ public final class NodeLoop {
     }
 
     /**
-     * Whether the node may end in good order: its parts have done what they had to. The first call has them begin; until this returns true the node is to go on as usual.
+     * Returns whether the node may shut down gracefully, because all its {@link Farewell}s have finished. The first call
+     * starts them. Until this returns true, the host must keep running the node.
      *
-     * @param isHearing whether messages still come meanwhile
+     * @param isHearing whether messages still arrive in the meantime
      */
     public boolean isReadyToEnd(boolean isHearing) {
         if (!isEnding) {
@@ -180,7 +234,7 @@ public final class NodeLoop {
                 timers.after(FAREWELL_MAX, () -> openFarewells = 0);
             }
             for (var farewell : farewells) {
-                guard(null, () -> farewell.begin(isHearing).whenDone(outcome -> openFarewells--));
+                guard(null, null, () -> farewell.begin(isHearing).whenDone(outcome -> openFarewells--));
             }
             deliverSignals();
         }
@@ -189,10 +243,13 @@ public final class NodeLoop {
 
     /** Tells every part of the node that no more messages come. */
     public void endOfInput() {
-        for (var endpoint : List.copyOf(new LinkedHashSet<>(routes.values()))) {
-            endpoint.deliver(new Event.EndOfInput<>());
+        for (var service :
+                routes.values().stream().map(Route::service).distinct().toList()) {
+            service.deliver(new Event.EndOfInput<>());
         }
         deliverSignals();
+        rejections.flush();
+        defects.flush();
     }
 
     /** When the next timer is due, by the host's clock, or {@link Long#MAX_VALUE}. */
@@ -207,14 +264,14 @@ public final class NodeLoop {
 
     /** Runs what something outside has set off, such as a sync that is done. */
     public void perform(Runnable action) {
-        guard(null, action);
+        guard(null, null, action);
         deliverSignals();
     }
 
     void signal(Runnable delivery) {
         if (signals.size() >= MAX_SIGNALS) {
             throw new IllegalStateException(
-                    MAX_SIGNALS + " signals wait: " + nodeId + " sends itself more than it takes");
+                    MAX_SIGNALS + " signals are waiting: " + nodeId + " signals itself faster than it handles them");
         }
         signals.add(delivery);
     }
@@ -225,49 +282,62 @@ public final class NodeLoop {
         }
     }
 
-    /** The request at hand, if the node is serving one. */
+    /** Returns the request that the node is serving, if any. */
     @Nullable
     Message<?> current() {
         return current;
     }
 
-    /** Runs a step or a callback, and answers for what it throws to the request that it serves, if it serves one. */
-    void guard(@Nullable Message<?> request, Runnable action) {
-        guard(request, Runnable::run, action);
+    /** Returns the sender of the request that the node is serving, if any. */
+    @Nullable
+    Principal currentSender() {
+        return currentSender;
     }
 
-    /** The same for an action with an argument, which spares each event a lambda. */
-    <T> void guard(@Nullable Message<?> request, Consumer<T> action, T argument) {
+    /** Runs a step or a callback on behalf of a request, if there is one, and answers it with what is thrown. */
+    void guard(@Nullable Message<?> request, @Nullable Principal sender, Runnable action) {
+        guard(request, sender, Runnable::run, action);
+    }
+
+    /** Guards an action that takes an argument, which avoids allocating a lambda for each event. */
+    <T> void guard(@Nullable Message<?> request, @Nullable Principal sender, Consumer<T> action, T argument) {
         var outer = current;
+        var outerSender = currentSender;
         current = request;
+        currentSender = sender;
         try {
             action.accept(argument);
-        } catch (InvariantViolation | StorageException e) {
-            throw e;
-        } catch (RpcError e) {
-            if (request == null) {
-                log.warn("{}: {} was thrown while no request was at hand", nodeId, ServiceExceptionLog.text(e));
-            } else {
-                answer(request.request(), e);
-            }
         } catch (Exception | StackOverflowError e) { // Kotlin, Scala and Lombok throw checked ones, too
-            defects.log(request, e);
-            port.failed(e);
-            if (request != null) {
-                answer(
-                        request.request(),
-                        new RpcError(ErrorCode.CRASH, nodeId + " failed: " + ServiceExceptionLog.text(e)));
-            }
+            fail(request, e);
         } finally {
             current = outer;
+            currentSender = outerSender;
         }
     }
 
-    /** A promise with the outcome of another, whose callbacks are guarded by the request at hand now. */
+    private void fail(@Nullable Message<?> request, Throwable failure) {
+        switch (failure) {
+            case InvariantViolation fatal -> throw fatal;
+            case StorageException fatal -> throw fatal;
+            case RpcError error when request != null -> answer(request.request(), error);
+            case RpcError error -> defects.logUnanswered(error);
+            default -> {
+                defects.log(request, failure);
+                port.failed(failure);
+                if (request != null) {
+                    var text = nodeId + " failed: " + LogText.truncate(failure.toString());
+                    sendError(request.src(), request.body().msgId(), new RpcError(ErrorCode.CRASH, text));
+                }
+            }
+        }
+    }
+
+    /** Returns a promise with the outcome of another, whose callbacks run on behalf of the current request. */
     <T> Promise<T> guarded(Promise<T> promise) {
         var request = current;
+        var sender = currentSender;
         var guarded = new Promise<T>();
-        promise.whenDone(outcome -> guard(request, () -> guarded.complete(outcome)));
+        promise.whenDone(outcome -> guard(request, sender, () -> guarded.complete(outcome)));
         return guarded;
     }
 
@@ -275,7 +345,8 @@ public final class NodeLoop {
         requireOwnThread("background(…)");
         if (works >= MAX_WORKS) {
             return Promise.of(Outcome.of(new RpcError(
-                    ErrorCode.TEMPORARILY_UNAVAILABLE, MAX_WORKS + " works of " + nodeId + " are under way already")));
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    nodeId + " already has " + MAX_WORKS + " unfinished background tasks")));
         }
         works++;
         var promise = port.background(work, current == null ? null : current.payload());
@@ -284,28 +355,30 @@ public final class NodeLoop {
     }
 
     /**
-     * Refuses to do on another thread what is for the node's own: it would be lost, or break what the node is at.
+     * Throws unless the caller is on the node's thread. On another, the call would be lost or corrupt the node's state.
      *
      * @param method what was called
      */
     void requireOwnThread(String method) {
         if (!port.isNodeThread()) {
-            throw new IllegalStateException(
-                    method + " is for the thread of " + nodeId
-                            + " alone. Have work that blocks done by background(…) of the NodeContext: its outcome comes back on that thread");
+            throw new IllegalStateException(method + " must be called on the thread of " + nodeId
+                    + ". Run blocking work with NodeContext.background(…), which completes its promise on that thread");
         }
     }
 
+    /** Answers a request with an error of the service, or logs the error if the request cannot be answered. */
     void answer(Request request, RpcError error) {
         if (request.msgId().isEmpty()) {
-            log.warn("{}: no msg_id to answer {} with: {}", nodeId, request.src(), error.getMessage());
-            return;
+            var problem = "a message without msg_id failed with error " + error.code();
+            rejections.warn(nodeId, request.src(), problem, error.text());
         }
-        var body = new ErrorBody(error.code().value(), error.text());
-        port.send(request.src(), OptionalLong.empty(), request.msgId(), body, ErrorBody.TYPES);
+        sendError(request.src(), request.msgId(), error);
     }
 
-    private static String text(Exception e) {
-        return String.valueOf(e.getMessage());
+    private void sendError(String dest, OptionalLong inReplyTo, RpcError error) {
+        if (inReplyTo.isPresent()) {
+            var body = new ErrorBody(error.code().value(), error.text());
+            port.send(dest, OptionalLong.empty(), inReplyTo, body, ErrorBody.TYPES);
+        }
     }
 }

@@ -4,6 +4,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.IdCounter;
 import dev.gyre.core.Message;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Timer;
@@ -16,15 +17,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The requests of a node that wait for their replies. Each ends: by its reply or by its time-out. */
 final class PendingCalls {
     /** Beyond this many waiting calls, new ones fail at once: a peer that is down must not fill the memory. */
     static final int MAX_WAITING = 1 << 18;
-
-    private static final Logger log = LoggerFactory.getLogger(PendingCalls.class);
 
     private final NodeLoop node;
     private final IdCounter ids;
@@ -38,15 +35,16 @@ final class PendingCalls {
     <M> Promise<M> call(String dest, M payload, Duration timeout, PayloadTypes<M> types) {
         if (waiting.size() >= MAX_WAITING) {
             return Promise.of(Outcome.of(new RpcError(
-                    ErrorCode.TEMPORARILY_UNAVAILABLE, MAX_WAITING + " calls of " + node.nodeId + " wait already")));
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    node.nodeId + " already has " + MAX_WAITING + " calls waiting for replies")));
         }
         if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("a call's time-out is above zero, not " + timeout);
+            throw new IllegalArgumentException("the timeout of a call must be positive, but was " + timeout);
         }
         long id = ids.next();
         node.port.send(dest, OptionalLong.of(id), OptionalLong.empty(), payload, types);
         var timer = node.timers.after(timeout, () -> expire(id, timeout));
-        var call = new Call<>(dest, types, node.current(), timer, new Promise<M>());
+        var call = new Call<>(dest, types, node.current(), node.currentSender(), timer, new Promise<M>());
         waiting.put(id, call);
         return call.promise;
     }
@@ -61,18 +59,16 @@ final class PendingCalls {
         }
     }
 
-    void complete(IncomingMessage reply) {
+    void complete(IncomingMessage reply, Principal sender) {
         long id = reply.inReplyTo().orElseThrow();
         var call = waiting.get(id);
         if (call == null) {
-            log.info(
-                    "{}: dropped a reply of {}: its request {} {}",
-                    reply.where(),
-                    reply.src(),
-                    id,
-                    id > 0 && id <= ids.last() ? "waits no longer" : "was never sent");
-        } else if (!call.dest.equals(reply.src())) {
-            log.warn("{}: dropped a reply of {}: its request {} went to {}", reply.where(), reply.src(), id, call.dest);
+            var reason = id > 0 && id <= ids.last() ? " is no longer waiting" : " was never sent";
+            node.rejections.lateReply(reply.where(), reply.src(), "dropped a reply: request " + id + reason);
+        } else if (!call.dest.equals(reply.src())
+                || !(sender instanceof Principal.Peer || node.access.isClient(call.dest))) {
+            node.rejections.warn(
+                    reply.where(), reply.src(), "dropped a reply: request " + id + " went to " + call.dest);
         } else {
             waiting.remove(id);
             call.timer.cancel();
@@ -87,7 +83,7 @@ final class PendingCalls {
                     ? Outcome.of(reply.error().toError())
                     : new Outcome.Ok<>(reply.payload(call.types));
         } catch (MalformedPayload e) {
-            log.warn("{}: from {}: {}", reply.where(), reply.src(), e.getMessage());
+            node.rejections.warn(reply.where(), reply.src(), "a reply is malformed", String.valueOf(e.getMessage()));
             outcome = new Outcome.Unknown<>(
                     new RpcError(ErrorCode.CRASH, "the reply of " + reply.src() + " is unreadable: " + e.getMessage()));
         }
@@ -95,14 +91,20 @@ final class PendingCalls {
     }
 
     private <M> void finish(Call<M> call, Outcome<M> outcome) {
-        node.guard(call.request, () -> call.promise.complete(outcome));
+        node.guard(call.request, call.sender, () -> call.promise.complete(outcome));
     }
 
     /**
      * A call that waits.
      *
      * @param request what the node was serving when it made the call: who is answered when the callback throws
+     * @param sender the sender of that request
      */
     private record Call<M>(
-            String dest, PayloadTypes<M> types, @Nullable Message<?> request, Timer timer, Promise<M> promise) {}
+            String dest,
+            PayloadTypes<M> types,
+            @Nullable Message<?> request,
+            @Nullable Principal sender,
+            Timer timer,
+            Promise<M> promise) {}
 }

@@ -1,34 +1,40 @@
 package dev.gyre.core.loop;
 
 import dev.gyre.core.Message;
+import dev.gyre.core.RpcError;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Logs exceptions of a service that are no answers: with the type, sender and number of the message, never with what it holds, which may be large or secret. The same
- * one again and again is counted.
+ * Logs unexpected exceptions of a service, with the type, sender and id of the message but never its payload, which may
+ * be large or secret. Repeated exceptions are counted. Their texts may quote a request, so they are truncated and
+ * escaped.
  */
 final class ServiceExceptionLog {
-    /** Texts of exceptions may quote what a message holds. */
-    private static final int MAX_TEXT = 200;
-
-    /** More kinds than this are rare, and no reason to fill the memory; the oldest is told anew. */
+    /** Bounds the memory for counts. The oldest kind is forgotten, and logged in full if it occurs again. */
     private static final int MAX_KINDS = 100;
+
+    /** Bounds how many levels of causes and suppressed exceptions are logged; they may form a cycle. */
+    private static final int MAX_DEPTH = 8;
 
     private final Logger log;
     private final String nodeId;
+    private final LogLimiter limiter;
     private final Map<Kind, Long> counts = new LinkedHashMap<>();
 
     /** Where an exception comes from; its text may differ each time. */
     private record Kind(
             String message, String type, @Nullable StackTraceElement place) {}
 
-    ServiceExceptionLog(Logger log, String nodeId) {
+    ServiceExceptionLog(Logger log, String nodeId, LongSupplier clock) {
         this.log = log;
         this.nodeId = nodeId;
+        this.limiter = new LogLimiter(log, nodeId, "exceptions of the service", clock);
     }
 
     /** Logs a failure: the first of its kind with its stack, and then each time that their number has doubled. */
@@ -40,17 +46,36 @@ final class ServiceExceptionLog {
         if (counts.size() > MAX_KINDS) {
             counts.remove(counts.keySet().iterator().next());
         }
+        if (Long.bitCount(count) != 1) {
+            return;
+        }
+        if (!limiter.tryAcquire()) {
+            counts.remove(kind, 1L); // so that its stack is logged when there is room again
+            return;
+        }
         var what = request == null ? message : message + " " + origin(request);
         if (count == 1) {
-            log.error("{} failed on {}", nodeId, what, brief(failure));
-        } else if (Long.bitCount(count) == 1) {
+            log.error("{} failed on {}", nodeId, what, isSafe(failure, 0) ? failure : new Escaped(failure, 0));
+        } else {
             log.error("{} failed on {}: {}; {} times so far", nodeId, what, text(failure), count);
         }
     }
 
+    /** Logs an error reply that was thrown while there was no request to answer. */
+    void logUnanswered(RpcError error) {
+        if (limiter.tryAcquire()) {
+            log.warn("{}: {} was thrown while no request was being served", nodeId, text(error));
+        }
+    }
+
+    /** Logs the number of suppressed lines. */
+    void flush() {
+        limiter.flush();
+    }
+
     private static String origin(Message<?> request) {
         var id = request.body().msgId();
-        return (id.isPresent() ? "#" + id.getAsLong() + " " : "") + "from " + cut(request.src());
+        return (id.isPresent() ? "#" + id.getAsLong() + " " : "") + "from " + LogText.of(request.src());
     }
 
     /** How a message or a signal is called where its content is not to be seen. */
@@ -69,7 +94,7 @@ final class ServiceExceptionLog {
                     try {
                         numbers.add(component.getName() + "=" + accessor.invoke(signal));
                     } catch (ReflectiveOperationException e) {
-                        numbers.add(component.getName() + " cannot be had: " + e.getCause());
+                        numbers.add(component.getName() + " is unreadable: " + e.getCause());
                     }
                 }
             }
@@ -77,33 +102,32 @@ final class ServiceExceptionLog {
         return typeOf(signal) + numbers;
     }
 
-    /** An exception in a few words. */
+    /** Returns the class and the beginning of the message of an exception, on one line. */
     static String text(Throwable failure) {
-        return cut(failure.toString());
+        return LogText.of(failure.toString());
     }
 
-    /** The beginning of a text that may be of any length. */
-    static String cut(String text) {
-        return text.length() <= MAX_TEXT ? text : text.substring(0, MAX_TEXT) + "… (" + text.length() + " characters)";
+    private static boolean isSafe(Throwable failure, int depth) {
+        var cause = failure.getCause();
+        return depth < MAX_DEPTH
+                && text(failure).equals(failure.toString())
+                && (cause == null || isSafe(cause, depth + 1))
+                && Arrays.stream(failure.getSuppressed()).allMatch(each -> isSafe(each, depth + 1));
     }
 
-    /** The failure itself, unless it or one of its causes has a long text. */
-    private static Throwable brief(Throwable failure) {
-        for (var each = failure; each != null; each = each.getCause()) {
-            if (each.toString().length() > MAX_TEXT) {
-                return new Brief(failure);
-            }
-        }
-        return failure;
-    }
-
-    /** Stands for an exception, with the beginning of its text. */
-    private static final class Brief extends Exception {
+    /** A copy of an exception and its causes whose texts are safe to log. */
+    private static final class Escaped extends Exception {
         private static final long serialVersionUID = 1L;
 
-        Brief(Throwable whole) {
-            super(text(whole), whole.getCause() == null ? null : new Brief(whole.getCause()), false, true);
-            setStackTrace(whole.getStackTrace());
+        Escaped(Throwable original, int depth) {
+            super(
+                    text(original),
+                    original.getCause() == null || depth == MAX_DEPTH
+                            ? null
+                            : new Escaped(original.getCause(), depth + 1),
+                    false,
+                    true);
+            setStackTrace(original.getStackTrace());
         }
     }
 }

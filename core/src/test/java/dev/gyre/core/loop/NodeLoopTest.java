@@ -279,7 +279,7 @@ class NodeLoopTest {
                     }
                 })
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("sends itself more than it takes");
+                .hasMessageContaining("signals itself faster than it handles them");
     }
 
     private Service<PartMsg, String> part(EventSender<String> host) {

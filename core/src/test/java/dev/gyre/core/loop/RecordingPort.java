@@ -1,5 +1,6 @@
 package dev.gyre.core.loop;
 
+import dev.gyre.core.Authorizer;
 import dev.gyre.core.MemoryStorage;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -22,6 +23,8 @@ final class RecordingPort implements HostPort {
     private final RandomGenerator random = new SplittableRandom(1);
     private final Storage storage = new MemoryStorage();
     private long nowNanos;
+    Authorizer authorizer = Authorizer.BY_ROLE;
+    boolean authenticatesClients;
 
     void advanceMillis(long millis) {
         nowNanos += millis * 1_000_000;
@@ -32,6 +35,16 @@ final class RecordingPort implements HostPort {
         var taken = List.copyOf(sent);
         sent.clear();
         return taken;
+    }
+
+    @Override
+    public Authorizer authorizer() {
+        return authorizer;
+    }
+
+    @Override
+    public boolean authenticatesClients() {
+        return authenticatesClients;
     }
 
     @Override

@@ -23,7 +23,7 @@ class ServiceExceptionLogTest {
     record Committed(long index, Store entry) {}
 
     private final Logger log = mock(Logger.class);
-    private final ServiceExceptionLog defects = new ServiceExceptionLog(log, "n1");
+    private final ServiceExceptionLog defects = new ServiceExceptionLog(log, "n1", () -> 0);
 
     private static Message<Store> store(long id) {
         return new Message<>("c1", "n1", new Body<>(OptionalLong.of(id), OptionalLong.empty(), new Store(SECRET)));

@@ -120,6 +120,6 @@ class SimulatedWorkTest {
                 })
                 .nodes(1)
                 .run(1, run -> {});
-        assertThat(refusal.join()).hasMessageStartingWith("signals().send is for the thread of n0 alone");
+        assertThat(refusal.join()).hasMessageStartingWith("signals().send must be called on the thread of n0");
     }
 }

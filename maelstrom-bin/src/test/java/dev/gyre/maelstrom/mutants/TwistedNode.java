@@ -4,6 +4,7 @@ import dev.gyre.core.EventSender;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
+import dev.gyre.core.Role;
 import dev.gyre.core.Service;
 import dev.gyre.core.Storage;
 import dev.gyre.core.Timers;
@@ -28,6 +29,11 @@ public class TwistedNode<M, S> implements NodeContext<M, S> {
     @Override
     public Network<M> network() {
         return node.network();
+    }
+
+    @Override
+    public void requireRoles(Function<? super M, Role> roleOfRequest) {
+        node.requireRoles(roleOfRequest);
     }
 
     @Override

@@ -1,27 +1,32 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What anybody may ask of the job at a node, as ordinary messages: any node of the job answers. */
+/** The requests by which clients inspect and control a job. Any node of the job answers them. */
 public sealed interface JobControl {
     /**
      * Run on this many workers. Answered when records flow there; refused with {@link dev.gyre.core.ErrorCode#PRECONDITION_FAILED} when it cannot be, as
      * the job stands, and with {@link dev.gyre.core.ErrorCode#ABORT} when it was begun and given up. {@link dev.gyre.core.ErrorCode#TEMPORARILY_UNAVAILABLE}: nobody decides at the moment, and it was
      * not begun. Behind none of these it is done after all. {@link dev.gyre.core.ErrorCode#TIMEOUT}: it is not decided within a minute, and may still be done.
      */
+    @Requires(Role.ADMIN)
     record Rescale(int workers) implements JobControl {}
 
     /** It is done. */
     record RescaleOk() implements JobControl {}
 
     /** Go on, when the job is suspended or complete: behind a failure too, once its reason is removed. Answered as {@link Rescale} is. */
+    @Requires(Role.ADMIN)
     record ResumeJob() implements JobControl {}
 
     /** It goes on. */
     record ResumeJobOk() implements JobControl {}
 
     /** What does the job consist of? */
+    @Requires(Role.READ)
     record JobGraph() implements JobControl {}
 
     /**
@@ -33,6 +38,7 @@ public sealed interface JobControl {
     record JobGraphOk(String text, String svg) implements JobControl {}
 
     /** How does the job stand? */
+    @Requires(Role.READ)
     record JobStatus() implements JobControl {}
 
     /**

@@ -1,11 +1,13 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.RaftEvent;
@@ -100,6 +102,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     public JobNode(NodeContext<JobMessage, Signal> node, JobSettings settings, RaftGroups<?> groups) {
         this.node = node;
         this.settings = settings;
+        node.requireRoles(JobMessage::roleOf);
         this.state = new ControlState(settings.plan().groups());
         this.errands = new PendingJobControlRequests(state, this::handOn);
         this.gathering = new StartupMembershipReconciler(node, settings);
@@ -166,7 +169,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                         .whenDone(answer -> node.network().reply(message, new JobMessage.Answered(answer.orThrow())));
             case JobMessage.JobSnapshotInUse(long snapshot) ->
                 coordinator.keep(snapshot, node.nowNanos() + SavepointWriter.LEASE.toNanos());
-            case JobMessage.Answered answered -> log.warn("{} is an answer to nobody", answered);
+            case JobMessage.Answered answered -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this is a reply");
             case JobMessage.Woken() -> {
                 settings.onWoken().run();
                 wake();

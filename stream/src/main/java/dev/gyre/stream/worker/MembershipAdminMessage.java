@@ -1,10 +1,13 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
 import java.util.List;
 
 /**
- * What anybody may ask about the nodes of a job, as ordinary messages: any node of the job answers, and hands on what another has to do. Each may be repeated: what is done already is answered alike.
- * An error with a {@linkplain dev.gyre.core.ErrorCode#definite() definite} code means that nothing was changed.
+ * The requests by which administrators list and change the nodes of a job. Any node of the job answers, and forwards
+ * what a leader has to do. Each request is idempotent. An error with a {@linkplain dev.gyre.core.ErrorCode#definite()
+ * definite} code means that nothing was changed.
  */
 public sealed interface MembershipAdminMessage {
     /**
@@ -12,18 +15,22 @@ public sealed interface MembershipAdminMessage {
      *
      * @param node its id
      */
+    @Requires(Role.ADMIN)
     record RemoveNode(String node) implements MembershipAdminMessage {}
 
     /** Take a node in that is no member: it is sent all that it needs, and votes if fewer do than at first. */
+    @Requires(Role.ADMIN)
     record AddNode(String node) implements MembershipAdminMessage {}
 
     /** Forget a node, and take it in anew: whatever it had promised before is void. */
+    @Requires(Role.ADMIN)
     record ReplaceNode(String node) implements MembershipAdminMessage {}
 
     /** It is done. */
     record NodesOk() implements MembershipAdminMessage {}
 
     /** Who takes part? */
+    @Requires(Role.READ)
     record ListNodes() implements MembershipAdminMessage {}
 
     /**
@@ -47,5 +54,6 @@ public sealed interface MembershipAdminMessage {
      *
      * @param isRemoval whether the node is to leave; else it is to come
      */
+    @Requires(Role.MEMBER)
     record ChangeGroup(String group, String node, boolean isRemoval) implements MembershipAdminMessage {}
 }

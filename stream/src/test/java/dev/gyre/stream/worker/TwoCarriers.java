@@ -45,7 +45,7 @@ abstract class TwoCarriers {
 
         @Override
         public void step(Event<JobMessage, JobNode.Signal> event, Network<JobMessage> network) {
-            if (event instanceof Event.Received(var message) && message.payload() instanceof JobMessage.Woken) {
+            if (event instanceof Event.Received(var message) && message.payload() instanceof JobMessage.JobSavepoint) {
                 actions.remove().accept(carrier);
             } else if (event instanceof Event.Received(var message)) {
                 carrier.receive(message.src(), message.payload());
@@ -107,7 +107,8 @@ abstract class TwoCarriers {
     final void at(SimulationRun<JobMessage> run, int seconds, int worker, Consumer<FrameTransport> action) {
         run.after(Duration.ofSeconds(seconds), () -> {
             end(worker).actions.add(action);
-            var unused = run.client().call("n" + worker, new JobMessage.Woken(), Duration.ofSeconds(1));
+            var unused = run.client()
+                    .call("n" + worker, new JobMessage.JobSavepoint("any request of a client"), Duration.ofSeconds(1));
         });
     }
 

@@ -80,7 +80,7 @@ public enum SnapshotStoreVariant {
         try (var host = LocalHost.of(NODES, local)) {
             host.onFailure(failure -> ends.add(Optional.of(new IllegalStateException("a node ended: " + failure))));
             for (var id : host.nodeIds()) {
-                var loop = new Loop(id, host.sender("c-store-" + id, JobMessage.class), new ConcurrentLinkedQueue<>());
+                var loop = new Loop(id, host.sender(id, JobMessage.class), new ConcurrentLinkedQueue<>());
                 var stores = this == IN_MEMORY
                         ? SnapshotStores.of(memory.store(loop::run))
                         : ReplicatedSnapshots.stores(ReplicatedSnapshots.Settings.defaults());

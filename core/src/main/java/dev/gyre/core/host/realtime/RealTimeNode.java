@@ -289,6 +289,11 @@ public final class RealTimeNode implements AutoCloseable {
         }
 
         @Override
+        public boolean authenticatesClients() {
+            return transport.authenticatesClients();
+        }
+
+        @Override
         public void gauge(String name, String which, double value) {
             transport.gauge(name, which, value);
         }

@@ -79,7 +79,7 @@ final class LinKvServiceTest {
             cluster.call("n0", "{\"type\":\"write\",\"key\":1,\"value\":1}");
             assertThat(error(cluster, "{\"type\":\"delete\",\"key\":1}")).startsWith("10 n0 knows no message");
             assertThat(error(cluster, "{\"type\":\"read_ok\",\"value\":1}"))
-                    .startsWith("10 a key-value store is asked");
+                    .startsWith("403 clients may not send \"read_ok\"");
             assertThat(error(cluster, "{\"type\":\"write\",\"key\":1}"))
                     .startsWith("12 ")
                     .contains("value");
