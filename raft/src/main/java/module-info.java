@@ -10,6 +10,8 @@ module dev.gyre.raft {
     exports dev.gyre.raft.session;
     exports dev.gyre.raft.storage;
 
+    opens dev.gyre.raft.replicated to
+            com.fasterxml.jackson.databind;
     opens dev.gyre.raft.wire to
             com.fasterxml.jackson.databind;
 }

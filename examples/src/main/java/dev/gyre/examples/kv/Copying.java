@@ -1,20 +1,20 @@
 package dev.gyre.examples.kv;
 
-/** How a copy of the store travels: in parts, all of the same moment. */
+/** The store's alias for {@link dev.gyre.raft.replicated.Admin.Backup}, and its reply, as clients use them. */
 public sealed interface Copying {
     /**
-     * Asks for a part.
+     * Asks for a part of a backup.
      *
-     * @param copy its number; 0 for a new one
-     * @param from how many bytes were read already
+     * @param copy 0 to take a new backup, or else the id from the previous reply
+     * @param from the number of bytes that the client already has
      */
     record Copy(long copy, int from) implements Copying {}
 
     /**
-     * A part.
+     * A part of a backup.
      *
-     * @param size of the whole copy in bytes
+     * @param size the length of the whole backup in bytes
      */
-    @SuppressWarnings("ArrayRecordComponent") // made for this message alone
+    @SuppressWarnings("ArrayRecordComponent") // The array belongs to this message.
     record CopyOk(long copy, int size, byte[] bytes) implements Copying {}
 }

@@ -1,82 +1,54 @@
 package dev.gyre.examples.kv;
 
-import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
-import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.raft.RaftEvent;
-import dev.gyre.raft.RaftOptions;
-import dev.gyre.raft.RaftStatus;
-import dev.gyre.raft.core.Membership;
+import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 
-/** A replica of the store, and beside it parts that serve operators. */
+/**
+ * A replica of the store. A service of your own needs only the call of {@code super}. The rest of this class offers the
+ * {@link Admin} requests under the store's shorter names as well.
+ */
 public final class KvNode extends ReplicatedNode<KvMsg, KvStore> {
-    /** The argument of a node that is no member yet, and waits to be taken in. */
-    static final String JOIN = "--join";
+    private final Network<Operation> operations;
+    private final Network<Copying> copies;
 
-    /** A replica of a store that is empty at first. */
+    /** Creates a replica of a store that is initially empty. */
     public KvNode(NodeContext<KvMsg, RaftEvent<Command<KvMsg>>> node) {
-        super(node, KvMsg.class, KvStore.class, new KvStore(new TreeMap<>()), options -> members(node, options));
-        node.<Operation, Void, Service<Operation, Void>>embed(Operation.class, part -> this::operate);
-        node.<Copying, Long, BackupProviderService>embed(
-                Copying.class, part -> new BackupProviderService(part, this::copyOfState));
+        super(node, KvMsg.class, KvStore.class, new KvStore(new TreeMap<>()));
+        operations = node.networkFor(Operation.class);
+        copies = node.networkFor(Copying.class);
+        node.<Alias, Void, Service<Alias, Void>>embed(Alias.class, part -> (event, network) -> {
+            if (event instanceof Event.Received(var message)) {
+                administer(message.payload().toAdmin()).whenDone(reply -> answer(message, reply.orThrow()));
+            }
+        });
     }
 
-    private static RaftOptions<Command<KvMsg>> members(NodeContext<?, ?> node, RaftOptions<Command<KvMsg>> options) {
-        return node.arguments().contains(JOIN) ? options.members(Membership.NONE) : options;
-    }
-
-    private void operate(Event<Operation, Void> event, Network<Operation> network) {
-        if (!(event instanceof Event.Received(var message))) {
-            return;
+    private void answer(Message<Alias> request, Admin reply) {
+        switch (reply) {
+            case Admin.StatusOk status ->
+                operations.reply(
+                        request,
+                        new Operation.StatusOk(
+                                status.node(),
+                                status.role(),
+                                status.term(),
+                                status.leader().orElse(""),
+                                status.voters(),
+                                status.commitIndex() - status.appliedIndex()));
+            case Admin.MembersOk(var voters) -> operations.reply(request, new Operation.Changed(voters));
+            case Admin.TransferOk(var leader) -> operations.reply(request, new Operation.Changed(List.of(leader)));
+            case Admin.BackupOk(long id, int size, var bytes) ->
+                copies.reply(request, new Copying.CopyOk(id, size, bytes));
+            default -> throw new IllegalStateException("no alias has the reply " + reply);
         }
-        switch (message.payload()) {
-            case Operation.Status() -> network.reply(message, status());
-            case Operation.AddNode(var node) -> changeVoters(voters -> voters.add(node), message, network);
-            case Operation.RemoveNode(var node) -> changeVoters(voters -> voters.remove(node), message, network);
-            case Operation.Transfer(var node) ->
-                raft().transferLeadership(node)
-                        .whenDone(leader -> network.reply(message, new Operation.Changed(List.of(leader.orThrow()))));
-            case Operation.StatusOk answer -> {}
-            case Operation.Changed answer -> {}
-        }
-    }
-
-    private RaftStatus now() {
-        if (!raft().isRunning()) {
-            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "this node is still reading its log");
-        }
-        return raft().status();
-    }
-
-    private void changeVoters(Consumer<Set<String>> change, Message<Operation> message, Network<Operation> network) {
-        var voters = new TreeSet<>(now().core().membership().voters());
-        change.accept(voters);
-        raft().changeMembership(Membership.of(voters))
-                .whenDone(members -> network.reply(
-                        message, new Operation.Changed(members.orThrow().voters())));
-    }
-
-    private Operation status() {
-        var status = now();
-        var core = status.core();
-        return new Operation.StatusOk(
-                core.id(),
-                core.leadership().role().toString().toLowerCase(Locale.ROOT),
-                core.leadership().term(),
-                core.leadership().leader().orElse(""),
-                core.membership().voters(),
-                core.commitIndex() - status.appliedIndex());
     }
 }

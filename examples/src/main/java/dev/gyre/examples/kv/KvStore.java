@@ -2,6 +2,7 @@ package dev.gyre.examples.kv;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.replicated.Growth;
 import dev.gyre.raft.replicated.StateMachine;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -11,6 +12,11 @@ public record KvStore(SortedMap<String, String> values) implements StateMachine<
     @Override
     public boolean isRead(KvMsg request) {
         return request instanceof KvMsg.Get;
+    }
+
+    @Override
+    public Growth growthOf(KvMsg request) {
+        return request instanceof KvMsg.Delete ? Growth.NONE : Growth.POSSIBLE;
     }
 
     @Override

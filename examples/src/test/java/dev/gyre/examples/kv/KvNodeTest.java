@@ -149,7 +149,7 @@ class KvNodeTest {
         try (var client = NetClient.to(addresses(), KvMsg.class);
                 var operator = NetClient.to(addresses(), Operation.class)) {
             assertThat(client.ask(new KvMsg.Put("a", "1"), PATIENCE).join()).isInstanceOf(Outcome.Ok.class);
-            start(NetSettings.of("n3").withPeers(peers).withArguments(List.of(KvNode.JOIN)));
+            start(NetSettings.of("n3").withPeers(peers).withArguments(List.of("--join")));
 
             assertThat(operator.call(new Operation.AddNode("n3"), PATIENCE).join())
                     .isEqualTo(new Outcome.Ok<>(new Operation.Changed(List.of("n0", "n1", "n2", "n3"))));

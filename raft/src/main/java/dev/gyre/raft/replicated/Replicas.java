@@ -1,12 +1,16 @@
 package dev.gyre.raft.replicated;
 
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
 import java.util.List;
 
 /**
  * What operators ask any replica, and what it answers; on the wire {@code {"type":"raft_replicas"}}. The page of a node on a network shows this.
  */
+@Requires(Role.MEMBER)
 public sealed interface Replicas {
     /** Asks a replica how it stands. */
+    @Requires(Role.READ)
     record RaftReplica() implements Replicas {}
 
     /**
@@ -30,6 +34,7 @@ public sealed interface Replicas {
             implements Replicas {}
 
     /** Asks a replica how all members stand. */
+    @Requires(Role.READ)
     record RaftReplicas() implements Replicas {}
 
     /**

@@ -1,14 +1,16 @@
 package dev.gyre.raft.replicated;
 
-import static dev.gyre.core.ErrorCode.TIMEOUT;
-
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
+import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftEvent.Committed;
@@ -20,38 +22,49 @@ import dev.gyre.raft.RaftEvent.RestoreSnapshot;
 import dev.gyre.raft.RaftEvent.SnapshotRequested;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
+import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RaftSettings;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * A replica of a state. Any node serves: what changes the state goes through the log, and a read only asks whether this replica is up to date. So
- * each request takes effect at once at some moment between its call and its answer; what was answered survives crashes.
+ * A replica of a {@link StateMachine}. Every member serves clients: a write goes through the log, and a read only
+ * confirms that this replica is up to date. Requests are therefore linearizable, and an acknowledged write survives
+ * crashes.
  *
- * <p>Operators ask it how the members of its group stand: see {@link Replicas}.
+ * <p>If the outcome of a write is unknown, the client is told so. The write is not proposed again, because it could then
+ * be applied twice.
  *
- * <p>A request whose fate is not known is answered so, and not proposed again: it could be served a second time, with others in between.
+ * <p>A request without a {@link dev.gyre.core.Requires} annotation requires the read role if it {@linkplain
+ * StateMachine#isRead is a read}, and otherwise the write role.
+ *
+ * <p>Every replica also serves operators through the {@link Admin} and {@link Replicas} protocols, and reads the {@link
+ * ReplicaFlags} from the arguments of its node.
  *
  * @param <M> the messages: requests of clients, and replies
  * @param <S> the state
  */
 public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, RaftEvent<Command<M>>> {
-    private final JsonRecords<S> snapshots;
+    private final String group;
+    private final ControlCodec<M> codec;
+    private final Replica<M, S> replica;
     private final RaftService<Command<M>> raft;
-    private S state;
+    private final AdminService<M, S> admin;
+    private final SimulationHooks hooks;
 
     /**
-     * A replica that is about to start: its log is read next, and its peers are found.
+     * Creates a replica, which then reads its log and contacts its peers.
      *
      * @param messages the sealed interface of requests and replies
      * @param states the record that is the state
-     * @param first the state before the first request, the same at every node
+     * @param first the state before the first request, which must be the same on every node
+     * @throws IllegalArgumentException if one of the {@link ReplicaFlags} has a malformed value
      */
     public ReplicatedNode(NodeContext<M, RaftEvent<Command<M>>> node, Class<M> messages, Class<S> states, S first) {
         this(node, messages, states, first, RaftSettings.defaults());
     }
 
-    /** The same with other settings of Raft. */
+    /** Creates a replica with other Raft settings than the defaults. */
     public ReplicatedNode(
             NodeContext<M, RaftEvent<Command<M>>> node,
             Class<M> messages,
@@ -62,9 +75,9 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
     }
 
     /**
-     * The same with other options of the group.
+     * Creates a replica with other options for its group than the defaults.
      *
-     * @param change makes them of the usual ones
+     * @param change derives the options from the defaults
      */
     public ReplicatedNode(
             NodeContext<M, RaftEvent<Command<M>>> node,
@@ -72,22 +85,56 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             Class<S> states,
             S first,
             UnaryOperator<RaftOptions<Command<M>>> change) {
-        snapshots = JsonRecords.of(states);
-        state = first;
-        raft = RaftService.embed(node, change.apply(RaftOptions.of(new CommandCodec<>(messages))), Function.identity());
+        var flags = ReplicaFlags.in(node.arguments());
+        var chosen = change.apply(RaftOptions.of(new CommandCodec<>(messages)));
+        group = chosen.group();
+        codec = new ControlCodec<>(chosen.codec());
+        var options = withCodec(flags.isJoining() ? chosen.members(Membership.NONE) : chosen, codec);
+        // A group in memory may start again from index 1, so its states cannot be compared by index.
+        hooks = options.durability().isDurable() ? SimulationHooks.of(node) : SimulationHooks.NONE;
+        replica = new Replica<>(node, group, states, first, flags.quotaBytes(node.memoryBytes()));
+        node.requireRoles(request -> replica.state().isRead(request) ? Role.READ : Role.WRITE);
+        raft = RaftService.embed(node, options, Function.identity());
+        admin = node.<Admin, Runnable, AdminService<M, S>>embed(
+                Admin.class, part -> new AdminService<>(part, raft, options, replica));
         node.<Replicas, Void, ReplicaStatusService>embed(Replicas.class, part -> new ReplicaStatusService(raft));
     }
 
-    /** The group that the replica belongs to: for its operators. */
+    private static <M> RaftOptions<Command<M>> withCodec(RaftOptions<Command<M>> options, ControlCodec<M> codec) {
+        return new RaftOptions<>(
+                options.group(),
+                codec,
+                options.members(),
+                options.settings(),
+                options.proposals(),
+                options.durability(),
+                options.isAdmitting(),
+                options.inspectedBytesPerSecond());
+    }
+
+    /** Returns the Raft group of this replica. */
     protected final RaftService<Command<M>> raft() {
         return raft;
     }
 
     /**
-     * Promises the state as bytes, as its snapshots are: {@link JsonRecords} of its record reads them. It has in it all that was answered before this call, and nothing of a later request in part.
+     * Returns the state as JSON, which {@link JsonRecords} of its record can read. It includes every write that was
+     * acknowledged before this call, and no part of a later one.
      */
     protected final Promise<byte[]> copyOfState() {
-        return raft.read().map(index -> snapshots.encode(state));
+        return raft.read().map(index -> replica.encode());
+    }
+
+    /**
+     * Serves an {@link Admin} request as if a client had sent it, for a subclass that offers it under a name of its own.
+     * The subclass's message must {@linkplain dev.gyre.core.Requires require} the same role, because this method does not
+     * check it.
+     *
+     * @return the reply. An {@link RpcError} that a callback of the promise throws answers the message at hand
+     * @throws RpcError if the request is refused at once
+     */
+    protected final Promise<Admin> administer(Admin request) {
+        return admin.serve(request, true);
     }
 
     @Override
@@ -101,32 +148,52 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
 
     private void receive(Message<M> message, Network<M> network) {
         var request = message.payload();
-        if (state.isRead(request)) {
+        if (replica.state().isRead(request)) {
             raft.read().whenDone(index -> {
                 index.orThrow();
-                network.reply(message, state.serve(request));
+                network.reply(message, replica.state().serve(request));
             });
         } else {
+            replica.admit(request);
             raft.propose(new Command<>(message.request(), request));
         }
     }
 
     private void follow(RaftEvent<Command<M>> event, Network<M> network) {
         switch (event) {
-            case Committed(var index, var term, var command, var here) -> serve(command, here, network);
+            case Committed(var index, var term, var command, var here) -> {
+                apply(index, command, here, network);
+                hooks.applied(group, index, replica.state());
+            }
             case ProposalFailed<Command<M>> failed ->
-                network.reply(failed.entry().client(), raft.code(failed), failed.reason());
-            case ProposalUnknown(var command, var why) -> network.reply(command.client(), TIMEOUT, why);
-            case SnapshotRequested(var index) -> raft.snapshot(index, snapshots.encode(state));
-            case RestoreSnapshot(var index, var term, var bytes) -> state = snapshots.decode(bytes);
-            case LeaderChanged<?> seen -> {}
-            case MembershipChanged<?> seen -> {}
+                refuse(failed.entry(), raft.code(failed), failed.reason(), network);
+            case ProposalUnknown(var command, var why) -> refuse(command, ErrorCode.TIMEOUT, why, network);
+            case SnapshotRequested(var index) ->
+                raft.snapshot(index, admin.restores().snapshotOf(replica.encode()));
+            case RestoreSnapshot(var index, var term, var bytes) -> {
+                replica.replace(replica.decode(admin.restores().restoreFrom(bytes)));
+                hooks.restored(group, index, replica.state());
+            }
+            case LeaderChanged<?> changed -> admin.leaderRequests().leaderChanged(changed.leader());
+            case MembershipChanged<?> changed -> {
+                if (changed.isSettled()) {
+                    admin.leaderRequests().membershipSettled(changed.members());
+                }
+            }
         }
     }
 
-    private void serve(Command<M> command, boolean here, Network<M> network) {
+    private void apply(long index, Command<M> command, boolean here, Network<M> network) {
+        var entry = ControlCodec.controlOf(command);
+        if (entry != null) {
+            var outcome = admin.restores().apply(index, entry.control());
+            if (here) {
+                admin.restores().answer(entry, outcome);
+            }
+            return;
+        }
         try {
-            var reply = state.serve(command.request());
+            var reply = replica.apply(command.request(), codec.takeAppliedBytes());
             if (here) {
                 network.reply(command.client(), reply);
             }
@@ -134,6 +201,15 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             if (here) {
                 network.reply(command.client(), refusal.code(), refusal.text());
             }
+        }
+    }
+
+    private void refuse(Command<M> command, ErrorCode code, String reason, Network<M> network) {
+        var entry = ControlCodec.controlOf(command);
+        if (entry == null) {
+            network.reply(command.client(), code, reason);
+        } else {
+            admin.restores().answer(entry, Outcome.of(new RpcError(code, reason)));
         }
     }
 }

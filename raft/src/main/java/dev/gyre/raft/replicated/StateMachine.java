@@ -1,20 +1,30 @@
 package dev.gyre.raft.replicated;
 
 /**
- * What is replicated: a record, whose components are its snapshot, as JSON. They may be collections that change.
+ * The state that a {@link ReplicatedNode} replicates. It is a record whose components, as JSON, are its snapshot. The
+ * components may be mutable collections.
  *
  * @param <M> the messages of the node
  */
 public interface StateMachine<M> {
-    /** Whether a request changes nothing, whatever the state: it is then served without an entry in the log. */
+    /** Returns whether a request changes nothing, whatever the state. Such a request is served without a log entry. */
     boolean isRead(M request);
 
     /**
-     * Serves a request: changes this state, and returns the reply. The result must depend on the request and the state alone, so that it is the
-     * same at every node: no clock, no random number, no collection whose order is not fixed.
+     * Applies a request to this state and returns the reply. The result must depend only on the request and the state, so
+     * that it is the same on every node: no clock, no random numbers, and no collection without a fixed order.
      *
-     * @throws dev.gyre.core.RpcError to refuse the request; nothing may have changed then. Any other exception ends the node, and all others
-     *     with it, so the constructors of messages have to refuse what no client may ask for
+     * @throws dev.gyre.core.RpcError to refuse the request, in which case nothing may have changed. Any other exception
+     *     stops every node, so the constructors of the messages must reject what no client may ask for
      */
     M serve(M request);
+
+    /**
+     * Returns whether a request can make the state larger. It is called only while the state exceeds its {@linkplain
+     * ReplicaFlags quota}. Override it if the same type of request can both add and remove data, so that clients can
+     * always free space.
+     */
+    default Growth growthOf(M request) {
+        return Growth.UNKNOWN;
+    }
 }

@@ -1,0 +1,63 @@
+package dev.gyre.raft.replicated;
+
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The flags that every {@link ReplicatedNode} reads from the arguments of its node.
+ *
+ * <ul>
+ *   <li>{@code --join} starts a node that is not a member yet and waits to be added. It has no effect once the node has
+ *       a log.
+ *   <li>{@code --state-quota SIZE}, such as {@code 512MiB}, is the size of the state above which requests that add to it
+ *       are refused. The default is an eighth of the heap, and 0 means no quota.
+ * </ul>
+ *
+ * <p>A program that refuses unknown flags declares these with {@code Flags.orExit(args, ReplicaFlags::read)}.
+ */
+public final class ReplicaFlags {
+    /** The flag of a node that waits to be added to an existing group. */
+    public static final String JOIN = "--join";
+
+    /** The flag that sets the state quota. */
+    public static final String STATE_QUOTA = "--state-quota";
+
+    /**
+     * Beside the state, the heap holds the log, and during a snapshot or a restore the encoded state and a second copy
+     * that verifies it.
+     */
+    private static final int DEFAULT_HEAP_SHARE = 8;
+
+    private final boolean isJoining;
+    private final OptionalLong quotaBytes;
+
+    private ReplicaFlags(boolean isJoining, OptionalLong quotaBytes) {
+        this.isJoining = isJoining;
+        this.quotaBytes = quotaBytes;
+    }
+
+    /** Finds the flags among the arguments of a node, and ignores all others, which belong to the service. */
+    static ReplicaFlags in(List<String> arguments) {
+        var quota = OptionalLong.empty();
+        for (int i = 0; i < arguments.size(); i++) {
+            var word = arguments.get(i);
+            if (word.equals(STATE_QUOTA)) {
+                var value = i + 1 < arguments.size() ? arguments.get(i + 1) : "";
+                quota = OptionalLong.of(Long.parseLong(value));
+            } else if (word.startsWith(STATE_QUOTA + "=")) {
+                quota = OptionalLong.of(Long.parseLong(word.substring(STATE_QUOTA.length() + 1)));
+            }
+        }
+        return new ReplicaFlags(arguments.contains(JOIN) || arguments.contains(JOIN + "=true"), quota);
+    }
+
+    boolean isJoining() {
+        return isJoining;
+    }
+
+    /** Returns the quota of a node with this much memory, or {@link Long#MAX_VALUE} if it has none. */
+    long quotaBytes(long memoryBytes) {
+        long bytes = quotaBytes.orElse(memoryBytes / DEFAULT_HEAP_SHARE);
+        return bytes == 0 ? Long.MAX_VALUE : bytes;
+    }
+}
