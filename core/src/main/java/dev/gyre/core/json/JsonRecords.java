@@ -1,29 +1,54 @@
 package dev.gyre.core.json;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.ser.BeanSerializer;
 import dev.gyre.core.codec.Json;
-import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadNullAndMutationCheck;
 import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.codec.TrustedJson;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a sealed interface as JSON objects: what they would be in a message's body, with the name of the type under {@code type}.
- * Only what the interface permits is ever made of JSON. For any thread.
+ * A codec for the records of a sealed interface. A record is written as the JSON object that it would be in the body of
+ * a message, with its name under {@code type}. Only the records that the interface permits are ever created.
+ *
+ * <p>Keys, strings and numbers may have any length and content, and values may be nested 10,000 levels deep. Since
+ * there are no other limits, do not decode bytes from an untrusted source with this class. JSON does not say which
+ * class a collection had: {@link StateCodec} preserves that too. Thread-safe.
  *
  * @param <R> the sealed interface, or a single record
  */
 public final class JsonRecords<R> {
     private static final byte[] PREFIX = "{\"type\":\"".getBytes(StandardCharsets.US_ASCII);
+
+    /** Whether Jackson writes a record as just its fields, so that they can be streamed behind the type. */
+    private static final ClassValue<Boolean> IS_STREAMED = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return Json.MAPPER.getSerializerProviderInstance().findTypedValueSerializer(type, false, null)
+                                instanceof BeanSerializer fields
+                        && !fields.usesObjectId()
+                        && type.getRecordComponents().length > 0;
+            } catch (JsonMappingException e) {
+                return false; // writing the tree reports it
+            }
+        }
+    };
 
     private final PayloadTypes<R> types;
 
@@ -32,15 +57,16 @@ public final class JsonRecords<R> {
     }
 
     /**
-     * The records of a sealed interface.
+     * Returns the codec for a sealed interface of records, or for a single record.
      *
-     * @throws IllegalArgumentException when it has others than records, two with the same name, or a component that could not be read again: names it
+     * @throws IllegalArgumentException if the interface permits a class that is not a record, two records have the same
+     *     name, or a component could not be read back; the message names it
      */
     public static <R> JsonRecords<R> of(Class<R> records) {
         return new JsonRecords<>(PayloadTypes.ofParts(records).requireWire());
     }
 
-    /** What a first record makes of a new process: some 200 ms for code that is loaded, and the parts of Jackson. */
+    /** The first record costs a new process some 200 ms for loading classes and setting up Jackson. */
     private record Sample(String text, long number, Optional<BigDecimal> decimal, List<Sample> parts) {}
 
     private static final class Warmth {
@@ -53,29 +79,58 @@ public final class JsonRecords<R> {
         static void get() {}
     }
 
-    /** Does now what takes long at first use, so that a node that must not stand still later does not. */
+    /** Does the slow work of the first use now, so that it does not stall a running node later. */
     public void prepare() {
         Warmth.get();
         types.byName().values().forEach(PayloadType::prepare);
     }
 
     /**
-     * A record as JSON in UTF-8.
+     * Returns a record as JSON in UTF-8.
      *
-     * @throws IllegalArgumentException when it is none of these, or cannot be written
+     * @throws IllegalArgumentException if it is not one of this codec's records, or cannot be written
      */
     public byte[] encode(R value) {
-        try {
-            return Json.MAPPER.writeValueAsBytes(toTree(value));
-        } catch (JsonProcessingException e) {
-            throw unwritable(value, e);
-        }
+        return write(value, ByteArrayBuilder::new, out -> {}).toByteArray();
     }
 
     /**
-     * A record as a tree of JSON, for a part of something larger.
+     * Writes a record to one of {@code streams}, and returns that stream.
      *
-     * @throws IllegalArgumentException when it is none of these, or cannot be written
+     * @param header writes further fields between the type and the components
+     */
+    <O extends OutputStream> O write(R value, Supplier<O> streams, TrustedJson.Writing header) {
+        var type = types.of(value);
+        try {
+            return TrustedJson.write(streams, out -> {
+                if (IS_STREAMED.get(value.getClass())) {
+                    start(type.name(), header, out);
+                    TrustedJson.writeFields(type, value, out);
+                    PayloadNullAndMutationCheck.requireAllComplete(value); // now that the depth is known to be safe
+                } else {
+                    var tree = toTree(value);
+                    start(tree.remove(PayloadType.FIELD).asText(), header, out);
+                    for (var field : tree.properties()) {
+                        out.writeObjectField(field.getKey(), field.getValue());
+                    }
+                }
+                out.writeEndObject();
+            });
+        } catch (IOException e) {
+            throw unwritable(value, TrustedJson.explain(e), e);
+        }
+    }
+
+    private static void start(String type, TrustedJson.Writing header, JsonGenerator out) throws IOException {
+        out.writeStartObject();
+        out.writeStringField(PayloadType.FIELD, type);
+        header.to(out);
+    }
+
+    /**
+     * Returns a record as a JSON tree, for embedding in a larger document.
+     *
+     * @throws IllegalArgumentException if it is not one of this codec's records, or cannot be written
      */
     public ObjectNode toTree(R value) {
         PayloadNullAndMutationCheck.requireAllComplete(value);
@@ -85,54 +140,64 @@ public final class JsonRecords<R> {
                     .put(PayloadType.FIELD, types.of(value).name());
             return tree.setAll((ObjectNode) Json.MAPPER.valueToTree(value));
         } catch (ClassCastException e) {
-            throw unwritable(value, e);
+            throw unwritable(value, "its serializer does not write a JSON object", e);
         }
     }
 
-    private IllegalArgumentException unwritable(R value, Exception why) {
+    private IllegalArgumentException unwritable(R value, String reason, Exception cause) {
         return new IllegalArgumentException(
-                "a \"" + types.of(value).name() + "\" cannot be written: " + why.getMessage(), why);
+                "a \"" + types.of(value).name() + "\" cannot be written as JSON: " + reason, cause);
     }
 
     /**
-     * The record that was encoded.
+     * Returns the record that was encoded.
      *
-     * @throws IllegalArgumentException when it is not JSON, names another type, or does not fit the record
+     * @throws IllegalArgumentException if the bytes are not JSON, name another type, or do not match the record
      */
     public R decode(byte[] json) {
         return decode(json, 0, json.length);
     }
 
     /**
-     * The record that a part of some bytes is.
+     * Returns the record that was encoded in a range of bytes.
      *
-     * @throws IllegalArgumentException when it is not JSON, names another type, or does not fit the record
+     * @throws IllegalArgumentException if the bytes are not JSON, name another type, or do not match the record
      */
     public R decode(byte[] json, int from, int length) {
         try {
-            return types.read(typeOf(json, from, length), json, from, length);
-        } catch (IOException | MalformedPayload e) {
+            return TrustedJson.read(typeOf(json, from, length), json, from, length);
+        } catch (IOException e) {
             throw unreadable(e);
         }
     }
 
-    /** The name of the type: it comes first in what is encoded here, so a record is read once. */
-    private static String typeOf(byte[] json, int from, int length) throws IOException {
-        var plain = plainTypeOf(json, from, length);
-        if (plain != null) {
-            return plain;
+    /** Returns the record that a document names. */
+    PayloadType<? extends R> typeOf(byte[] json, int from, int length) throws IOException {
+        var name = plainTypeOf(json, from, length);
+        if (name == null) {
+            name = TrustedJson.read(json, from, length, JsonRecords::findType);
         }
-        try (var parser = Json.MAPPER.createParser(json, from, length)) {
-            if (parser.nextToken() == JsonToken.START_OBJECT
-                    && PayloadType.FIELD.equals(parser.nextFieldName())
-                    && parser.nextToken() == JsonToken.VALUE_STRING) {
-                return parser.getText();
-            }
+        var type = types.named(name);
+        if (type == null) {
+            throw new IllegalArgumentException(cannotRead() + "its \"type\" is \"" + Trail.abridge(name)
+                    + "\", which is none of " + types.byName().keySet());
         }
-        return Json.MAPPER.readTree(json, from, length).path(PayloadType.FIELD).asText();
+        return type;
     }
 
-    /** The name, if it stands there as {@link #encode} puts it, in ordinary letters; else null, and Jackson says what is there. */
+    private static String findType(JsonParser in) throws IOException {
+        if (in.nextToken() == JsonToken.START_OBJECT) {
+            for (var field = in.nextFieldName(); field != null; field = in.nextFieldName()) {
+                if (in.nextToken() == JsonToken.VALUE_STRING && field.equals(PayloadType.FIELD)) {
+                    return in.getText();
+                }
+                in.skipChildren();
+            }
+        }
+        return "";
+    }
+
+    /** Returns the name if it comes first and in plain ASCII, as {@link #encode} writes it; otherwise null. */
     private static @Nullable String plainTypeOf(byte[] json, int from, int length) {
         int to = from + length;
         int start = from + PREFIX.length;
@@ -150,8 +215,11 @@ public final class JsonRecords<R> {
         return null;
     }
 
-    private IllegalArgumentException unreadable(Exception why) {
-        return new IllegalArgumentException(
-                "no record of " + types.protocol().getName() + ": " + why.getMessage(), why);
+    IllegalArgumentException unreadable(IOException cause) {
+        return new IllegalArgumentException(cannotRead() + TrustedJson.explain(cause), cause);
+    }
+
+    private String cannotRead() {
+        return "the JSON cannot be read as a " + types.protocol().getName() + ": ";
     }
 }

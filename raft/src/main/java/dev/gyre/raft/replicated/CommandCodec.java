@@ -1,14 +1,14 @@
 package dev.gyre.raft.replicated;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.gyre.core.Request;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.raft.storage.EntryCodec;
+import java.nio.ByteBuffer;
 
 /** Commands as JSON: an array of the client and its request, which is written as in a message. */
 final class CommandCodec<M> implements EntryCodec<Command<M>> {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
+    private static final String NOT_A_COMMAND =
+            "the entry is not a command: expected a JSON array of two objects, the client and its request";
 
     private final JsonRecords<Request> clients = JsonRecords.of(Request.class);
     private final JsonRecords<M> requests;
@@ -29,12 +29,15 @@ final class CommandCodec<M> implements EntryCodec<Command<M>> {
 
     @Override
     public byte[] encode(Command<M> command) {
-        var pair = JSON.createArrayNode().add(clients.toTree(command.client())).add(requests.toTree(command.request()));
-        try {
-            return JSON.writeValueAsBytes(pair);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("a command cannot be written: " + e.getMessage(), e);
-        }
+        var client = clients.encode(command.client());
+        var request = requests.encode(command.request());
+        return ByteBuffer.allocate(client.length + request.length + "[,]".length())
+                .put((byte) '[')
+                .put(client)
+                .put((byte) ',')
+                .put(request)
+                .put((byte) ']')
+                .array();
     }
 
     @Override
@@ -45,14 +48,14 @@ final class CommandCodec<M> implements EntryCodec<Command<M>> {
         int request = clientEnd + 1;
         int requestEnd = endOfObject(bytes, request);
         if (requestEnd != bytes.length - 1 || bytes[0] != '[' || bytes[clientEnd] != ',' || bytes[requestEnd] != ']') {
-            throw new IllegalArgumentException("no command: it is no array of a client and its request");
+            throw new IllegalArgumentException(NOT_A_COMMAND);
         }
         return new Command<>(
                 clients.decode(bytes, client, clientEnd - client),
                 requests.decode(bytes, request, requestEnd - request));
     }
 
-    /** Where the object ends that begins at an offset; what is in it is looked at by who reads it. */
+    /** Returns the offset after the object that starts at {@code from}, without validating its content. */
     private static int endOfObject(byte[] json, int from) {
         boolean isInText = false;
         int depth = 0;
@@ -68,6 +71,6 @@ final class CommandCodec<M> implements EntryCodec<Command<M>> {
                 return i + 1;
             }
         }
-        throw new IllegalArgumentException("no command: a client and its request are objects");
+        throw new IllegalArgumentException(NOT_A_COMMAND);
     }
 }

@@ -1,0 +1,195 @@
+package dev.gyre.core.codec;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.exc.StreamReadException;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
+
+/**
+ * Reads and writes JSON that Gyre itself produces: entries, snapshots, and messages from other nodes. Whatever is
+ * written here can be read here. Requests of clients are read by {@link Json#MAPPER} instead, which keeps Jackson's
+ * limits.
+ *
+ * <p>Jackson's byte parser is the fast one, but it interns keys in a shared table, and so refuses keys that are long,
+ * collide in that table, or contain an unpaired surrogate. A document that it refuses is read again by the character
+ * parser, which has no table and no limits on lengths, on a {@link DeepStack}. Thread-safe.
+ */
+public final class TrustedJson {
+    /** The limits of the first attempt to read. */
+    public static final StreamReadConstraints FIRST_LIMITS = StreamReadConstraints.builder()
+            .maxNestingDepth(DeepStack.SHALLOW_LEVELS)
+            .maxStringLength(Integer.MAX_VALUE)
+            .build();
+
+    /** The limits of the second attempt. The depth leaves room for the message around an entry. */
+    public static final StreamReadConstraints NO_LIMITS = StreamReadConstraints.builder()
+            .maxNestingDepth(DeepStack.MAX_LEVELS + DeepStack.SHALLOW_LEVELS)
+            .maxStringLength(Integer.MAX_VALUE)
+            .maxNameLength(Integer.MAX_VALUE)
+            .maxNumberLength(Integer.MAX_VALUE)
+            .build();
+
+    private static final JsonFactory FAST = JsonFactory.builder()
+            .streamReadConstraints(FIRST_LIMITS)
+            .streamWriteConstraints(depth(DeepStack.SHALLOW_LEVELS))
+            .build()
+            .setCodec(Json.MAPPER);
+
+    private static final JsonFactory TOLERANT = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER)
+            .streamReadConstraints(NO_LIMITS)
+            .streamWriteConstraints(depth(DeepStack.MAX_LEVELS))
+            .build()
+            .setCodec(Json.MAPPER);
+
+    private static final ClassValue<ObjectReader> READERS = new ClassValue<>() {
+        @Override
+        protected ObjectReader computeValue(Class<?> type) {
+            return Json.MAPPER.readerFor(type);
+        }
+    };
+
+    /** Reads a value. It may be called twice, the second time on another thread while the caller waits. */
+    @FunctionalInterface
+    public interface Reading<T> {
+        /** Returns the value of a parser that has not yet read a token. */
+        T from(JsonParser in) throws IOException;
+    }
+
+    /** Writes a value. It may be called twice, the second time on another thread while the caller waits. */
+    @FunctionalInterface
+    public interface Writing {
+        /** Writes one whole document. */
+        void to(JsonGenerator out) throws IOException;
+    }
+
+    private TrustedJson() {}
+
+    private static StreamWriteConstraints depth(int levels) {
+        return StreamWriteConstraints.builder().maxNestingDepth(levels).build();
+    }
+
+    /** Reads a record from a range of bytes. */
+    public static <M> M read(PayloadType<M> type, byte[] json, int from, int length) throws IOException {
+        var flat = type.plain();
+        var record = flat.isPresent() ? FlatRecordReader.read(flat.get(), json, from, length) : null;
+        if (record == null) {
+            record = read(json, from, length, in -> READERS.get(type.payloadClass()).<Object>readValue(in));
+        }
+        return type.payloadClass().cast(record);
+    }
+
+    /** Reads a value from a range of bytes. */
+    public static <T> T read(byte[] json, int from, int length, Reading<T> reading) throws IOException {
+        try (var in = FAST.createParser(json, from, length)) {
+            return reading.from(in);
+        } catch (IOException e) {
+            if (!isRefusedByParser(e)) {
+                throw e;
+            }
+        }
+        return DeepStack.call(() -> {
+            // Unlike a charset, a decoder reports malformed UTF-8 instead of replacing it.
+            var text = new InputStreamReader(
+                    new ByteArrayInputStream(json, from, length), StandardCharsets.UTF_8.newDecoder());
+            try (var in = TOLERANT.createParser(text)) {
+                return reading.from(in);
+            }
+        });
+    }
+
+    /** Reads a tree in which no number is rounded, so that it can be converted to a record later. */
+    public static JsonNode readTree(byte[] json) throws IOException {
+        return read(json, 0, json.length, in -> Json.MAPPER.readValue(new ExactNumbers(in), JsonNode.class));
+    }
+
+    /** Returns a value as JSON in UTF-8. */
+    public static byte[] write(Object value) throws IOException {
+        return write(ByteArrayBuilder::new, out -> Json.MAPPER.writeValue(out, value))
+                .toByteArray();
+    }
+
+    /**
+     * Writes a document in UTF-8.
+     *
+     * @param streams supplies an empty stream for each attempt
+     * @return the stream that holds the document
+     */
+    public static <O extends OutputStream> O write(Supplier<O> streams, Writing writing) throws IOException {
+        try {
+            return write(FAST, streams.get(), writing);
+        } catch (IOException e) {
+            if (!isRefusedByParser(e)) {
+                throw e;
+            }
+        }
+        return DeepStack.call(() -> write(TOLERANT, streams.get(), writing));
+    }
+
+    private static <O extends OutputStream> O write(JsonFactory factory, O stream, Writing writing) throws IOException {
+        try (var out = factory.createGenerator(stream)) {
+            writing.to(out);
+        }
+        return stream;
+    }
+
+    /** Writes the components of a record into the object that a generator has started. */
+    public static void writeFields(PayloadType<?> type, Object record, JsonGenerator out) throws IOException {
+        type.writeFields(record, out, Json.MAPPER.getSerializerProviderInstance());
+    }
+
+    /** Returns whether a failure concerns the tokens or their limits, rather than their mapping to a type. */
+    public static boolean isRefusedByParser(Throwable failure) {
+        for (var cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof StreamConstraintsException || cause instanceof StreamReadException) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns a failure to read or write as a sentence that names the place. */
+    public static String explain(IOException failure) {
+        return switch (failure) {
+            case JsonMappingException mapping -> JacksonErrorExplainer.explain(mapping);
+            case JsonProcessingException syntax -> JacksonErrorExplainer.explain(syntax);
+            default -> failure.toString();
+        };
+    }
+
+    /** Presents a fraction as a {@code BigDecimal} unless a {@code double} prints as the same text. */
+    private static final class ExactNumbers extends JsonParserDelegate {
+        ExactNumbers(JsonParser in) {
+            super(in);
+        }
+
+        @Override
+        public NumberTypeFP getNumberTypeFP() throws IOException {
+            if (!hasToken(JsonToken.VALUE_NUMBER_FLOAT)) {
+                return super.getNumberTypeFP();
+            }
+            var text = getText();
+            return Double.toString(Double.parseDouble(text)).equals(text)
+                    ? NumberTypeFP.DOUBLE64
+                    : NumberTypeFP.BIG_DECIMAL;
+        }
+    }
+}
