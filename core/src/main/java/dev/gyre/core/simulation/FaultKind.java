@@ -130,7 +130,7 @@ public enum FaultKind {
         };
     }
 
-    private static List<String> shuffled(List<String> nodes, RandomGenerator random) {
+    static List<String> shuffled(List<String> nodes, RandomGenerator random) {
         var result = new ArrayList<>(nodes);
         for (int i = result.size() - 1; i > 0; i--) {
             Collections.swap(result, i, random.nextInt(i + 1));

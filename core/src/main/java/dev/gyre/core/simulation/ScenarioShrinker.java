@@ -8,7 +8,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Makes a failing run of a {@link Simulation} smaller: takes away faults, then actions of its scenario, then nodes, then time, as long as the
+ * Makes a failing run of a {@link Simulation} smaller: takes away faults, then steps of administration, then actions of its scenario, then nodes, then time, as long as the
  * same check fails.
  */
 final class ScenarioShrinker<M, S> {
@@ -45,12 +45,13 @@ final class ScenarioShrinker<M, S> {
         }
         var shrinker =
                 new ScenarioShrinker<M, S>(scenario, seed, whole.failure().get());
-        var planned = simulation.copy().faults(whole.plan()).actions(whole.actions());
+        var planned = simulation.copy().faults(whole.plans().faults()).actions(whole.actions());
+        whole.plans().administration().ifPresent(planned::administration);
         var smallest = shrinker.fails(planned) ? shrinker.smallest(planned) : planned;
         var messages = new MessageStory();
         var left = smallest.attempt(seed, scenario, Optional.of(messages));
         var failure = left.failure().orElse(whole.failure().get());
-        return new SimulationFailure(seed, tell(seed, size(planned), smallest, failure, messages), failure);
+        return new SimulationFailure(seed, tell(seed, size(planned), smallest, left, failure, messages), failure);
     }
 
     /** The kind of failure, and the line that found it: two runs with the same fail by the same check. */
@@ -82,13 +83,21 @@ final class ScenarioShrinker<M, S> {
     private Simulation<M, S> smallest(Simulation<M, S> from) {
         var steps = Reduction.smallest(
                 from.plan().steps(), fewer -> fails(from.copy().faults(new FaultPlan(fewer))));
-        var calmer = from.copy().faults(new FaultPlan(steps));
+        var calmer = withLessAdministration(from.copy().faults(new FaultPlan(steps)));
         var quieter = calmer.copy()
                 .actions(Reduction.smallest(
                         calmer.actions(), fewer -> fails(calmer.copy().actions(fewer))));
         var smaller =
                 asLongAsItFails(quieter, it -> it.nodes(Math.max(1, it.nodeIds().size() - 1)));
         return asLongAsItFails(smaller, it -> it.chaos(Duration.ofNanos(it.chaosNanos() / 2)));
+    }
+
+    private Simulation<M, S> withLessAdministration(Simulation<M, S> from) {
+        return from.adminPlan()
+                .map(plan -> Reduction.smallest(
+                        plan.steps(), fewer -> fails(from.copy().administration(new AdminPlan(fewer)))))
+                .map(steps -> from.copy().administration(new AdminPlan(steps)))
+                .orElse(from);
     }
 
     private Simulation<M, S> asLongAsItFails(Simulation<M, S> from, UnaryOperator<Simulation<M, S>> less) {
@@ -104,17 +113,16 @@ final class ScenarioShrinker<M, S> {
     }
 
     private static String tell(
-            long seed, String before, Simulation<?, ?> smallest, Throwable failure, MessageStory messages) {
+            long seed, String before, Simulation<?, ?> smallest, Simulation.Attempt attempt, Throwable failure, MessageStory messages) {
         var lines = new ArrayList<String>();
         lines.add("seed " + seed + " fails; run(" + seed + ", …) replays it");
         lines.add(String.valueOf(failure.getMessage()));
         lines.add("");
         lines.add("Shrunk from " + before + " to " + size(smallest) + ":");
-        smallest.plan()
-                .steps()
-                .forEach(step -> lines.add(String.format(
-                        Locale.ROOT, "%9.3f s  %s", step.at().toNanos() / NANOS_PER_SECOND, step.fault())));
-        lines.addAll(messages.lines(smallest.nodeIds(), 0));
+        Simulation.story(smallest.plan(), attempt.journal())
+                .forEach(note -> lines.add(String.format(
+                        Locale.ROOT, "%9.3f s  %s", note.at().toNanos() / NANOS_PER_SECOND, note.text())));
+        lines.addAll(messages.lines(smallest.participants(smallest.adminPlan().orElse(AdminPlan.NONE)), 0));
         return String.join("\n", lines);
     }
 
@@ -124,7 +132,9 @@ final class ScenarioShrinker<M, S> {
 
     private static String size(Simulation<?, ?> simulation) {
         return count(simulation.nodeIds().size(), "node") + ", "
-                + count(simulation.plan().steps().size(), "step") + " of faults and "
+                + count(simulation.plan().steps().size(), "step") + " of faults"
+                + simulation.adminPlan().map(plan -> ", " + count(plan.steps().size(), "step") + " of administration").orElse("")
+                + " and "
                 + count(simulation.actions().size(), "action") + " of clients";
     }
 }

@@ -131,6 +131,12 @@ final class SimulatedDisk {
         durable.values().forEach(file -> file.crash(fate, random));
     }
 
+    /** Deletes every file. The node must be down. */
+    void wipe() {
+        seen.clear();
+        durable.clear();
+    }
+
     /** The folder as one life of the node uses it. */
     private final class Mount implements Storage {
         private final Life life;

@@ -1,10 +1,13 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Administration;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Monitoring;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.PayloadTypes;
@@ -14,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -45,12 +49,27 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         /** Something has happened on the node's disk, in a few words. */
         default void disk(String node, String what) {}
+
+        /** Returns the comparison to which the node reports the states of its replicas, if there is one. */
+        default Optional<ReplicaComparison> replicas() {
+            return Optional.empty();
+        }
+
+        /** Returns whether the node should take snapshots early and often. */
+        default boolean wantsEarlySnapshots() {
+            return false;
+        }
     }
 
     /** The numbers of a life's requests begin this far from those of the life before. */
     private static final long MESSAGES_A_LIFE = 1L << 32;
 
-    private final Identity identity;
+    /** Each life takes a snapshot after 512 bytes to 16 KiB of log, which is a few to a few hundred entries. */
+    private static final int MIN_SNAPSHOT_BYTES = 512;
+
+    private static final int SNAPSHOT_DOUBLINGS = 5;
+
+    private Identity identity;
     private final PayloadTypes<M> types;
     private final ServiceFactory<M, S> factory;
     private final Timeline timeline;
@@ -62,6 +81,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     private SkewedClock clock;
     private @Nullable Life life;
     private boolean isPaused;
+    private boolean isSwitchedOff;
     private int lives;
     private double workLoss;
 
@@ -97,7 +117,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
     /** Starts the node, if it does not run: with a new service and an empty memory. */
     public void start() {
-        if (life == null) {
+        if (life == null && !isSwitchedOff) {
             var born = new Life(streams.fork("node " + identity.id + " life " + lives), lives);
             lives++;
             life = born;
@@ -114,6 +134,49 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         }
         isPaused = false;
         waiting.clear();
+    }
+
+    /** Crashes the node, and keeps {@link #start} from starting it until it is switched on. */
+    void switchOff() {
+        isSwitchedOff = true;
+        crash();
+    }
+
+    /** Starts the node, even if it was switched off. */
+    void switchOn() {
+        isSwitchedOff = false;
+        start();
+    }
+
+    boolean isSwitchedOff() {
+        return isSwitchedOff;
+    }
+
+    /** Crashes the node and empties its disk. It starts with {@code next} from now on. */
+    void wipe(Identity next) {
+        crash();
+        disk.wipe();
+        identity = next;
+    }
+
+    Identity identity() {
+        return identity;
+    }
+
+    /** Calls the administration of the node's service, unless the node is down or paused. */
+    void administer(Consumer<Administration> request) {
+        var current = life;
+        if (current != null && !isPaused) {
+            var administration = current.administration();
+            current.run(() -> request.accept(administration));
+        }
+    }
+
+    /** Returns the {@link Administration#progress} of the node's service; nothing if the node is down or paused. */
+    OptionalLong progress() {
+        return life == null || isPaused
+                ? OptionalLong.empty()
+                : life.administration().progress();
     }
 
     /** Makes the node stand still. */
@@ -196,6 +259,40 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         return life == null ? Optional.of(identity.id + " is down") : Optional.empty();
     }
 
+    /** The hooks of one life. Metrics and readiness are discarded. */
+    private final class Hooks implements Monitoring, SimulationHooks {
+        private final Optional<ReplicaComparison> replicas = watcher.replicas();
+        private @Nullable Administration administration;
+
+        @Override
+        public OptionalInt snapshotAfterBytes() {
+            if (!watcher.wantsEarlySnapshots()) {
+                return OptionalInt.empty();
+            }
+            var random = streams.fork("snapshots of " + identity.id + " life " + lives);
+            return OptionalInt.of(MIN_SNAPSHOT_BYTES << random.nextInt(SNAPSHOT_DOUBLINGS + 1));
+        }
+
+        @Override
+        public void applied(String group, long index, Object state) {
+            replicas.flatMap(all -> all.applied(identity.id, group, index, state)).ifPresent(this::diverged);
+        }
+
+        @Override
+        public void restored(String group, long index, Object state) {
+            replicas.flatMap(all -> all.restored(identity.id, group, index, state)).ifPresent(this::diverged);
+        }
+
+        private void diverged(String difference) {
+            watcher.failed(identity.id, new AssertionError(difference));
+        }
+
+        @Override
+        public void administer(Administration offered) {
+            administration = offered;
+        }
+    }
+
     /** From a start to a crash. What is scheduled for one life never reaches the next. */
     private final class Life implements HostPort, SimulatedDisk.Life {
         private final RandomGenerator random;
@@ -204,6 +301,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         private final Runnable runDueTimers;
         private Timeline.Handle wake = timeline.at(0, () -> {});
         private final Storage storage = disk.mount(this);
+        private final Hooks hooks = new Hooks();
         private boolean isOver;
         private @Nullable RandomGenerator workRandom;
         /** Set where the node is run, and on no other thread. */
@@ -248,6 +346,20 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             } else {
                 advance(() -> loop.perform(action));
             }
+        }
+
+        Administration administration() {
+            if (hooks.administration == null) {
+                throw new IllegalStateException("the simulation has administration, but the service of " + identity.id
+                        + " cannot be administered: embed a RaftService, or call"
+                        + " SimulationHooks.of(node).administer(...) in its constructor");
+            }
+            return hooks.administration;
+        }
+
+        @Override
+        public Monitoring monitoring() {
+            return hooks;
         }
 
         @Override

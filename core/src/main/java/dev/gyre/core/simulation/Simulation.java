@@ -2,9 +2,12 @@ package dev.gyre.core.simulation;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.RecordingRandom.Action;
+import dev.gyre.core.simulation.SimulationRun.Note;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +47,10 @@ public final class Simulation<M, S> {
     private Duration settle = Duration.ofSeconds(10);
     private FaultPlan plan = FaultPlan.NONE;
     private boolean isPlanned;
+    private Set<AdminKind> adminKinds = Set.of();
+    private Optional<AdminPlan> adminPlan = Optional.empty();
+    private boolean takesEarlySnapshots = true;
+    private boolean checksReplicas = true;
     private List<Long> seeds = LongStream.rangeClosed(1, 100).boxed().toList();
     /** The actions of {@link SimulationRun#every} that are carried out, by number; empty for all. */
     private Optional<SortedMap<Integer, Action>> actions = Optional.empty();
@@ -114,6 +122,62 @@ public final class Simulation<M, S> {
         return this;
     }
 
+    /**
+     * Adds an operator who changes the cluster while the other faults strike, with procedures of these kinds drawn from
+     * the seed. The empty set, which is the default, means no operator. See {@link #administration(AdminPlan)} for the
+     * operator's rules.
+     *
+     * <pre>{@code
+     * Simulation.of(Msg.class, MyReplicatedNode::new).administration(AdminKind.ALL).test(scenario);
+     * }</pre>
+     */
+    public Simulation<M, S> administration(Set<AdminKind> allowed) {
+        adminKinds = Set.copyOf(allowed);
+        adminPlan = Optional.empty();
+        return this;
+    }
+
+    /**
+     * Adds an operator who carries out exactly this plan while the other faults strike. The service must offer an {@link
+     * dev.gyre.core.Administration}, as every service that embeds a {@code RaftService} does.
+     *
+     * <p>The operator knows only what running nodes report, and follows these rules:
+     *
+     * <ul>
+     *   <li>One change of members is made at a time, and is repeated until the cluster confirms it.
+     *   <li>A member's disk is wiped, or a member is stopped for good before its removal, only when every other member
+     *       has caught up since it was founded, added or wiped.
+     *   <li>The only voter is never wiped or removed.
+     *   <li>A node that founded the cluster alone is restarted with {@code --join} after a wipe.
+     *   <li>A {@link Fault.FlippedBit} strikes only where a wipe would be allowed, and the disk is wiped afterwards.
+     * </ul>
+     *
+     * <p>The run fails unless, by the end of the time to settle, the cluster has confirmed its members and each of them
+     * has caught up.
+     */
+    public Simulation<M, S> administration(AdminPlan newPlan) {
+        adminPlan = Optional.of(newPlan);
+        return this;
+    }
+
+    /**
+     * Sets whether replicated services take a snapshot after a few kilobytes of log, instead of at their production
+     * threshold. They do by default.
+     */
+    public Simulation<M, S> earlySnapshots(boolean isEnabled) {
+        takesEarlySnapshots = isEnabled;
+        return this;
+    }
+
+    /**
+     * Sets whether a run fails when two replicas {@linkplain dev.gyre.core.SimulationHooks#applied report} different
+     * states for the same index. It does by default.
+     */
+    public Simulation<M, S> compareReplicas(boolean isEnabled) {
+        checksReplicas = isEnabled;
+        return this;
+    }
+
     /** With these seeds in {@link #test}; 1 to 100 unless said otherwise. */
     public Simulation<M, S> seeds(List<Long> newSeeds) {
         seeds = List.copyOf(newSeeds);
@@ -133,6 +197,10 @@ public final class Simulation<M, S> {
         other.settle = settle;
         other.plan = plan;
         other.isPlanned = isPlanned;
+        other.adminKinds = adminKinds;
+        other.adminPlan = adminPlan;
+        other.takesEarlySnapshots = takesEarlySnapshots;
+        other.checksReplicas = checksReplicas;
         other.seeds = seeds;
         other.actions = actions;
         return other;
@@ -162,6 +230,37 @@ public final class Simulation<M, S> {
 
     FaultPlan plan() {
         return plan;
+    }
+
+    Optional<AdminPlan> adminPlan() {
+        return adminPlan;
+    }
+
+    boolean takesEarlySnapshots() {
+        return takesEarlySnapshots;
+    }
+
+    boolean checksReplicas() {
+        return checksReplicas;
+    }
+
+    /** Returns the founders, followed by the nodes that may join. Faults may name any of them. */
+    List<String> machines() {
+        var machines = new LinkedHashSet<>(nodeIds);
+        if (adminPlan.isPresent() || !adminKinds.isEmpty()) {
+            machines.addAll(AdminSwarm.spareNames(nodeIds));
+        }
+        adminPlan.ifPresent(known -> machines.addAll(participants(known)));
+        return List.copyOf(machines);
+    }
+
+    /** Returns the founders, followed by the nodes that a plan adds. */
+    List<String> participants(AdminPlan administration) {
+        var added = administration.steps().stream()
+                .map(AdminPlan.Step::fault)
+                .filter(AdminFault.Add.class::isInstance)
+                .map(AdminFault::node);
+        return Stream.concat(nodeIds.stream(), added).distinct().toList();
     }
 
     Class<M> payloads() {
@@ -239,8 +338,12 @@ public final class Simulation<M, S> {
      * A run that may fail.
      *
      * @param actions the actions of {@link SimulationRun#every} that were carried out
+     * @param journal what the operator did
      */
-    record Attempt(FaultPlan plan, List<Action> actions, Optional<Throwable> failure) {}
+    record Attempt(Plans plans, List<Action> actions, List<Note> journal, Optional<Throwable> failure) {}
+
+    /** The faults of a run, and its administration if it has an operator. */
+    record Plans(FaultPlan faults, Optional<AdminPlan> administration) {}
 
     /** Runs one seed; its messages are told to a story. */
     Attempt attempt(long seed, Scenario<M> scenario, Optional<MessageStory> story) {
@@ -251,14 +354,18 @@ public final class Simulation<M, S> {
         story.ifPresent(told -> run.observe(new Listener(timeline, told)));
         try {
             play(scenario, run, struck);
-            return new Attempt(struck, run.actions(), Optional.empty());
+            return new Attempt(struck, run.actions(), run.journal(), Optional.empty());
         } catch (Exception | AssertionError e) {
-            return new Attempt(struck, run.actions(), Optional.of(e));
+            return new Attempt(struck, run.actions(), run.journal(), Optional.of(e));
         }
     }
 
-    private FaultPlan struck(RandomStreams streams) {
-        return isPlanned ? plan : FaultKind.swarm(kinds, nodeIds, chaos, streams);
+    private Plans struck(RandomStreams streams) {
+        var administration = adminPlan.isPresent() || adminKinds.isEmpty()
+                ? adminPlan
+                : Optional.of(AdminSwarm.draw(adminKinds, nodeIds, chaos, streams));
+        var targets = administration.map(this::participants).orElse(nodeIds);
+        return new Plans(isPlanned ? plan : FaultKind.swarm(kinds, targets, chaos, streams), administration);
     }
 
     private record Listener(Timeline timeline, MessageStory story) implements SimulatedNetwork.Observer {
@@ -279,16 +386,16 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Runs a seed twice, and compares.
+     * Runs a seed twice, and compares all events, the payloads of all messages, and the states that replicas report.
      *
      * @throws SimulationFailure when the runs differ, naming the first event that does; or when one does not hold
      */
     public Report verify(long seed, Scenario<M> scenario) {
-        var first = new Trace(new Timeline(), true);
+        var first = Trace.withContents(new Timeline());
         var report = run(new RandomStreams(seed), scenario, first);
-        var second = new Trace(new Timeline(), true);
+        var second = Trace.withContents(new Timeline());
         run(new RandomStreams(seed), scenario, second);
-        if (first.hash() != second.hash()) {
+        if (first.hash() != second.hash() || !first.lines().equals(second.lines())) {
             throw new SimulationFailure(seed, differs(seed, first.lines(), second.lines()));
         }
         return report;
@@ -314,28 +421,39 @@ public final class Simulation<M, S> {
     private Report run(RandomStreams streams, Scenario<M> scenario, Trace trace) {
         long seed = streams.seed();
         var struck = struck(streams);
+        var run = new SimulationRun<>(this, streams, trace);
         try {
-            play(scenario, new SimulationRun<>(this, streams, trace), struck);
+            play(scenario, run, struck);
         } catch (Exception | AssertionError e) {
-            throw new SimulationFailure(seed, failed(seed, trace, struck, e), e);
+            throw new SimulationFailure(seed, failed(seed, trace, story(struck.faults, run.journal()), e), e);
         }
-        return new Report(seed, trace.hash(), trace.events(), Duration.ofNanos(trace.timeline.nowNanos()), struck);
+        return new Report(seed, trace.hash(), trace.events(), Duration.ofNanos(trace.timeline.nowNanos()), struck.faults);
     }
 
-    private void play(Scenario<M> scenario, SimulationRun<M> run, FaultPlan struck) {
+    private void play(Scenario<M> scenario, SimulationRun<M> run, Plans struck) {
         var parts = new ArrayList<>(services);
-        nodeIds.forEach(id -> parts.add(new Part<>(id, payloads, factory, arguments)));
+        machines().forEach(id -> parts.add(new Part<>(id, payloads, factory, arguments)));
         run.start(parts);
-        run.play(scenario, struck, chaos, settle);
+        struck.administration.ifPresent(administration -> run.administer(administration, arguments));
+        run.play(scenario, struck.faults, chaos, settle);
     }
 
-    private static String failed(long seed, Trace trace, FaultPlan struck, Throwable cause) {
+    /** Returns the faults of a run and the actions of its operator, merged by time if there are any of the latter. */
+    static List<Note> story(FaultPlan faults, List<Note> journal) {
+        var story = new ArrayList<Note>();
+        faults.steps().forEach(step -> story.add(new Note(step.at(), step.fault().toString())));
+        if (!journal.isEmpty()) {
+            story.addAll(journal);
+            story.sort(Comparator.comparing(Note::at));
+        }
+        return story;
+    }
+
+    private static String failed(long seed, Trace trace, List<Note> story, Throwable cause) {
         var message = new StringBuilder("seed %d fails at %.6f s; run(%d, …) replays it (trace hash %016x, %d events)%n"
                 .formatted(seed, trace.timeline.nowNanos() / 1e9, seed, trace.hash(), trace.events()));
         message.append(cause.getMessage()).append("\nfaults:");
-        struck.steps()
-                .forEach(step ->
-                        message.append("\n  %.3f s %s".formatted(step.at().toNanos() / 1e9, step.fault())));
+        story.forEach(note -> message.append("\n  %.3f s %s".formatted(note.at().toNanos() / 1e9, note.text())));
         return message.toString();
     }
 }

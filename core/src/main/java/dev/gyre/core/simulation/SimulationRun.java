@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,13 @@ public final class SimulationRun<M> {
     private final SimulatedNetwork network;
     private final RandomStreams streams;
     private final RecordingRandom random;
-    private final List<String> nodeIds;
+    private final List<String> founders;
+    /** The founders and the nodes that may join, without the services beside the cluster. */
+    private final List<String> machines;
+
+    private final List<Note> journal = new ArrayList<>();
+    private final Optional<ReplicaComparison> replicas;
+    private Optional<SimulatedOperator> operator = Optional.empty();
     private final Map<String, SimulatedNode<?, ?>> nodes = new TreeMap<>();
     private final List<Runnable> whenSettled = new ArrayList<>();
     private final List<Runnable> checks = new ArrayList<>();
@@ -45,6 +52,9 @@ public final class SimulationRun<M> {
 
     private boolean isFinished;
 
+    /** Something that the operator did. */
+    record Note(Duration at, String text) {}
+
     SimulationRun(Simulation<M, ?> simulation, RandomStreams streams, Trace trace) {
         this.simulation = simulation;
         this.types = PayloadTypes.of(simulation.payloads());
@@ -53,19 +63,37 @@ public final class SimulationRun<M> {
         this.timeline = trace.timeline;
         this.streams = streams;
         this.random = new RecordingRandom(streams.fork("clients"));
-        this.nodeIds = simulation.nodeIds();
+        this.founders = simulation.nodeIds();
+        this.machines = simulation.machines();
+        this.replicas = simulation.checksReplicas() ? Optional.of(new ReplicaComparison(trace)) : Optional.empty();
         this.chaosNanos = simulation.chaosNanos();
         this.network = new SimulatedNetwork(timeline, simulation.latency(), streams.fork("network"), new Messages());
     }
 
-    /** The ids of the nodes. */
+    /** Returns the ids of the nodes. With administration, these are the voters that the operator confirmed last. */
     public List<String> nodeIds() {
-        return nodeIds;
+        return operator.map(SimulatedOperator::voters).orElse(founders);
     }
 
-    /** Any of the nodes, drawn from the clients' random numbers. */
+    /**
+     * Returns one of the nodes, drawn from the clients' random numbers. With administration, it is any node that the
+     * operator has not stopped, so it may be one that has been removed or has yet to be added.
+     */
     public String anyNode() {
-        return nodeIds.get(random.nextInt(nodeIds.size()));
+        var candidates = operator.isEmpty()
+                ? founders
+                : machines.stream().filter(id -> !node(id).isSwitchedOff()).toList();
+        return candidates.get(random.nextInt(candidates.size()));
+    }
+
+    /** Returns the steps of administration that the operator has completed so far, in the order of their completion. */
+    public List<AdminPlan.Step> administered() {
+        return operator.map(SimulatedOperator::completed).orElse(List.of());
+    }
+
+    /** Returns what the operator has done so far. */
+    List<Note> journal() {
+        return journal;
     }
 
     /** The clients' random numbers. */
@@ -143,7 +171,7 @@ public final class SimulationRun<M> {
             case Fault.HealLinks() -> network.heal();
             case Fault.Loss(double probability) -> {
                 network.lose(probability);
-                nodeIds.forEach(id -> node(id).loseWork(probability)); // not of services beside the cluster
+                machines.forEach(id -> node(id).loseWork(probability)); // not of services beside the cluster
             }
             case Fault.Duplication(double probability) -> network.duplicate(probability);
             case Fault.Crash(String node) -> node(node).crash();
@@ -156,7 +184,12 @@ public final class SimulationRun<M> {
             case Fault.FullDisk(String node) -> node(node).fillDisk(true);
             case Fault.FailingDisk(String node) -> node(node).failSyncs(true);
             case Fault.MendDisk(String node) -> mendDisk(node(node));
-            case Fault.FlippedBit(String node, double where) -> node(node).corruptDisk(where);
+            case Fault.FlippedBit(String node, double where) -> {
+                var victim = node(node);
+                if (operator.map(it -> it.toleratesCorruption(node)).orElse(true)) {
+                    victim.corruptDisk(where);
+                }
+            }
         }
     }
 
@@ -179,8 +212,8 @@ public final class SimulationRun<M> {
     }
 
     private void partition(List<List<String>> groups) {
-        for (var src : nodeIds) {
-            for (var dest : nodeIds) {
+        for (var src : machines) {
+            for (var dest : machines) {
                 boolean together = groups.stream().anyMatch(group -> group.contains(src) && group.contains(dest));
                 if (!together && !src.equals(dest)) {
                     network.cut(PARTITION, src, dest);
@@ -199,9 +232,13 @@ public final class SimulationRun<M> {
         scenario.play(this);
         advance(chaos);
         healAll();
+        operator.ifPresent(SimulatedOperator::windUp);
         advance(chaos.plus(settle.dividedBy(RESTART_SHARE)));
         restartEnded();
         advance(chaos.plus(settle));
+        if (!isFinished) {
+            operator.ifPresent(SimulatedOperator::requireRecovered);
+        }
         isFinished = false; // the last requests may be finished with, too
         List.copyOf(whenSettled).forEach(Runnable::run);
         advance(Duration.ofNanos(timeline.nowNanos()).plus(LAST_REPLIES));
@@ -237,7 +274,7 @@ public final class SimulationRun<M> {
     /** Starts who has ended since all was mended: of a sync that had failed before, and was told so late. */
     private void restartEnded() {
         nodes.forEach((id, node) -> {
-            if (!node.isUp()) {
+            if (!node.isUp() && !node.isSwitchedOff()) {
                 inject(new Fault.Restart(id));
             }
         });
@@ -246,12 +283,26 @@ public final class SimulationRun<M> {
     /** Adds all participants before the first of them starts: it may send to the others already. */
     void start(List<Simulation.Part<?, ?>> parts) {
         parts.forEach(this::add);
+        machines.stream().filter(id -> !founders.contains(id)).forEach(id -> {
+            network.nameNode(id);
+            node(id).switchOff();
+        });
         parts.forEach(part -> node(part.id()).start());
     }
 
+    /** Has an operator carry out a plan. */
+    void administer(AdminPlan plan, List<String> arguments) {
+        var cluster = new TreeMap<>(nodes);
+        cluster.keySet().retainAll(machines);
+        operator = Optional.of(new SimulatedOperator(timeline, cluster, founders, arguments, plan, text -> {
+            trace.event("operator", text);
+            journal.add(new Note(Duration.ofNanos(timeline.nowNanos()), "the operator " + text));
+        }));
+    }
+
     private <P, S> void add(Simulation.Part<P, S> part) {
-        var identity = new SimulatedNode.Identity(part.id(), nodeIds, part.arguments());
-        var node = new SimulatedNode.Builder<>(identity, part.payloads(), part.factory(), streams, new NodeWatcher())
+        var identity = new SimulatedNode.Identity(part.id(), founders, part.arguments());
+        var node = new SimulatedNode.Builder<>(identity, part.payloads(), part.factory(), streams, new NodeWatcher(machines.contains(part.id())))
                 .on(timeline, network::send);
         network.attach(part.id(), node);
         nodes.put(part.id(), node);
@@ -281,6 +332,22 @@ public final class SimulationRun<M> {
     }
 
     private final class NodeWatcher implements SimulatedNode.Watcher {
+        private final boolean isInCluster;
+
+        NodeWatcher(boolean isInCluster) {
+            this.isInCluster = isInCluster;
+        }
+
+        @Override
+        public Optional<ReplicaComparison> replicas() {
+            return isInCluster ? replicas : Optional.empty();
+        }
+
+        @Override
+        public boolean wantsEarlySnapshots() {
+            return isInCluster && simulation.takesEarlySnapshots();
+        }
+
         @Override
         public void failed(String node, Throwable failure) {
             trace.event("failed", node);

@@ -3,6 +3,7 @@ package dev.gyre.core.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ public final class Trace implements SimulatedNetwork.Observer {
     private final @Nullable List<String> lines;
     private long hash = 0x6A09E667F3BCC909L;
     private long events;
+    private boolean keepsContents;
 
     /**
      * A trace of nothing.
@@ -28,9 +30,35 @@ public final class Trace implements SimulatedNetwork.Observer {
         this.lines = keepsLines ? new ArrayList<>() : null;
     }
 
+    /** Returns a trace whose lines also hold payloads and states. Its hash is the same as that of any other trace. */
+    static Trace withContents(Timeline timeline) {
+        var trace = new Trace(timeline, true);
+        trace.keepsContents = true;
+        return trace;
+    }
+
+    /** Adds a line that is not part of the hash, if this trace keeps contents. */
+    void content(Supplier<String> line) {
+        if (keepsContents) {
+            keep(line.get());
+        }
+    }
+
+    private static String payload(Letter letter) {
+        try {
+            return letter.toBody().toString();
+        } catch (IllegalArgumentException | ClassCastException notJson) {
+            // Payloads pass by reference in a simulation, so they need not have a JSON form.
+            return "no JSON";
+        }
+    }
+
     @Override
     public void sent(long number, Letter letter) {
         letter("sent", letter);
+        if (keepsContents) {
+            keep(letter + " carries " + payload(letter));
+        }
     }
 
     @Override

@@ -1,0 +1,383 @@
+package dev.gyre.core.simulation;
+
+import dev.gyre.core.Administration;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.simulation.AdminFault.Shutdown;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out an {@link AdminPlan} while other faults strike.
+ *
+ * <p>The operator wakes up periodically. A procedure is a queue of stages, each of which is attempted at every wake-up
+ * until it succeeds. One procedure runs at a time, except that a wipe may overlap a change of members.
+ *
+ * <p>The operator is responsible but not omniscient. It knows what a {@link MemberSurvey} tells it, and nothing about
+ * partitions, crashes or the contents of disks. Its rules, which {@link Simulation#administration(AdminPlan)} lists, keep
+ * one invariant: at most one voter lacks data that it once had, and it is never the only voter. A correct service
+ * therefore loses nothing, and recovers once the other faults end.
+ */
+final class SimulatedOperator {
+    private static final Duration WAKE_INTERVAL = Duration.ofMillis(50);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(300);
+    private static final Duration LATE_START = Duration.ofMillis(500);
+
+    /** Long enough for an election and some writes, and for a leader to notice that a member is down. */
+    private static final Duration ABSENCE = Duration.ofSeconds(1);
+
+    /** Long enough for several elections and some requests of clients. */
+    private static final Duration OUTAGE = Duration.ofSeconds(2);
+
+    private final Timeline timeline;
+    private final Map<String, SimulatedNode<?, ?>> machines;
+    private final List<String> arguments;
+    private final Consumer<String> journal;
+    private final MemberSurvey survey;
+    private final ArrayDeque<AdminPlan.Step> planned;
+    private final ArrayDeque<Stage> stages = new ArrayDeque<>();
+    private final List<AdminPlan.Step> completed = new ArrayList<>();
+
+    /** The change of members that is in progress, if a wipe may overlap it. */
+    private @Nullable AdminFault change;
+
+    private long stageBeganNanos;
+    private long nextRequestNanos;
+    private boolean isWindingUp;
+
+    /** @param goal completes the sentence "the operator still waits for" */
+    private record Stage(String goal, BooleanSupplier attempt) {}
+
+    /**
+     * @param machines the founders and the nodes that may join; only the founders are switched on
+     * @param arguments the arguments of the founders
+     * @param journal receives a sentence for everything that the operator does
+     */
+    SimulatedOperator(
+            Timeline timeline,
+            Map<String, SimulatedNode<?, ?>> machines,
+            List<String> founders,
+            List<String> arguments,
+            AdminPlan plan,
+            Consumer<String> journal) {
+        this.timeline = timeline;
+        this.machines = machines;
+        this.arguments = arguments;
+        this.journal = journal;
+        this.survey = new MemberSurvey(machines, founders);
+        this.planned = new ArrayDeque<>(plan.steps());
+        timeline.after(WAKE_INTERVAL.toNanos(), this::wake);
+    }
+
+    /** Returns the voters that were confirmed last. */
+    List<String> voters() {
+        return survey.voters();
+    }
+
+    /** Returns the steps that have been carried out. */
+    List<AdminPlan.Step> completed() {
+        return List.copyOf(completed);
+    }
+
+    /** Drops the steps that have not begun, finishes the current one, and waits for every member to catch up. */
+    void windUp() {
+        isWindingUp = true;
+        planned.clear();
+        then(() -> survey.expectToCatchUp(survey.voters()));
+        awaitConfirmation();
+        await("every member to catch up", () -> survey.recovering().isEmpty());
+    }
+
+    /** Fails the run unless {@link #windUp} has succeeded. */
+    void requireRecovered() {
+        if (!stages.isEmpty()) {
+            throw new AssertionError("the cluster has not recovered in the time to settle: the operator still waits for "
+                    + stages.element().goal + "; " + survey.describe());
+        }
+    }
+
+    /**
+     * Returns whether the disk of a node may be corrupted now. Corruption can destroy data just as a wipe does, so the
+     * same rules apply. If it may, the operator replaces the disk a little later.
+     */
+    boolean toleratesCorruption(String node) {
+        if (!stages.isEmpty() || !canSpareDisk(node, survey.voters()) || !areOthersIntact(node)) {
+            return false;
+        }
+        stageBeganNanos = timeline.nowNanos();
+        pause(OUTAGE);
+        then(() -> wipe(node));
+        return true;
+    }
+
+    private void wake() {
+        survey.poll();
+        while (!stages.isEmpty() && stages.element().attempt.getAsBoolean()) {
+            stages.remove();
+            stageBeganNanos = timeline.nowNanos();
+        }
+        var next = planned.peek();
+        if (next != null && next.at().toNanos() <= timeline.nowNanos()) {
+            consider(next);
+        }
+        timeline.after(WAKE_INTERVAL.toNanos(), this::wake);
+    }
+
+    private void consider(AdminPlan.Step step) {
+        var fault = step.fault();
+        if (!stages.isEmpty()) {
+            if (fault instanceof AdminFault.Wipe(var node) && mayWipeDuringChange(node)) {
+                wipe(node);
+                completed.add(planned.remove());
+            }
+        } else if (!applies(fault)) {
+            planned.remove();
+        } else if (isFair(fault)) {
+            planned.remove();
+            stageBeganNanos = timeline.nowNanos();
+            begin(fault);
+            then(() -> {
+                change = null;
+                completed.add(step);
+            });
+        }
+    }
+
+    private boolean applies(AdminFault fault) {
+        return fault instanceof AdminFault.Add
+                ? !survey.voters().contains(fault.node())
+                : canSpareDisk(fault.node(), survey.voters());
+    }
+
+    private boolean isFair(AdminFault fault) {
+        return switch (fault) {
+            case AdminFault.Add add -> true;
+            case AdminFault.Remove(var node, var shutdown) -> shutdown != Shutdown.BEFORE || areOthersIntact(node);
+            case AdminFault.Wipe(var node) -> areOthersIntact(node);
+            case AdminFault.WipeInOutage outage -> areOthersIntact(outage.node());
+            case AdminFault.MistakenRemoval removal -> survey.recovering().isEmpty();
+        };
+    }
+
+    /** The change may or may not have taken effect, so the wipe has to be fair in both cases. */
+    private boolean mayWipeDuringChange(String node) {
+        if (change == null) {
+            return false;
+        }
+        var certainVoters = new ArrayList<>(survey.voters());
+        certainVoters.remove(change.node());
+        return canSpareDisk(node, certainVoters) && areOthersIntact(node);
+    }
+
+    private static boolean canSpareDisk(String node, List<String> voters) {
+        return voters.contains(node) && voters.size() > 1;
+    }
+
+    private boolean areOthersIntact(String node) {
+        return survey.recovering().stream().allMatch(node::equals);
+    }
+
+    private void begin(AdminFault fault) {
+        switch (fault) {
+            case AdminFault.Add add -> add(add);
+            case AdminFault.Remove remove -> remove(remove);
+            case AdminFault.Wipe(var node) -> wipe(node);
+            case AdminFault.WipeInOutage(var node, var lagging) -> wipeInOutage(node, votersAmong(lagging, node));
+            case AdminFault.MistakenRemoval(var node, var down) -> removeByMistake(node, votersAmong(down, node));
+        }
+    }
+
+    private List<String> votersAmong(List<String> nodes, String except) {
+        return nodes.stream()
+                .filter(node -> survey.voters().contains(node) && !node.equals(except))
+                .toList();
+    }
+
+    private void add(AdminFault.Add add) {
+        var node = add.node();
+        Function<Administration, Promise<?>> request = service -> service.add(node);
+        change = add;
+        machine(node).switchOff();
+        machine(node).wipe(joining(node, add.peers()));
+        if (!add.startsFirst()) {
+            journal.accept("requests the addition of " + node + " before starting it");
+            survey.outdate();
+            await("a leader", () -> send(request).isPresent());
+            pause(LATE_START);
+        }
+        then(() -> {
+            journal.accept("starts " + describe(node) + " and adds it");
+            machine(node).switchOn();
+        });
+        insist("the addition of " + node, request, () -> survey.voters().contains(node));
+        then(() -> survey.expectToCatchUp(List.of(node)));
+    }
+
+    private void remove(AdminFault.Remove remove) {
+        var node = remove.node();
+        boolean stopsFirst =
+                remove.shutdown() == Shutdown.BEFORE && survey.voters().size() > 2;
+        if (stopsFirst) {
+            stop(List.of(node));
+        } else {
+            change = remove;
+        }
+        journal.accept("removes " + node);
+        insist("the removal of " + node, service -> service.remove(node), () -> !survey.voters()
+                .contains(node));
+        // An empty node that kept running would stay empty, and could found a new cluster with the next wiped founder.
+        boolean keepsRunning = remove.shutdown() == Shutdown.NEVER && !survey.recovering().contains(node);
+        if (!stopsFirst && !keepsRunning) {
+            then(() -> stop(List.of(node)));
+        }
+    }
+
+    private void wipe(String node) {
+        var machine = machine(node);
+        var first = machine.identity();
+        // With its first arguments, a sole founder could not tell this start from its first, and would found again.
+        boolean wouldFound = first.nodeIds().size() == 1 && !first.arguments().contains(Administration.JOIN);
+        machine.wipe(wouldFound ? joining(node, survey.voters()) : first);
+        journal.accept("wipes " + node + " and restarts " + describe(node));
+        machine.switchOn();
+        survey.expectToCatchUp(List.of(node));
+    }
+
+    private void wipeInOutage(String node, List<String> lagging) {
+        var upToDate = new ArrayList<>(survey.voters());
+        upToDate.removeAll(lagging);
+        upToDate.remove(node);
+        stop(lagging);
+        pause(ABSENCE);
+        then(() -> {
+            stop(upToDate);
+            wipe(node);
+            start(lagging);
+        });
+        pause(OUTAGE);
+        then(() -> start(upToDate));
+    }
+
+    private void removeByMistake(String node, List<String> down) {
+        var answer = new Promise<Outcome<?>>();
+        stop(down);
+        pause(ABSENCE);
+        then(survey::outdate);
+        await("a leader", () -> {
+            var sent = send(service -> service.remove(node));
+            sent.ifPresent(reply -> {
+                journal.accept("requests the removal of " + node + " by mistake");
+                reply.whenDone(outcome -> answer.complete(new Outcome.Ok<>(outcome)));
+            });
+            return sent.isPresent() || hasWaited(OUTAGE);
+        });
+        await("an answer", () -> answer.isDone() || hasWaited(OUTAGE));
+        then(() -> {
+            if (answer.isDone() && answer.outcome().orThrow() instanceof Outcome.Failed<?>(var error)) {
+                journal.accept("is refused: " + error.text());
+            }
+            start(down);
+            survey.outdate();
+        });
+        awaitConfirmation();
+    }
+
+    /** Repeats a request until the confirmed voters show its effect. */
+    private void insist(String goal, Function<Administration, Promise<?>> request, BooleanSupplier isReached) {
+        then(survey::outdate);
+        await(goal, () -> {
+            if (survey.isCurrent() && isReached.getAsBoolean()) {
+                journal.accept("sees the voters " + survey.voters());
+                return true;
+            }
+            if (timeline.nowNanos() >= nextRequestNanos) {
+                var unused = send(request); // the survey reports the effect, whatever the answer is
+            }
+            return false;
+        });
+    }
+
+    /** Sends a request to the node that has confirmed the voters, and returns its answer if it could be sent. */
+    private Optional<Promise<?>> send(Function<Administration, Promise<?>> request) {
+        var leader = survey.leader().map(this::machine);
+        if (leader.isEmpty()) {
+            return Optional.empty();
+        }
+        survey.outdate();
+        nextRequestNanos = timeline.nowNanos() + RETRY_INTERVAL.toNanos();
+        var answers = new ArrayList<Promise<?>>();
+        if (leader.get().progress().isPresent()) { // or it has restarted since
+            leader.get().administer(service -> answers.add(request.apply(service)));
+        }
+        return answers.stream().findFirst();
+    }
+
+    private void stop(List<String> nodes) {
+        if (!nodes.isEmpty()) {
+            journal.accept("stops " + String.join(", ", nodes));
+            nodes.forEach(node -> machine(node).switchOff());
+        }
+    }
+
+    private void start(List<String> nodes) {
+        if (!nodes.isEmpty()) {
+            journal.accept("starts " + String.join(", ", nodes));
+            nodes.forEach(node -> machine(node).switchOn());
+        }
+    }
+
+    private SimulatedNode.Identity joining(String node, List<String> peers) {
+        var nodeIds = new TreeSet<>(peers);
+        nodeIds.add(node);
+        var words = new ArrayList<>(arguments);
+        words.add(Administration.JOIN);
+        return new SimulatedNode.Identity(node, List.copyOf(nodeIds), List.copyOf(words));
+    }
+
+    private String describe(String node) {
+        var identity = machine(node).identity();
+        return node + (identity.arguments().contains(Administration.JOIN) ? " with --join" : " as a founder")
+                + " (peers " + String.join(", ", identity.nodeIds()) + ")";
+    }
+
+    private SimulatedNode<?, ?> machine(String id) {
+        var machine = machines.get(id);
+        if (machine == null) {
+            throw new IllegalStateException(id + " is reported as a member, but the nodes are " + machines.keySet());
+        }
+        return machine;
+    }
+
+    private void then(Runnable action) {
+        await("its next turn", () -> {
+            action.run();
+            return true;
+        });
+    }
+
+    private void pause(Duration duration) {
+        await("time to pass", () -> hasWaited(duration));
+    }
+
+    /** Once the faults have ended the operator stops waiting, so that no node is kept down during the time to settle. */
+    private boolean hasWaited(Duration duration) {
+        return isWindingUp || timeline.nowNanos() - stageBeganNanos >= duration.toNanos();
+    }
+
+    private void awaitConfirmation() {
+        await("a leader that confirms the members", survey::isCurrent);
+    }
+
+    private void await(String goal, BooleanSupplier attempt) {
+        stages.add(new Stage(goal, attempt));
+    }
+}
