@@ -118,6 +118,7 @@ gyre_class_path() {
     class_path=
     for jar in "$gyre_target"/gyre-maelstrom-*.jar "$gyre_target"/lib/*.jar; do
         [ -f "$jar" ] || return 1
+        case $jar in "$gyre_target"/lib/gyre-maelstrom-*) continue ;; esac # the copy for deployments
         class_path=$class_path${class_path:+:}$jar
     done
 }
@@ -210,7 +211,7 @@ gyre_quietly() {
     trial=$1
     shift
     (
-        unset GYRE_LISTEN
+        unset GYRE_LISTEN GYRE_CONFIG GYRE_NODE GYRE_PEERS
         export GYRE_DATA_DIR="$trial/data"
         cd "$gyre_home" || exit
         exec "$@"

@@ -15,11 +15,20 @@ final class ClassCachePreparer {
     /** Waits until the cache of a node's command is made. Does nothing if the command is not one of the launcher that has started this process. */
     static void prepare(List<String> command) throws IOException, InterruptedException {
         var home = System.getProperty("gyre.home");
-        if (home == null || !Files.isSameFile(Path.of(command.getFirst()), Path.of(home, "launch"))) {
+        if (home == null || !isProgram(Path.of(command.getFirst()).toRealPath(), Path.of(home))) {
             return;
         }
         var launcher = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
         launcher.environment().put("GYRE_PREPARE", "1");
         launcher.start().waitFor(); // if it fails, so will the nodes, and the run reports that
+    }
+
+    /** A user's own script in the launcher's folder would ignore the request and start a node. */
+    static boolean isProgram(Path executable, Path home) throws IOException {
+        var name = String.valueOf(executable.getFileName());
+        return Files.isSameFile(executable.resolveSibling(""), home)
+                && (name.equals("launch")
+                        || Files.readAllLines(home.resolve("programs")).stream()
+                                .anyMatch(line -> line.startsWith(name + " ")));
     }
 }

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -17,30 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The scripts in a folder of their own, with a JDK and a Maven that only write down what they are asked. */
 abstract class LaunchFixture {
     private static final Path SOURCES = Path.of("").toAbsolutePath();
-    static final List<String> SCRIPTS = List.of(
-            "maelstrom",
-            "echo",
-            "unique-ids",
-            "broadcast",
-            "g-set",
-            "g-counter",
-            "pn-counter",
-            "kafka",
-            "kafka-raft",
-            "txn-rw-register",
-            "txn-list-append",
-            "kv",
-            "lin-kv",
-            "lin-kv-proxy",
-            "lock",
-            "lock-raft",
-            "totals-raft",
-            "stream-count",
-            "word-count-node",
-            "word-count",
-            "sessions",
-            "rescaling",
-            "job");
+    static final List<String> SCRIPTS = programs();
 
     @TempDir
     Path folder = Path.of("");
@@ -49,6 +27,17 @@ abstract class LaunchFixture {
     Path log = Path.of("");
 
     record Ended(int code, String out, String err) {}
+
+    private static List<String> programs() {
+        try {
+            return Files.readAllLines(SOURCES.resolve("programs")).stream()
+                    .filter(line -> line.matches("[a-z].*"))
+                    .map(line -> line.substring(0, line.indexOf(' ')))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     @BeforeEach
     void install() throws IOException {

@@ -45,17 +45,29 @@ class LauncherTest extends LaunchFixture {
         assertThat(logged()).singleElement().asString().endsWith(" dev.gyre.examples.echo.EchoNode x");
     }
 
+    /** Maelstrom resolves links before it starts {@code --bin}. */
     @Test
-    void aCopyOfTheFolderThatHasMadeFilesOfLinksWorksAsWell() throws Exception {
-        Files.delete(bin.resolve("lock"));
-        Files.copy(bin.resolve("launch"), bin.resolve("lock"));
+    void everyProgramStartsByItsResolvedPath() throws Exception {
+        var programs = Files.readAllLines(bin.resolve("programs"));
+        for (var name : SCRIPTS) {
+            run(withJdk25(), bin.resolve(name).toRealPath().toString(), "x");
 
-        run(withJdk25(), script("lock"), "x");
-
-        assertThat(logged()).singleElement().asString().endsWith(" dev.gyre.examples.lock.LockNode x");
+            assertThat(logged()).as("starts after %s", name).hasSize(SCRIPTS.indexOf(name) + 1);
+            var words = logged().getLast().split(" ", -1);
+            assertThat(programs).contains(name + " " + words[words.length - 2]);
+        }
     }
 
-    /** Maelstrom itself follows links, and so calls each program {@code launch}. */
+    @Test
+    void aProgramStartsByARelativePathWhateverCdpathSays() throws Exception {
+        Files.createDirectories(folder.resolve("other/maelstrom-bin"));
+        var line = "cd \"$0/..\" && CDPATH=\"$1\" maelstrom-bin/lock x; cd maelstrom-bin; sh lock x";
+
+        run(withJdk25(), "sh", "-c", line, bin.toString(), folder + "/other");
+
+        assertThat(logged()).hasSize(2).allMatch(it -> it.endsWith(" dev.gyre.examples.lock.LockNode x"));
+    }
+
     @Test
     void theNameMayComeAsAnArgument() throws Exception {
         run(withJdk25(), script("launch"), "echo", "x");
