@@ -4,10 +4,10 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.host.NetworkHost;
+import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.host.StdioHost;
 import java.security.Security;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,17 +20,14 @@ public final class NetHost implements NetworkHost {
 
     @Override
     public <M, S> int run(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
-        if (arguments.contains("--help")) {
-            System.out.print(NetSettingsParser.help());
-            return StdioHost.EXIT_OK;
-        }
         forgetNames();
         NetNode<M, S> node;
         NetSettings settings;
         NetOptions options;
         try {
-            settings = NetSettingsParser.read(arguments, name -> Optional.ofNullable(System.getenv(name)));
-            options = NetSettingsParser.options(arguments, name -> Optional.ofNullable(System.getenv(name)));
+            var parser = new NetSettingsParser(NodeConfig.read(arguments.toArray(String[]::new)));
+            settings = parser.settings();
+            options = parser.options();
             node = NetNode.start(settings, payloads, factory);
         } catch (IllegalArgumentException e) {
             System.err.println("error: " + e.getMessage());

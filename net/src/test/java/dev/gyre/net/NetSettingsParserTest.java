@@ -3,14 +3,12 @@ package dev.gyre.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gyre.core.host.NetworkHost;
+import dev.gyre.core.host.NodeConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class NetSettingsParserTest {
     private static NetSettings read(Map<String, String> environment, String... arguments) {
-        return NetSettingsParser.read(List.of(arguments), name -> Optional.ofNullable(environment.get(name)));
+        return new NetSettingsParser(NodeConfig.read(List.of(arguments), environment)).settings();
     }
 
     @Test
@@ -71,12 +69,32 @@ class NetSettingsParserTest {
     }
 
     @Test
-    void flagsThatServicesDoNotSeeAreThoseThatAreReadHere() {
-        var all = new TreeSet<>(NetworkHost.FLAGS);
-        all.addAll(NetworkHost.SWITCHES);
-        all.remove("--help");
+    void optionsComeFromFlagsVariablesAndTheFile(@TempDir Path folder) throws Exception {
+        var file = Files.writeString(
+                folder.resolve("node.conf"), "auth-clients=clients\ntls-client-ca=ca.pem\nidle-timeout=0\n");
+        var config = NodeConfig.read(
+                List.of("--listen=0.0.0.0:1", "--advertise=db-1:7000", "--max-connections", "50", "--config=" + file),
+                Map.of("GYRE_PROBES", "0.0.0.0:9090", "GYRE_AUTH_TOKENS", "tokens"));
 
-        assertThat(NetSettingsParser.names()).containsExactlyInAnyOrderElementsOf(all);
-        all.forEach(name -> assertThat(NetSettingsParser.help()).contains(name + " "));
+        var options = new NetSettingsParser(config).options();
+
+        assertThat(options.advertise()).contains(new Address("db-1", 7000));
+        assertThat(options.probes()).contains(new Address("0.0.0.0", 9090));
+        assertThat(options.authTokens()).contains(Path.of("tokens"));
+        assertThat(options.authClients()).contains(Path.of("clients"));
+        assertThat(options.tlsClientCa()).contains(Path.of("ca.pem"));
+        assertThat(options.maxConnections()).hasValue(50);
+        assertThat(options.idleTimeout()).isZero();
+    }
+
+    @Test
+    void wrongValueIsReportedWithItsVariableOrLine(@TempDir Path folder) throws Exception {
+        var file = Files.writeString(folder.resolve("node.conf"), "node=n0\nlisten=7000\n");
+        var config = NodeConfig.read(List.of("--config", file.toString()), Map.of("GYRE_ADVERTISE", "0.0.0.0:7000"));
+
+        assertThatThrownBy(new NetSettingsParser(config)::settings)
+                .hasMessageStartingWith(file + ", line 2: listen: an address is host:port");
+        assertThatThrownBy(new NetSettingsParser(config)::options)
+                .hasMessageStartingWith("GYRE_ADVERTISE: other nodes cannot connect to 0.0.0.0:7000");
     }
 }

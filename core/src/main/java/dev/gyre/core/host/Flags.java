@@ -1,15 +1,26 @@
 package dev.gyre.core.host;
 
+import dev.gyre.core.host.HostFlag.Scope;
+import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
- * The arguments of a node: flags, each followed by its value. Which ones there are is what the node's reader asks for; any other is refused. {@link
- * Node#DATA_DIR} belongs to the host and is passed over, and so are those of a {@link NetworkHost} when the node runs on one.
+ * A strict parser for a program's own flags, written as {@code --flag value} or {@code --flag=value}. The flags that
+ * the reader function asks for are the known ones; any other is refused, with a suggestion if it resembles a known
+ * one. The flags of the {@linkplain NodeConfig host} are passed over.
  *
  * <pre>{@code
  * public static void main(String[] args) {
@@ -17,66 +28,222 @@ import java.util.function.Function;
  *     Node.run(Msg.class, node -> new Store(node, copies), args);
  * }
  * }</pre>
+ *
+ * <p>A flag that a reader has asked for is the service's own for the rest of the process: {@link Node#run} does not
+ * take it for a misspelling, and leaves it to the service even if the host has an optional flag of that name.
  */
 public final class Flags {
+    /** The flags that the network host takes even if the service asks for them. */
+    static final Set<HostFlag> RESERVED = Set.of(
+            HostFlag.NODE,
+            HostFlag.LISTEN,
+            HostFlag.PEERS,
+            HostFlag.CLUSTER,
+            HostFlag.HTTP,
+            HostFlag.TLS_CERT,
+            HostFlag.TLS_KEY,
+            HostFlag.TLS_CA,
+            HostFlag.INSECURE,
+            HostFlag.STOP_TIMEOUT,
+            HostFlag.CONFIG);
+
     private static final int EXIT_MISUSE = 2;
 
-    private final Map<String, String> given = new LinkedHashMap<>();
-    private final Set<String> asked = new LinkedHashSet<>();
+    /** A process has one command line, which {@code main} hands first to this class and then to the host. */
+    private static final Set<String> DECLARED = ConcurrentHashMap.newKeySet();
 
-    private Flags(String... args) {
-        for (int i = 0; i < args.length; i += 2) {
-            if (args[i].equals(Node.DATA_DIR)) {
-                continue; // the host's
-            }
-            if (given.put(args[i], i + 1 < args.length ? args[i + 1] : "") != null) {
-                throw new IllegalArgumentException(args[i] + " is there twice; leave one out");
+    /** What the arguments are. */
+    private enum Mode {
+        /** The command line of a node. */
+        PROCESS,
+        /** The command line of a node, or the part of it that reaches the service. */
+        SERVICE,
+        /** The command line of a program that is no node. */
+        COMMAND
+    }
+
+    private final Mode mode;
+    private final List<String> words;
+    private final List<String> afterFlags;
+    private final boolean isNetwork;
+    private final BitSet taken = new BitSet();
+    private final Map<String, Optional<String>> values = new HashMap<>();
+
+    /** The flags that the reader has asked for, each with the description of its value. */
+    private final Map<String, String> asked = new LinkedHashMap<>();
+
+    private boolean isListing;
+
+    private Flags(Mode mode, String... args) {
+        var all = List.of(args);
+        int end = mode == Mode.COMMAND ? all.indexOf("--") : -1;
+        this.mode = mode;
+        words = end < 0 ? all : all.subList(0, end);
+        afterFlags = end < 0 ? List.of() : all.subList(end + 1, all.size());
+        isNetwork = mode != Mode.COMMAND && NetworkHost.isWanted(args);
+        if (mode != Mode.COMMAND) {
+            for (int i = 0; i < words.size(); i++) {
+                var argument = Argument.at(words, i);
+                var flag = HostFlag.of(argument.name()).orElse(null);
+                if (flag != null && (flag.scope() == Scope.EVERY_HOST || (isNetwork && RESERVED.contains(flag)))) {
+                    taken.set(i, i + argument.wordsAs(flag));
+                }
             }
         }
     }
 
-    /** What a reader makes of the arguments. If they are wrong, writes why to standard error, in one line, and ends the process with exit code 2. */
+    /**
+     * Returns what {@code reader} makes of a node's arguments. If they are wrong, prints the reason to standard error,
+     * in one line, and exits with code 2. For {@code --help}, prints the reader's and the host's flags and exits with
+     * code 0.
+     */
     public static <T> T orExit(String[] args, Function<Flags, T> reader) {
         try {
-            return read(reader, args);
+            if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
+                var known = known(reader);
+                if (List.of(args).stream().anyMatch(word -> word.matches("--help|-h") && !known.containsKey(word))) {
+                    System.out.print(help(known));
+                    System.exit(0);
+                }
+            }
+            return new Flags(Mode.PROCESS, args).parse(reader);
         } catch (IllegalArgumentException e) {
-            System.err.println("error: " + e.getMessage());
-            System.exit(EXIT_MISUSE);
-            throw e;
+            throw exit(e);
         }
     }
 
-    /** For a node that takes no flags: returns the arguments, and ends the process when there is a flag among them. */
+    /** Returns the arguments of a node that has no flags of its own, after checking them as {@link #orExit} does. */
     public static String[] none(String... args) {
         return orExit(args, flags -> args);
     }
 
     /**
-     * What a reader makes of the arguments.
+     * Returns what {@code reader} makes of a node's arguments, or of {@link dev.gyre.core.NodeContext#arguments}.
      *
-     * @throws IllegalArgumentException when a value is wrong, or the reader did not ask for some flag
+     * @throws IllegalArgumentException if a value is wrong, or the reader did not ask for some flag
      */
     public static <T> T read(Function<Flags, T> reader, String... args) {
-        var flags = new Flags(NetworkHost.isWanted(args) ? NetworkHost.withoutFlags(args) : args);
-        var result = reader.apply(flags);
-        for (var name : flags.given.keySet()) {
-            if (!flags.asked.contains(name)) {
-                throw new IllegalArgumentException("unknown flag " + name + "; this node takes "
-                        + (flags.asked.isEmpty() ? "none" : String.join(" and ", flags.asked)));
-            }
+        return new Flags(Mode.SERVICE, args).parse(reader);
+    }
+
+    /**
+     * Returns what {@code reader} makes of the arguments of a program that is no node, such as a client. No flag
+     * belongs to a host, and all words after {@code --} are {@linkplain #operands operands}.
+     *
+     * @throws IllegalArgumentException if a value is wrong, or the reader did not ask for some flag
+     */
+    public static <T> T ofCommand(Function<Flags, T> reader, String... args) {
+        return new Flags(Mode.COMMAND, args).parse(reader);
+    }
+
+    static Set<String> declared() {
+        return Set.copyOf(DECLARED);
+    }
+
+    /** Reports a wrong command line and ends the process. The result only lets the caller write {@code throw}. */
+    static IllegalArgumentException exit(IllegalArgumentException wrong) {
+        System.err.println("error: " + wrong.getMessage());
+        System.exit(EXIT_MISUSE);
+        return wrong;
+    }
+
+    /** Returns the flags that a reader asks for when none is given. */
+    private static Map<String, String> known(Function<Flags, ?> reader) {
+        var flags = new Flags(Mode.COMMAND);
+        flags.isListing = true;
+        try {
+            var unused = reader.apply(flags);
+        } catch (IllegalArgumentException incomplete) {
+            // The reader insists on a flag. Those that it has asked for so far are all that can be listed.
+        }
+        return flags.asked;
+    }
+
+    private static String help(Map<String, String> known) {
+        var help = new StringBuilder(known.isEmpty() ? "" : "Flags of this program:\n");
+        known.forEach((name, value) ->
+                help.append(("  " + name + " " + value).stripTrailing()).append('\n'));
+        return help + HostFlag.help();
+    }
+
+    private <T> T parse(Function<Flags, T> reader) {
+        var result = reader.apply(this);
+        if (mode != Mode.COMMAND) {
+            DECLARED.addAll(asked.keySet());
+        }
+        for (int i = taken.nextClearBit(0); i < words.size(); i = taken.nextClearBit(i)) {
+            i += wordsForHost(Argument.at(words, i));
         }
         return result;
     }
 
-    /** Whether a flag is there. */
-    public boolean isGiven(String name) {
-        asked.add(name);
-        return given.containsKey(name);
+    /** Returns how many words the host takes of an argument that the reader has left, or refuses the argument. */
+    private int wordsForHost(Argument argument) {
+        if (isNetwork && argument.name().equals("--help")) {
+            return 1;
+        }
+        var flag = HostFlag.of(argument.name())
+                .filter(known -> mode != Mode.COMMAND && known.scope() != Scope.SERVICE)
+                .orElseThrow(() -> unknown(argument.name()));
+        boolean isShared = flag.scope() == Scope.SHARED;
+        if (!isNetwork && !(isShared && mode == Mode.SERVICE)) {
+            if (flag == HostFlag.CONFIG) {
+                argument.value().ifPresent(file -> ConfigFile.read(Path.of(file))); // says why it is unreadable
+            }
+            NodeConfig.read(words.toArray(String[]::new)).check(); // finds a misspelt --listen
+            throw new IllegalArgumentException("--listen is missing: " + flag.flag()
+                    + argument.value().map(value -> " " + value).orElse("") + " is for a node on the network");
+        }
+        if (isShared && !argument.fits(flag)) {
+            throw new IllegalArgumentException(
+                    flag.flag() + " takes " + flag.value().label()
+                            + (flag.value() == HostFlag.Value.COUNT ? ", a number from 1 on" : "") + ", not \""
+                            + argument.value().orElse("") + "\"");
+        }
+        return argument.wordsAs(flag);
     }
 
-    /** A whole number from {@code min} to {@code max}. */
+    private IllegalArgumentException unknown(String name) {
+        var known = new ArrayList<>(asked.keySet());
+        if (mode != Mode.COMMAND) {
+            HostFlag.settings().forEach(flag -> known.add(flag.flag()));
+            known.add("--help");
+        }
+        var own = asked.isEmpty() ? "none" : String.join(" and ", asked.keySet());
+        var suggestion = Spelling.nearest(name, known).filter(meant -> !meant.equals(own));
+        return new IllegalArgumentException("unknown flag " + name + "; this "
+                + (mode == Mode.COMMAND ? "command" : "node") + " takes " + own
+                + suggestion
+                        .map(meant -> (mode == Mode.COMMAND ? "" : " of its own") + ". Did you mean " + meant + "?")
+                        .orElse(""));
+    }
+
+    /** Returns whether a flag that takes a value is given. For a flag without a value, use {@link #isOn}. */
+    public boolean isGiven(String name) {
+        return value(name, "VALUE").isPresent();
+    }
+
+    /** Returns whether a switch is on: it is given alone, or as {@code --switch=true}. */
+    public boolean isOn(String name) {
+        var text = value(name, "").orElse("false");
+        if (!text.matches("true|false")) {
+            throw new IllegalArgumentException(name + " is true or false, not \"" + text + "\"");
+        }
+        return text.equals("true");
+    }
+
+    /** Returns the value of a flag, if the flag is given. The value must not be empty. */
+    public Optional<String> text(String name) {
+        var text = value(name, "TEXT");
+        if (text.filter(String::isEmpty).isPresent()) {
+            throw new IllegalArgumentException(name + " needs a value after it");
+        }
+        return text;
+    }
+
+    /** Returns a whole number from {@code min} to {@code max}, or {@code absent} if the flag is not given. */
     public int integer(String name, int absent, int min, int max) {
-        var text = value(name, Integer.toString(absent));
+        var text = value(name, "NUMBER (default: " + absent + ")").orElse(Integer.toString(absent));
         try {
             int value = Integer.parseInt(text);
             if (value >= min && value <= max) {
@@ -89,9 +256,60 @@ public final class Flags {
                 name + " is a whole number from " + min + " to " + max + ", not \"" + text + "\"");
     }
 
-    /** One of several values, by its name. */
+    /** Returns a {@linkplain #parseSize size} in bytes, or {@code absent} if the flag is not given. */
+    public long size(String name, long absent) {
+        return value(name, "SIZE").map(text -> parseSize(name, text)).orElse(absent);
+    }
+
+    /**
+     * Returns the number of bytes in a size such as {@code 4096}, {@code 512MiB} or {@code 1.5GB}. The units kB, MB, GB
+     * and TB are powers of 1000. KiB, MiB, GiB and TiB are powers of 1024, as are Ki or K and so on. Case is ignored.
+     *
+     * @param name the flag, for the error message
+     * @throws IllegalArgumentException if {@code text} is no size
+     */
+    public static long parseSize(String name, String text) {
+        var size =
+                Pattern.compile("(\\d+(?:\\.\\d+)?) ?(?:b|([kmgt])(b|ib|i)?)?").matcher(text.toLowerCase(Locale.ROOT));
+        if (size.matches()) {
+            int power = size.group(2) == null ? 0 : "kmgt".indexOf(size.group(2)) + 1;
+            var unit =
+                    BigDecimal.valueOf("b".equals(size.group(3)) ? 1000 : 1024).pow(power);
+            var bytes = new BigDecimal(size.group(1)).multiply(unit).toBigInteger();
+            if (bytes.bitLength() < Long.SIZE) {
+                return bytes.longValue();
+            }
+        }
+        throw new IllegalArgumentException(name + " is a size such as 4096, 512MiB or 2GB, not \"" + text + "\"");
+    }
+
+    /**
+     * Returns a duration such as {@code 500ms}, {@code 10s}, {@code 5m} or {@code 1h}, or {@code absent} if the flag is
+     * not given. A number without a unit counts seconds.
+     */
+    public Duration duration(String name, Duration absent) {
+        var text = value(name, "DURATION");
+        if (text.isEmpty()) {
+            return absent;
+        }
+        var time = Pattern.compile("(\\d{1,9})(ms|s|m|h|)").matcher(text.get());
+        if (!time.matches()) {
+            throw new IllegalArgumentException(
+                    name + " is a duration such as 500ms, 10s, 5m or 1h, not \"" + text.get() + "\"");
+        }
+        long amount = Long.parseLong(time.group(1));
+        return switch (time.group(2)) {
+            case "ms" -> Duration.ofMillis(amount);
+            case "m" -> Duration.ofMinutes(amount);
+            case "h" -> Duration.ofHours(amount);
+            default -> Duration.ofSeconds(amount);
+        };
+    }
+
+    /** Returns the choice that the flag names, or the one named {@code absent} if the flag is not given. */
     public <T> T oneOf(String name, String absent, Map<String, T> choices) {
-        var text = value(name, absent);
+        var text = value(name, String.join("|", choices.keySet()) + " (default: " + absent + ")")
+                .orElse(absent);
         var choice = choices.get(text);
         if (choice == null) {
             throw new IllegalArgumentException(
@@ -100,17 +318,61 @@ public final class Flags {
         return choice;
     }
 
-    /** A file or folder, which has no default. */
+    /** Returns the path of a file or folder. The flag is required. */
     public Path path(String name) {
-        var text = value(name, "");
-        if (text.isEmpty()) {
+        var text = value(name, "PATH").orElse("");
+        if (text.isEmpty() && !isListing) {
             throw new IllegalArgumentException(name + " is missing: it takes the path of a file or folder");
         }
         return Path.of(text);
     }
 
-    private String value(String name, String absent) {
-        asked.add(name);
-        return given.getOrDefault(name, absent);
+    /**
+     * Returns the words that are neither flags nor their values. Call this after asking for all flags, since only that
+     * tells which words are values.
+     *
+     * @throws IllegalArgumentException if there is an unknown flag
+     */
+    public List<String> operands() {
+        var operands = new ArrayList<String>();
+        for (int i = taken.nextClearBit(0); i < words.size(); i = taken.nextClearBit(i)) {
+            var argument = Argument.at(words, i);
+            boolean isFlag = argument.name().startsWith("--")
+                    || (argument.isDashed()
+                            && asked.keySet().stream().anyMatch(name -> Spelling.distance(argument.name(), name) == 0));
+            if (isFlag) {
+                i += wordsForHost(argument);
+            } else {
+                operands.add(words.get(i));
+                taken.set(i);
+            }
+        }
+        operands.addAll(afterFlags);
+        return List.copyOf(operands);
+    }
+
+    /** @param description the form of the value for the help text; empty for a switch */
+    private Optional<String> value(String name, String description) {
+        asked.put(name, description);
+        return values.computeIfAbsent(name, absent -> take(name, description.isEmpty()));
+    }
+
+    private Optional<String> take(String name, boolean isSwitch) {
+        Optional<String> found = Optional.empty();
+        for (int i = taken.nextClearBit(0); i < words.size(); i = taken.nextClearBit(i + 1)) {
+            var argument = Argument.at(words, i);
+            if (!argument.name().equals(name)) {
+                continue;
+            }
+            if (found.isPresent()) {
+                throw new IllegalArgumentException(name + " is there twice; leave one out");
+            }
+            found = Optional.of(
+                    isSwitch
+                            ? argument.attached().orElse("true")
+                            : argument.value().orElse(""));
+            taken.set(i, !isSwitch && argument.next().isPresent() ? i + 2 : i + 1);
+        }
+        return found;
     }
 }

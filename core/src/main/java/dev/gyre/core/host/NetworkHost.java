@@ -1,15 +1,11 @@
 package dev.gyre.core.host;
 
 import dev.gyre.core.ServiceFactory;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Properties;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Runs a node on a network instead of standard streams: what {@link Node#run} looks for when the process is told to listen. It is in the artifact {@code gyre-net};
@@ -31,26 +27,11 @@ public interface NetworkHost {
     /** The argument that names the node. */
     String NODE = "--node";
 
-    /** The arguments that belong to this host, each with a value after it. */
-    Set<String> FLAGS = Set.of(
-            LISTEN,
-            NODE,
-            "--peers",
-            "--cluster",
-            "--http",
-            "--tls-cert",
-            "--tls-key",
-            "--tls-ca",
-            "--stop-timeout",
-            "--advertise",
-            "--probes",
-            "--auth-tokens",
-            "--auth-clients",
-            "--tls-client-ca",
-            "--max-connections",
-            "--idle-timeout",
-            CONFIG,
-            Node.DATA_DIR);
+    /** The flags of this host that take a value. */
+    Set<String> FLAGS = HostFlag.settings().stream()
+            .filter(flag -> flag.value() != HostFlag.Value.NONE)
+            .map(HostFlag::flag)
+            .collect(Collectors.toUnmodifiableSet());
 
     /** Those without a value. */
     Set<String> SWITCHES = Set.of("--insecure", "--help");
@@ -63,26 +44,9 @@ public interface NetworkHost {
      */
     <M, S> int run(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments);
 
-    /** Whether a process that was started so is to be a node on the network: its arguments, the environment or its file of settings say where it listens. */
+    /** Returns whether the arguments, the environment or the configuration file say where the node listens. */
     static boolean isWanted(String... arguments) {
-        var all = Arrays.asList(arguments);
-        return all.contains(LISTEN) || System.getenv(LISTEN_VARIABLE) != null || isWantedByFile(all);
-    }
-
-    private static boolean isWantedByFile(List<String> arguments) {
-        int value = arguments.indexOf(CONFIG) + 1;
-        var file = value > 0 && value < arguments.size() ? arguments.get(value) : System.getenv(CONFIG_VARIABLE);
-        if (file == null) {
-            return false;
-        }
-        var settings = new Properties();
-        try (var in = Files.newBufferedReader(Path.of(file))) {
-            settings.load(in);
-        } catch (IOException | IllegalArgumentException e) {
-            return arguments.contains(
-                    NODE); // which the host on the network reports; else it may be a flag of the service
-        }
-        return settings.containsKey(LISTEN.substring(2));
+        return NodeConfig.listens(List.of(arguments), System.getenv());
     }
 
     /**
@@ -98,14 +62,22 @@ public interface NetworkHost {
                         + LISTEN_VARIABLE));
     }
 
-    /** The arguments that are for the service. */
+    /**
+     * Returns the arguments without the flags of this host. A flag with a common name that a service may also use, such
+     * as {@code --idle-timeout}, is kept.
+     */
     static String[] withoutFlags(String... arguments) {
+        var words = List.of(arguments);
         List<String> rest = new ArrayList<>();
-        for (int i = 0; i < arguments.length; i++) {
-            if (FLAGS.contains(arguments[i])) {
-                i++; // its value
-            } else if (!SWITCHES.contains(arguments[i])) {
-                rest.add(arguments[i]);
+        for (int i = 0; i < words.size(); i++) {
+            var argument = Argument.at(words, i);
+            var flag = HostFlag.of(argument.name())
+                    .filter(known ->
+                            known.scope() == HostFlag.Scope.NETWORK || known.scope() == HostFlag.Scope.EVERY_HOST);
+            if (flag.isPresent()) {
+                i += argument.wordsAs(flag.get()) - 1;
+            } else if (!SWITCHES.contains(words.get(i))) {
+                rest.add(words.get(i));
             }
         }
         return rest.toArray(String[]::new);

@@ -7,7 +7,6 @@ import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -36,23 +35,35 @@ public final class Node {
      * {@link StdioHost}'s others. SIGTERM ends it in good order, too. Whatever prints to {@code System.out} in the meantime ends up on standard error, since
      * standard output belongs to the protocol alone.
      *
-     * <p>With the argument {@value NetworkHost#LISTEN}, or {@value NetworkHost#LISTEN_VARIABLE} in the environment, or the same in the file of {@value NetworkHost#CONFIG}, it runs as a server on the network instead, if
-     * the artifact {@code gyre-net} is there.
+     * <p>If {@value NetworkHost#LISTEN} is set, the node runs as a server on the network instead. That needs the
+     * artifact {@code gyre-net}. With {@value #DATA_DIR} the node keeps its {@linkplain
+     * dev.gyre.core.NodeContext#storage files} in a subfolder named after its id. {@link NodeConfig} describes where
+     * these settings come from, and which arguments the service sees.
      *
-     * <p>The argument {@value #DATA_DIR} and the folder after it are for the host: there, in a folder of its own, the node keeps
-     * its {@linkplain dev.gyre.core.NodeContext#storage files}. Without them {@value #DATA_VARIABLE} may name the folder. The service sees the arguments without them.
+     * <p>Wrong settings end the process with exit code 2 and one line on standard error. {@code --help} lists the
+     * host's flags.
      *
      * @param payloads the sealed interface of the service's payloads
      * @param factory makes the service
      * @param arguments what the process was started with
      */
     public static <M, S> void run(Class<M> payloads, ServiceFactory<M, S> factory, String... arguments) {
-        if (NetworkHost.isWanted(arguments)) {
+        var config = NodeConfig.orExit(arguments);
+        if (config.isHelp()) {
+            System.out.print(NodeConfig.help());
+            System.exit(StdioHost.EXIT_OK);
+        }
+        try {
+            config.check().forEach(warning -> log.warn("{}", warning));
+        } catch (IllegalArgumentException e) {
+            throw Flags.exit(e);
+        }
+        if (config.isNetwork()) {
             runOnNetwork(payloads, factory, List.of(arguments));
             return;
         }
         System.setOut(System.err);
-        var host = host(payloads, factory, arguments);
+        var host = host(payloads, factory, config);
         var hasEnded = new CountDownLatch(1);
         var node = Thread.currentThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> endInGoodOrder(host, node, hasEnded), "gyre-end"));
@@ -90,21 +101,9 @@ public final class Node {
         }
     }
 
-    private static <M, S> StdioHost<M, S> host(Class<M> payloads, ServiceFactory<M, S> factory, String... arguments) {
-        var words = new ArrayList<>(List.of(arguments));
-        int at = words.indexOf(DATA_DIR);
-        if (at < 0) {
-            var host = new StdioHost<>(payloads, factory, words);
-            var folder = System.getenv(DATA_VARIABLE);
-            return folder == null ? host : host.dataIn(Path.of(folder));
-        }
-        if (at + 1 == words.size()) {
-            log.error("{} needs a folder after it, where the node may keep its files", DATA_DIR);
-            System.exit(StdioHost.EXIT_FAILED);
-        }
-        words.remove(at);
-        var folder = Path.of(words.remove(at));
-        return new StdioHost<>(payloads, factory, words).dataIn(folder);
+    private static <M, S> StdioHost<M, S> host(Class<M> payloads, ServiceFactory<M, S> factory, NodeConfig config) {
+        var host = new StdioHost<>(payloads, factory, config.serviceArguments());
+        return config.value(DATA_DIR).map(Path::of).map(host::dataIn).orElse(host);
     }
 
     /** Runs a node whose service needs nothing of its context. */

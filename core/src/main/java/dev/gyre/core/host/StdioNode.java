@@ -143,6 +143,9 @@ final class StdioNode<M, S> {
     private StorageOpener disk(String nodeId) {
         return (syncs, loop) -> data.<Storage>map(
                         folder -> new DirectoryStorage(folder.resolve(Storage.checkName(nodeId)), syncs, loop))
-                .orElseGet(MemoryStorage::new);
+                .orElseGet(() -> {
+                    log.warn("{} has no --data-dir: its files are kept in memory and are lost when it stops", nodeId);
+                    return new MemoryStorage();
+                });
     }
 }
