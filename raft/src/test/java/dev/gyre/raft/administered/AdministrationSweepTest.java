@@ -14,11 +14,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Grows, shrinks, replaces and wipes the members of a replicated store amid all other faults. The properties {@code
- * raft.admin.seed} and {@code raft.admin.seeds} choose the seeds. If there is only one, a failure is shrunk.
+ * raft.admin.seed} and {@code raft.admin.seeds} choose the seeds. If there is only one, a failure is shrunk,
+ * unless {@code raft.admin.shrink} is false.
  */
 class AdministrationSweepTest {
     private static final long FIRST_SEED = Long.getLong("raft.admin.seed", 1);
     private static final int SEEDS = Integer.getInteger("raft.admin.seeds", 300);
+    private static final boolean SHRINKS = Boolean.parseBoolean(System.getProperty("raft.admin.shrink", "true"));
 
     /** Fewer seeds need not exercise everything. */
     private static final int REPRESENTATIVE_SEEDS = 100;
@@ -43,7 +45,12 @@ class AdministrationSweepTest {
     @Test
     void noAcknowledgedWriteIsLostAndEveryMemberRecovers() {
         if (SEEDS == 1) {
-            StoreSweep.simulation(FIRST_SEED, Store::ofRelease).test(StoreSweep::play);
+            var simulation = StoreSweep.simulation(FIRST_SEED, Store::ofRelease);
+            if (SHRINKS) {
+                simulation.test(StoreSweep::play);
+            } else {
+                simulation.run(FIRST_SEED, StoreSweep::play);
+            }
             return;
         }
         var failures = new ArrayList<String>();
