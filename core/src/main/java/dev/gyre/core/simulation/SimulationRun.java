@@ -111,6 +111,11 @@ public final class SimulationRun<M> {
         return new SimulatedClient<>("c" + ++clients, types, timeline, network);
     }
 
+    /** Returns a new client that speaks another protocol of the nodes, such as that of an embedded service. */
+    public <P> SimulatedClient<P> client(Class<P> payloads) {
+        return new SimulatedClient<>("c" + ++clients, PayloadTypes.of(payloads), timeline, network);
+    }
+
     /** Does something once, after a time. */
     public void after(Duration delay, Runnable action) {
         timeline.after(delay.toNanos(), action);
