@@ -9,6 +9,7 @@ module dev.gyre.net {
     requires io.netty.common;
     requires io.netty.handler;
     requires io.netty.transport;
+    requires io.prometheus.metrics.model;
     requires jdk.unsupported;
     requires micrometer.core;
     requires micrometer.registry.prometheus;

@@ -1,30 +1,32 @@
 package dev.gyre.net;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.micrometer.prometheusmetrics.PrometheusConfig;
-import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import org.jspecify.annotations.Nullable;
 
 /** The content of {@code /metrics}. The first scrape creates the registry, so a node starts without it. Thread-safe. */
 final class PrometheusExporter implements AutoCloseable {
     private final MeterBinder nodeMeters;
-    private @Nullable PrometheusMeterRegistry registry;
+    private @Nullable ScrapeRegistry registry;
+    private boolean isClosed;
 
     PrometheusExporter(MeterBinder nodeMeters) {
         this.nodeMeters = nodeMeters;
     }
 
-    /** Returns all meters in Prometheus' text format. */
+    /** Returns the meters of the node, the JVM and the process in Prometheus' text format. */
     synchronized String scrape() {
+        if (isClosed) {
+            return "";
+        }
         if (registry == null) {
-            registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-            nodeMeters.bindTo(registry);
+            registry = ScrapeRegistry.of(nodeMeters);
         }
         return registry.scrape();
     }
 
     @Override
     public synchronized void close() {
+        isClosed = true;
         if (registry != null) {
             registry.close();
         }
