@@ -8,8 +8,8 @@ final class Backoff {
     /** A peer that has just ended may be back in a moment. */
     static final Duration FIRST = Duration.ofMillis(50);
 
-    /** A peer that comes back calls, and is then called at once: this is for those that cannot. */
-    static final Duration MAX = Duration.ofSeconds(3);
+    /** A node that restarts without its data and peers waits less than a second for its cluster to connect to it. */
+    static final Duration MAX = Duration.ofMillis(500);
 
     private final RandomGenerator random;
     private long nextMillis = FIRST.toMillis();

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.Storage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /**
  * The first line in each direction of a connection between nodes; frames follow. It is JSON, so that a later release can add to it, and begins as no
@@ -16,9 +17,20 @@ import java.nio.charset.StandardCharsets;
  * @param cluster the name of the cluster
  * @param node the sender's id
  * @param life a number that no other life of that node has
- * @param port where the sender listens, at the address that it calls from
+ * @param port the port that the sender listens at, or 0 if it cannot be called back
+ * @param host the host that the sender listens at, unless that is a wildcard. It is separate from the port so that a
+ *     proxy which replaces the port redirects this address too.
+ * @param advertised the address at which the sender's operator wants it to be reached
  */
-record Hello(int version, int oldest, String cluster, String node, long life, int port) {
+record Hello(
+        int version,
+        int oldest,
+        String cluster,
+        String node,
+        long life,
+        int port,
+        Optional<String> host,
+        Optional<Address> advertised) {
     /** The newest protocol of this release. */
     static final int VERSION = 2;
 
@@ -44,18 +56,27 @@ record Hello(int version, int oldest, String cluster, String node, long life, in
         }
     }
 
-    static Hello of(String cluster, String node, long life, int port) {
-        return new Hello(VERSION, OLDEST, cluster, node, life, port);
+    static Hello of(String cluster, String node, long life, Address listening, Optional<Address> advertised) {
+        var host = Optional.of(listening).filter(PeerAddresses::isConnectable).map(Address::host);
+        return new Hello(VERSION, OLDEST, cluster, node, life, listening.port(), host, advertised);
+    }
+
+    /** Returns the sender's port at the given host, if it can be called back. */
+    Optional<Address> at(String hostName) {
+        return port > 0 ? Optional.of(new Address(hostName, port)) : Optional.empty();
     }
 
     byte[] line() {
-        return line(JSON.createObjectNode()
+        var json = JSON.createObjectNode()
                 .put("gyre", version)
                 .put("oldest", oldest)
                 .put("cluster", cluster)
                 .put("node", node)
                 .put("life", life)
-                .put("port", port));
+                .put("port", port);
+        host.ifPresent(name -> json.put("host", name));
+        advertised.ifPresent(address -> json.put("advertise", address.toString()));
+        return line(json);
     }
 
     /** The answer to a hello that does not fit. */
@@ -89,13 +110,21 @@ record Hello(int version, int oldest, String cluster, String node, long life, in
             throw new Refused("its id is none of a node");
         }
         int version = json.path("gyre").intValue();
-        return new Hello(
-                version,
-                json.path("oldest").asInt(version),
-                json.path("cluster").asText(),
-                json.path("node").textValue(),
-                json.path("life").asLong(),
-                json.path("port").asInt());
+        try {
+            var hello = new Hello(
+                    version,
+                    json.path("oldest").asInt(version),
+                    json.path("cluster").asText(),
+                    json.path("node").textValue(),
+                    json.path("life").asLong(),
+                    json.path("port").asInt(),
+                    Optional.ofNullable(json.path("host").textValue()),
+                    Optional.ofNullable(json.path("advertise").textValue()).map(Address::parse));
+            var unused = hello.at(hello.host.orElse("localhost")); // checks host and port
+            return hello;
+        } catch (IllegalArgumentException e) {
+            throw new Refused("its hello has a malformed address");
+        }
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.gyre.net;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -15,22 +16,34 @@ final class HostResolver implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("gyre-names").daemon().factory());
 
-    /**
-     * Looks a name up.
-     *
-     * @param attempt of several addresses each attempt gets the next
-     */
-    CompletableFuture<InetAddress> lookUp(String host, int attempt) {
+    /** Returns all IP addresses of a host, of which there is at least one. The future fails if the name is unknown. */
+    CompletableFuture<List<InetAddress>> lookUp(String host) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        var all = InetAddress.getAllByName(host);
-                        return all[Math.floorMod(attempt, all.length)];
+                        return List.of(InetAddress.getAllByName(host));
                     } catch (UnknownHostException e) {
                         throw new CompletionException(e);
                     }
                 },
                 threads);
+    }
+
+    /** Returns the name of this machine. The first call may wait for a name server. */
+    static String localName() {
+        return LocalHost.NAME;
+    }
+
+    private static final class LocalHost {
+        static final String NAME = find();
+
+        private static String find() {
+            try {
+                return InetAddress.getLocalHost().getHostName();
+            } catch (UnknownHostException e) {
+                return "localhost"; // no other machine would resolve the name either
+            }
+        }
     }
 
     @Override

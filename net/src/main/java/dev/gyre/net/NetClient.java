@@ -2,6 +2,7 @@ package dev.gyre.net;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
@@ -9,144 +10,227 @@ import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.security.ClientCredentials;
+import dev.gyre.net.NetClientCall.Attempt;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 /**
- * Calls the service of a cluster from elsewhere. It speaks with one node at a time: with the next one, when that one is gone, does not answer, or says that it cannot
- * serve now.
+ * A client of a cluster's service. It sends to one node at a time, and moves to another when that node is down, is
+ * frozen, or says that it cannot serve. A host name stands for all of its IP addresses.
  *
  * <pre>{@code
  * try (var client = NetClient.to("localhost:7000,localhost:7001,localhost:7002", Msg.class)) {
- *     var outcome = client.call(new Put("a", 1), Duration.ofSeconds(2)).get();
+ *     var outcome = client.call(new Put("a", 1), Duration.ofSeconds(5)).get();
  * }
  * }</pre>
  *
- * <p>A node that refuses with {@link ErrorCode#TEMPORARILY_UNAVAILABLE} may name the one to ask: when its text begins with {@code n1 leads}, as that of Raft's refusals does, the client goes on
- * there, and stays.
+ * <p>A request is sent only to a node that has just answered something; if necessary, the client probes the node first.
+ * A request that is refused with {@link ErrorCode#TEMPORARILY_UNAVAILABLE} is retried at another node until its timeout.
+ * If the text of the refusal begins with {@code n1 leads}, as Raft's refusals do, the client moves to {@code n1}. A
+ * request that may have been carried out is repeated by {@link #ask}, and never by {@link #call}.
  *
- * <p>What has surely not happened is asked again, until its time is over. What may have happened never is: its outcome is unknown, and whoever called decides. For
- * any thread; futures are completed on one of the client's own, which must not be blocked.
+ * <p>This class is thread-safe. Futures are completed on the client's own thread, which callbacks must not block.
+ * Requests that are in progress at the same time may be carried out in any order.
  *
- * @param <M> the payloads, requests and replies
+ * @param <M> the payloads of requests and replies
  */
 public final class NetClient<M> implements AutoCloseable {
     /** Beyond this many waiting calls, new ones fail at once: a cluster that is down must not fill the memory. */
     public static final int MAX_CALLS = 1 << 16;
 
-    /** After a node has said that it cannot serve, or none was there: an election takes a few of these. */
+    /** The pause before a refused request is retried. An election takes a few of these. */
     private static final long PAUSE_MILLIS = 50;
 
-    private static final long END_SECONDS = 1;
+    /** A silent connection is replaced after this many attempt timeouts, in case the connection is what is broken. */
+    private static final int PROBE_TIMEOUT_FACTOR = 3;
 
-    /** What a node says that does not lead. */
+    private static final long END_SECONDS = 1;
+    private static final String CLOSED = "this client is closed";
+
+    /** The refusal of a node that knows the leader. */
     private static final Pattern LEADER = Pattern.compile("(\\S+) leads\\b.*", Pattern.DOTALL);
 
     private final PayloadTypes<M> types;
-    private final EventLoopGroup thread = new MultiThreadIoEventLoopGroup(
-            1, new DefaultThreadFactory("gyre-client", true), NioIoHandler.newFactory());
-    private final EventLoop loop = thread.next();
-    private final HostResolver names = new HostResolver();
-    private final List<NetClientConnection<M>> routes;
-    private final Set<NetClientCall<M>> waiting = ConcurrentHashMap.newKeySet();
-    private volatile boolean isClosed;
-    /** Belongs to the event loop, as what follows. */
-    private int preferred;
+    private final Duration attemptTimeout;
+    private final EventLoopGroup thread;
+    private final EventLoop loop;
+    private final NetClientRouter<M> router;
+    private final Set<NetClientCall<M>> unfinished = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private NetClient(List<Address> nodes, PayloadTypes<M> types, Optional<SslContext> tls) {
+    /** The calls that wait for a responsive node. For the event loop. */
+    private final SequencedSet<NetClientCall<M>> unsent = new LinkedHashSet<>();
+
+    private NetClient(List<Address> nodes, PayloadTypes<M> types, NetClientOptions options) {
         this.types = types;
-        this.routes = nodes.stream()
-                .map(node -> new NetClientConnection<>(node, names, loop, this, tls))
-                .toList();
+        this.attemptTimeout = options.attemptTimeout();
+        this.thread = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("gyre-client", true), NioIoHandler.newFactory());
+        this.loop = thread.next();
+        var setting = new NetClientConnection.Setting(
+                loop, options.credentials(), attemptTimeout.multipliedBy(PROBE_TIMEOUT_FACTOR));
+        var events = new ConnectionEvents();
+        this.router = new NetClientRouter<>(
+                nodes,
+                loop,
+                attemptTimeout.dividedBy(2),
+                (address, ip) -> new NetClientConnection<>(address, ip, setting, events),
+                this::sendUnsent);
     }
 
     /**
-     * A client of these nodes; it connects at its first call.
+     * Returns a client without TLS or credentials. It connects at its first call.
      *
-     * @param addresses of some nodes of the cluster, better of all, as {@code host:port,host:port}
+     * @param addresses some or, better, all nodes of the cluster, as {@code host:port,host:port}
      * @param payloads the sealed interface of the service's payloads
+     * @throws IllegalArgumentException if an address is malformed
      */
     public static <M> NetClient<M> to(String addresses, Class<M> payloads) {
-        return to(addresses, payloads, Optional.empty());
+        return to(addresses, payloads, NetClientOptions.DEFAULT);
     }
 
     /**
-     * As {@link #to(String, Class)}, over TLS: each node has to have a certificate for the host that it is called at.
+     * Returns a client that uses TLS. Each node's certificate must name the host by which it is addressed.
      *
-     * @param authorities a file of PEM with the certificates of those whose signature is accepted
-     * @throws IllegalArgumentException when that is no such file
+     * @param authorities a PEM file with the certificates of the trusted authorities
+     * @throws IllegalArgumentException if an address is malformed, or the file cannot be used
      */
     public static <M> NetClient<M> to(String addresses, Class<M> payloads, Path authorities) {
-        return to(addresses, payloads, Optional.of(TlsContexts.trusting(authorities)));
-    }
-
-    private static <M> NetClient<M> to(String addresses, Class<M> payloads, Optional<SslContext> tls) {
-        var nodes = Arrays.stream(addresses.split(",", -1))
-                .map(each -> Address.parse(each.strip()))
-                .toList();
-        return new NetClient<>(nodes, PayloadTypes.of(payloads).requireWire(), tls);
+        return to(
+                addresses,
+                payloads,
+                NetClientOptions.DEFAULT.withCredentials(ClientCredentials.NONE.trusting(authorities)));
     }
 
     /**
-     * Sends a request, and promises its outcome: the reply's payload, or why there is none. The future never fails. Its outcome is
+     * Returns a client with the given credentials and timeouts. It connects at its first call.
+     *
+     * @param addresses some or, better, all nodes of the cluster, as {@code host:port,host:port}
+     * @param payloads the sealed interface of the service's payloads
+     * @throws IllegalArgumentException if an address is malformed
+     */
+    public static <M> NetClient<M> to(String addresses, Class<M> payloads, NetClientOptions options) {
+        var nodes = Arrays.stream(addresses.split(",", -1))
+                .map(each -> parseAddress(each.strip()))
+                .toList();
+        return new NetClient<>(nodes, PayloadTypes.of(payloads).requireWire(), options);
+    }
+
+    private static Address parseAddress(String text) {
+        if (text.contains("/") || text.contains("=")) {
+            throw new IllegalArgumentException("the address of a node is host:port, without a scheme or a node id,"
+                    + " such as localhost:7000, but was \"" + text + "\"");
+        }
+        return Address.parse(text);
+    }
+
+    /**
+     * Sends a request that must be carried out at most once. The future never fails. Its outcome is
      *
      * <ul>
-     *   <li>failed, with {@link ErrorCode#TEMPORARILY_UNAVAILABLE}: no node could serve in time; it has not happened
-     *   <li>unknown: no reply came in time, or the connection broke before it; it may have happened
-     *   <li>else what the service has replied, an error included
+     *   <li>the service's reply or error, if one arrives in time;
+     *   <li>{@link Outcome.Failed} with {@link ErrorCode#TEMPORARILY_UNAVAILABLE} if no node could serve in time;
+     *   <li>{@link Outcome.Failed} with {@link ErrorCode#UNAUTHENTICATED} or {@link ErrorCode#PERMISSION_DENIED}, at
+     *       once, if a node rejects the client's credentials;
+     *   <li>{@link Outcome.Failed} with {@link ErrorCode#MALFORMED_REQUEST}, at once, if the request exceeds 8 MiB;
+     *   <li>{@link Outcome.Unknown} if the request was sent, and the timeout passed or the connection broke before the
+     *       reply. Later requests then go to another node.
      * </ul>
      *
-     * @param timeout how long to wait, above zero
-     * @throws IllegalArgumentException when the payload is none of the service's
+     * @param timeout how long to wait in total; must be positive
+     * @throws IllegalArgumentException if the request is not one of the service's payloads, or cannot be serialized
      */
     public CompletableFuture<Outcome<M>> call(M request, Duration timeout) {
-        return call(request, timeout, false);
+        return start(request, timeout, false);
     }
 
-    /** As {@link #call}, for a request that changes nothing, or may happen twice: it is also asked again when nobody knows whether it has happened. An error of the service is then the answer to the last attempt only. */
+    /**
+     * Sends a request that may be carried out more than once, such as a read. In contrast to {@link #call}, it is
+     * repeated when the connection breaks, when the node answers with {@link ErrorCode#TIMEOUT} or
+     * {@link ErrorCode#CRASH}, and when no reply arrives within the {@linkplain NetClientOptions#withAttemptTimeout
+     * attempt timeout}. Other errors, including the service's own, are returned at once; they describe one attempt only.
+     * An abandoned attempt may still be carried out after the future has completed.
+     *
+     * @param timeout how long to wait in total; must be positive
+     * @throws IllegalArgumentException if the request is not one of the service's payloads, or cannot be serialized
+     */
     public CompletableFuture<Outcome<M>> ask(M request, Duration timeout) {
-        return call(request, timeout, true);
+        return start(request, timeout, true);
     }
 
-    private CompletableFuture<Outcome<M>> call(M request, Duration timeout, boolean isRepeatable) {
-        if (timeout.isNegative() || timeout.isZero()) {
-            throw new IllegalArgumentException("a call's time-out is above zero, not " + timeout);
+    private CompletableFuture<Outcome<M>> start(M request, Duration timeout, boolean isRepeatable) {
+        if (!timeout.isPositive()) {
+            throw new IllegalArgumentException("the timeout of a call must be positive, but was " + timeout);
         }
         var type = types.of(request).name();
-        if (waiting.size() >= MAX_CALLS || isClosed) {
-            return CompletableFuture.completedFuture(Outcome.of(new RpcError(
-                    ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    isClosed ? "this client is closed" : MAX_CALLS + " calls of this client wait already")));
+        var json = serialize(type, request);
+        if (json.length + NetClientConnection.MAX_ID_BYTES > ClientLineHandler.MAX_BYTES) {
+            return failed(
+                    ErrorCode.MALFORMED_REQUEST,
+                    "the \"" + type + "\" request is too large: it has " + json.length
+                            + " bytes as JSON, and a node accepts lines of at most " + ClientLineHandler.MAX_BYTES);
         }
-        var call = new NetClientCall<>(type, request, isRepeatable);
-        waiting.add(call);
-        loop.execute(() -> send(call));
-        var expiry = loop.schedule(() -> expire(call), timeout.toNanos(), TimeUnit.NANOSECONDS);
-        return call.answer.whenComplete((outcome, cancelled) -> {
-            waiting.remove(call);
-            expiry.cancel(false);
-        });
+        if (unfinished.size() >= MAX_CALLS) {
+            return failed(ErrorCode.TEMPORARILY_UNAVAILABLE, MAX_CALLS + " calls of this client are already waiting");
+        }
+        var half = timeout.dividedBy(2).plusNanos(1); // leaves time for a second attempt
+        var call = new NetClientCall<M>(json, isRepeatable, half.compareTo(attemptTimeout) < 0 ? half : attemptTimeout);
+        unfinished.add(call);
+        if (isClosed.get()) {
+            unfinished.remove(call);
+            return failed(ErrorCode.TEMPORARILY_UNAVAILABLE, CLOSED);
+        }
+        try {
+            loop.execute(() -> {
+                var expiry = loop.schedule(() -> expire(call), nanos(timeout), TimeUnit.NANOSECONDS);
+                var unused = call.answer.thenRun(() -> expiry.cancel(false));
+                send(call);
+            });
+        } catch (RejectedExecutionException e) {
+            return failed(ErrorCode.TEMPORARILY_UNAVAILABLE, CLOSED);
+        }
+        return call.answer.copy();
+    }
+
+    private static long nanos(Duration time) {
+        return TimeUnit.NANOSECONDS.convert(time); // saturates, unlike toNanos
+    }
+
+    private static byte[] serialize(String type, Object request) {
+        ObjectNode body = Json.MAPPER.valueToTree(request);
+        body.put("type", type).remove("msg_id");
+        try {
+            return Json.MAPPER.writeValueAsBytes(body);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("the \"" + type + "\" request cannot be serialized: " + e, e);
+        }
+    }
+
+    private CompletableFuture<Outcome<M>> failed(ErrorCode code, String text) {
+        return CompletableFuture.completedFuture(new Outcome.Failed<>(new RpcError(code, text)));
     }
 
     private void send(NetClientCall<M> call) {
-        if (isClosed) {
-            call.expire();
-        } else if (!call.answer.isDone()) {
-            routes.get(preferred).send(call);
+        if (!call.answer.isDone()) {
+            unsent.add(call);
+            sendUnsent();
         }
     }
 
@@ -154,102 +238,143 @@ public final class NetClient<M> implements AutoCloseable {
         var unused = loop.schedule(() -> send(call), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void expire(NetClientCall<M> call) {
-        if (!call.answer.isDone()) {
-            call.expire();
-            routes.forEach(route -> {
-                if (route.forget(call)) {
-                    avoid(route);
-                }
-            });
-        }
-    }
-
-    /** What comes next goes to another node. */
-    private void avoid(NetClientConnection<M> route) {
-        if (routes.get(preferred).equals(route)) {
-            preferred = (preferred + 1) % routes.size();
-        }
-    }
-
-    /** What comes next goes to the node of this name, or if it is not known yet which that is, to another than the one that has named it. */
-    private void prefer(String leader, NetClientConnection<M> namedBy) {
-        avoid(namedBy);
-        for (int i = 0; i < routes.size(); i++) {
-            if (routes.get(i).nodeId().equals(leader)) {
-                preferred = i;
+    private void sendUnsent() {
+        while (!unsent.isEmpty() && !isClosed.get()) {
+            var connection = router.find();
+            if (connection.isEmpty()) {
+                return;
             }
+            var call = unsent.removeFirst();
+            var attempt = connection.get().send(call);
+            call.sent(
+                    attempt,
+                    call.isRepeatable()
+                            ? loop.schedule(() -> timedOut(attempt), nanos(call.attemptTimeout()), TimeUnit.NANOSECONDS)
+                            : null);
         }
     }
 
-    /** Ends the client. The outcome of calls that were sent and not answered is unknown. */
+    private void timedOut(Attempt<M> attempt) {
+        attempt.call().attemptTimedOut();
+        router.leave(attempt.connection());
+        send(attempt.call());
+    }
+
+    private void expire(NetClientCall<M> call) {
+        var outcome = call.outcomeWithoutAnswer(router.describeFailures());
+        call.openAttempts().forEach(attempt -> router.leave(attempt.connection()));
+        finish(call, outcome);
+    }
+
+    private void finish(NetClientCall<M> call, Outcome<M> outcome) {
+        unsent.remove(call);
+        unfinished.remove(call);
+        for (var attempt : call.openAttempts()) {
+            var unused = call.ended(attempt);
+            attempt.connection().abandon(attempt);
+        }
+        call.answer.complete(outcome);
+    }
+
+    /** Closes the client. The outcome of calls that were sent and have not been answered is unknown. */
     @Override
     public void close() {
-        isClosed = true;
-        loop.submit(() -> {
-                    routes.forEach(NetClientConnection::close);
-                    List.copyOf(waiting).forEach(NetClientCall::expire);
-                })
-                .awaitUninterruptibly();
-        thread.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
-        names.close();
-    }
-
-    /** A call was never sent to a node, for this reason. */
-    void unsent(NetClientConnection<M> route, NetClientCall<M> call, String reason) {
-        call.notDone(reason);
-        avoid(route);
-        if (preferred == 0) {
-            sendLater(call); // a round is over, and nobody was there
-        } else {
-            send(call);
-        }
-    }
-
-    /** A call was sent to a node, and the connection is no more. */
-    void lost(NetClientConnection<M> route, NetClientCall<M> call, String reason) {
-        avoid(route);
-        if (call.lost(reason)) {
-            send(call);
-        }
-    }
-
-    void answered(NetClientConnection<M> route, NetClientCall<M> call, JsonNode body) {
-        var outcome = outcome(body);
-        if (outcome instanceof Outcome.Failed<M>(var error) && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
-            refused(route, call, error.text());
-        } else if (outcome instanceof Outcome.Unknown<M>(var error) && call.isRepeatable()) {
-            call.lost(error.text());
-            sendLater(call);
-        } else {
-            call.answer.complete(outcome);
-        }
-    }
-
-    private void refused(NetClientConnection<M> route, NetClientCall<M> call, String text) {
-        call.notDone(text);
-        var leader = LEADER.matcher(text);
-        if (!leader.matches()) {
-            avoid(route);
-            sendLater(call);
+        if (isClosed.getAndSet(true)) {
             return;
         }
-        prefer(leader.group(1), route);
-        if (call.mayGoOnAtOnce()) {
-            send(call);
-        } else {
-            sendLater(call); // they may name each other while the lead changes
+        loop.execute(() -> {
+            List.copyOf(unfinished).forEach(call -> finish(call, call.outcomeWithoutAnswer(CLOSED)));
+            router.close();
+        });
+        var ended = thread.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS);
+        if (!loop.inEventLoop()) {
+            ended.awaitUninterruptibly();
         }
     }
 
-    private Outcome<M> outcome(JsonNode body) {
-        try {
+    private final class ConnectionEvents implements NetClientConnection.Listener<M> {
+        @Override
+        public void responsive(NetClientConnection<M> connection) {
+            router.responsive(connection);
+        }
+
+        @Override
+        public void closed(NetClientConnection<M> connection, String reason, boolean wasInUse) {
+            if (wasInUse && !isClosed.get()) {
+                router.failed(connection, reason);
+            }
+        }
+
+        @Override
+        public void rejected(NetClientConnection<M> connection, RpcError error) {
+            for (var call : List.copyOf(unsent)) {
+                var otherwise = call.outcomeWithoutAnswer(error.text());
+                finish(call, otherwise instanceof Outcome.Unknown ? new Outcome.Unknown<>(error) : Outcome.of(error));
+            }
+        }
+
+        @Override
+        public void lost(Attempt<M> attempt, String reason) {
+            inDoubt(attempt, new RpcError(ErrorCode.TIMEOUT, reason));
+        }
+
+        @Override
+        public void answered(Attempt<M> attempt, JsonNode body) {
+            Outcome<M> outcome;
+            try {
+                outcome = parse(body);
+            } catch (MalformedPayload | JsonProcessingException | IllegalArgumentException e) {
+                var error = new RpcError(ErrorCode.CRASH, "the reply is unreadable: " + e.getMessage());
+                finish(attempt.call(), new Outcome.Unknown<>(error));
+                return;
+            }
+            if (outcome instanceof Outcome.Failed<M>(var error)
+                    && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
+                refused(attempt, error.text());
+            } else if (outcome instanceof Outcome.Unknown<M>(var error)
+                    && (error.code().equals(ErrorCode.TIMEOUT) || error.code().equals(ErrorCode.CRASH))) {
+                router.leave(attempt.connection()); // it may be cut off from the other nodes
+                inDoubt(attempt, error);
+            } else {
+                finish(attempt.call(), outcome);
+            }
+        }
+
+        private Outcome<M> parse(JsonNode body) throws MalformedPayload, JsonProcessingException {
             var type = body.path("type").asText();
             return type.equals(ErrorBody.TYPE)
                     ? Outcome.of(Json.MAPPER.treeToValue(body, ErrorBody.class).toError())
                     : new Outcome.Ok<>(types.convert(type, body));
-        } catch (MalformedPayload | JsonProcessingException e) {
-            return new Outcome.Unknown<>(new RpcError(ErrorCode.CRASH, "the reply is unreadable: " + e.getMessage()));
+        }
+
+        private void inDoubt(Attempt<M> attempt, RpcError error) {
+            var call = attempt.call();
+            call.mayHaveHappened(error);
+            if (!call.isRepeatable()) {
+                finish(call, new Outcome.Unknown<>(error));
+            } else if (call.ended(attempt)) {
+                sendLater(call);
+            }
+        }
+
+        private void refused(Attempt<M> attempt, String text) {
+            var call = attempt.call();
+            call.refused(text);
+            if (!call.ended(attempt)) {
+                return;
+            }
+            var leader = LEADER.matcher(text);
+            if (!leader.matches()) {
+                router.leave(attempt.connection());
+                sendLater(call);
+                return;
+            }
+            router.redirect(attempt.connection(), leader.group(1));
+            if (call.mayRedirectAtOnce()) {
+                send(call);
+            } else {
+                sendLater(call);
+            }
         }
     }
 }

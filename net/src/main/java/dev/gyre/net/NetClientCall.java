@@ -3,68 +3,113 @@ package dev.gyre.net;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
 
-/** A request of a {@link NetClient}, from its first attempt to its outcome. For the client's event loop, but for the answer. */
+/** A request of a {@link NetClient}, from its first attempt to its outcome. For the client's event loop. */
 final class NetClientCall<M> {
+    /** One transmission of a request, which is open until it is answered or its connection closes. */
+    record Attempt<M>(NetClientCall<M> call, NetClientConnection<M> connection, long msgId) {}
+
     final CompletableFuture<Outcome<M>> answer = new CompletableFuture<>();
-    final String type;
-    final M request;
+
+    /** The request as a JSON object without {@code msg_id}. */
+    final byte[] json;
+
     private final boolean isRepeatable;
-    /** Why the last attempt has come to nothing. */
-    private String last = "no node could be reached";
+    private final List<Attempt<M>> open = new ArrayList<>(1);
 
-    private boolean isOpen;
+    /** The attempt that the call is waiting for. Earlier ones have timed out, but their answers are still accepted. */
+    private @Nullable Attempt<M> awaited;
 
-    /** An earlier attempt has an unknown outcome, which no later refusal changes. */
-    private boolean mayHaveHappened;
+    private @Nullable Future<?> attemptTimer;
+    private Duration attemptTimeout;
+    private @Nullable String refusal;
 
-    private boolean hasGoneOn;
+    /** Set once an attempt has had an unknown outcome, which no later refusal changes. */
+    private @Nullable RpcError doubt;
 
-    /** @param isRepeatable whether it may happen twice */
-    NetClientCall(String type, M request, boolean isRepeatable) {
-        this.type = type;
-        this.request = request;
+    private boolean wasRedirectedAtOnce;
+
+    NetClientCall(byte[] json, boolean isRepeatable, Duration attemptTimeout) {
+        this.json = json;
         this.isRepeatable = isRepeatable;
-    }
-
-    /** It is on its way: from now on it may have happened. */
-    void sent() {
-        isOpen = true;
-    }
-
-    /** An attempt has surely come to nothing. */
-    void notDone(String reason) {
-        isOpen = false;
-        last = reason;
-    }
-
-    /** Whether it may follow a node's word without a pause: each other time. */
-    boolean mayGoOnAtOnce() {
-        hasGoneOn = !hasGoneOn;
-        return hasGoneOn;
+        this.attemptTimeout = attemptTimeout;
     }
 
     boolean isRepeatable() {
         return isRepeatable;
     }
 
-    /** Nobody will tell of the last attempt any more. Says whether the request may be sent again; else this is its outcome. */
-    boolean lost(String reason) {
-        if (isRepeatable) {
-            mayHaveHappened = true;
-            last = reason;
-            return true;
-        }
-        answer.complete(new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, reason)));
-        return false;
+    Duration attemptTimeout() {
+        return attemptTimeout;
     }
 
-    /** Its time is over. */
-    void expire() {
-        answer.complete(
-                isOpen || mayHaveHappened
-                        ? new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, "no reply came in time"))
-                        : new Outcome.Failed<>(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, last)));
+    List<Attempt<M>> openAttempts() {
+        return List.copyOf(open);
+    }
+
+    /** Records an attempt, and the timer that limits it if the request can be repeated. */
+    void sent(Attempt<M> attempt, @Nullable Future<?> timer) {
+        open.add(attempt);
+        awaited = attempt;
+        attemptTimer = timer;
+    }
+
+    /** Stops waiting for the latest attempt. The next one gets twice the time, in case the service is merely slow. */
+    void attemptTimedOut() {
+        awaited = null;
+        attemptTimeout = attemptTimeout.multipliedBy(2);
+    }
+
+    /** Records the end of an attempt, and returns whether the call was waiting for it. */
+    boolean ended(Attempt<M> attempt) {
+        open.remove(attempt);
+        if (!attempt.equals(awaited)) {
+            return false;
+        }
+        awaited = null;
+        if (attemptTimer != null) {
+            attemptTimer.cancel(false);
+        }
+        return true;
+    }
+
+    /** Records that a node has not carried out the request. */
+    void refused(String reason) {
+        refusal = reason;
+    }
+
+    /** Records that a node may have carried out the request. */
+    void mayHaveHappened(RpcError error) {
+        doubt = error;
+    }
+
+    /** Returns whether to follow a redirect without a pause. Every other one waits: nodes may name each other. */
+    boolean mayRedirectAtOnce() {
+        wasRedirectedAtOnce = !wasRedirectedAtOnce;
+        return wasRedirectedAtOnce;
+    }
+
+    /**
+     * Returns the outcome of a call that gets no further attempt.
+     *
+     * @param unreachable what to report if no node has received the request
+     */
+    Outcome<M> outcomeWithoutAnswer(String unreachable) {
+        if (doubt != null) {
+            return new Outcome.Unknown<>(doubt);
+        }
+        if (!open.isEmpty()) {
+            var text = "no reply came in time from " + open.getLast().connection();
+            return new Outcome.Unknown<>(new RpcError(
+                    ErrorCode.TIMEOUT, refusal == null ? text : text + "; an earlier attempt was refused: " + refusal));
+        }
+        return new Outcome.Failed<>(
+                new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, refusal == null ? unreachable : refusal));
     }
 }

@@ -19,21 +19,10 @@ record NetMeters(ConnectionManager wire) implements MeterBinder {
                 .tags(own)
                 .description("Messages that have come and did not fit into the node's inbox")
                 .register(registry);
-        wire.peers().onPeer((peer, link) -> {
-            var tags = own.and("peer", peer);
-            Gauge.builder("gyre.net.peer.connected", link, one -> one.isUp() ? 1 : 0)
-                    .tags(tags)
-                    .description("Whether messages reach the peer")
-                    .register(registry);
-            Gauge.builder("gyre.net.peer.waiting", link, PeerLink::waitingBytes)
-                    .tags(tags)
-                    .baseUnit("bytes")
-                    .description("What waits for the peer's socket")
-                    .register(registry);
-            FunctionCounter.builder("gyre.net.peer.dropped", link, PeerLink::droppedMessages)
-                    .tags(tags)
-                    .description("Messages that did not leave, because too much waited or the peer was down")
-                    .register(registry);
-        });
+        FunctionCounter.builder("gyre.net.duplicate.ids", wire.peers(), PeerLinks::duplicates)
+                .tags(own)
+                .description("Connections that were refused because a running peer has the same node id")
+                .register(registry);
+        wire.peers().watch(new PeerMeters(registry, own));
     }
 }

@@ -64,13 +64,15 @@ final class OutboundPeerHandler extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf line) {
         if (isAnswered) {
-            return; // heartbeats: that they came is all that they say
+            link.heartbeatReceived();
+            return;
         }
         try {
             var hello = Hello.read(ByteBufUtil.getBytes(line));
             setting.own().requireFit(hello);
             if (!hello.node().equals(peer)) {
-                throw new Hello.Refused("there is " + hello.node() + ": see to the addresses of both");
+                throw new Hello.Refused(
+                        "the node at that address is " + hello.node() + "; check the addresses of both");
             }
             if (context.pipeline().get("tls") instanceof SslHandler secure) {
                 TlsContexts.requireNode(secure, peer);

@@ -10,19 +10,24 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection that this node makes to one peer. It sends on it; what the peer sends comes on the one that the peer makes. So neither has to decide which of
- * two connections stays, and each order is that of one stream.
+ * The connection that this node makes to one peer. The node sends on it, and receives on the connection that the peer
+ * makes. So neither side has to choose between two connections, and each direction is one ordered stream.
  *
- * <p>While an attempt to connect is under way, messages wait for its result. When it fails they are dropped: the peer is down, and who wants an answer asks
- * again. Then the next attempt comes after a {@link Backoff}, or at once when the peer calls.
+ * <p>Connecting proceeds in rounds, each of which tries all {@link PeerAddresses}. During a round, messages wait for its
+ * result. If it fails they are dropped: the peer is down, and a sender that needs an answer retries. The next round
+ * starts after a {@link Backoff}, or at once when the peer connects or gets a new address.
  *
- * <p>For the node's thread, which runs the {@link ThreadlessPeerEventLoop}. Any thread may ask for its status, and tell it of a call.
+ * <p>For the node's thread, which runs the {@link ThreadlessPeerEventLoop}. Any thread may read the status.
  */
 final class PeerLink extends SendQueue {
     /** What a gigabit a second moves in a quarter of a second: a peer that is further behind needs other messages than these. */
@@ -31,8 +36,8 @@ final class PeerLink extends SendQueue {
     /** Longer than any way there and back takes. */
     private static final int CONNECT_MILLIS = 2000;
 
-    /** Longer than a peer that lives pauses between two calls. */
-    private static final long AWAITED_MILLIS = Backoff.MAX.toMillis() + CONNECT_MILLIS;
+    /** Longer than a running peer of any release pauses between two attempts to connect. */
+    private static final long AWAITED_MILLIS = 5000;
 
     /** The first requests of a node that starts; a service may make up ids, and then nobody ever calls. */
     private static final long AWAITED_MAX_BYTES = 256 << 10;
@@ -54,48 +59,74 @@ final class PeerLink extends SendQueue {
 
     private record Held(ByteBuf batch, int count) {}
 
+    /** The link's view of the node's other connections. */
+    interface Listener {
+        /** Returns whether a process with this id and a different {@link Hello#life} is connected. */
+        boolean isOtherProcessConnected(String peer, long life);
+
+        /** Called when the link has come up or gone down. */
+        void stateChanged(String peer);
+    }
+
     private final String peer;
     private final OutboundPeerHandler.Setting setting;
     private final EventLoop loop;
-    private final PeerAddressSelector addresses;
+    private final PeerAddresses addresses;
     private final Backoff backoff;
+    private final Listener listener;
     private final ArrayDeque<Held> held = new ArrayDeque<>();
-    private volatile State state = State.DOWN;
-    private volatile String place = "nowhere yet";
+
+    /** Why each address of the current round has failed. */
+    private final Map<Address, String> failures = new LinkedHashMap<>();
+
+    private volatile State state = State.AWAITED;
+    private volatile @Nullable Address address;
     private volatile @Nullable Channel channel;
     private volatile int protocol = Hello.OLDEST;
     private long life;
-    /** The number of the last attempt: what earlier ones tell of their ends is old. */
+    private long heardNanos;
+
+    /** The number of the latest attempt; events of earlier ones are ignored. */
     private int attempt;
 
-    private boolean hasTold;
+    /** Selects among the IP addresses of a name. */
+    private int failedRounds;
+
+    private int idleSeconds;
+    private boolean isFailureLogged;
 
     PeerLink(
             String peer,
-            PeerAddressSelector addresses,
+            PeerAddresses addresses,
             OutboundPeerHandler.Setting setting,
             EventLoop loop,
-            Backoff backoff) {
+            Backoff backoff,
+            Listener listener) {
         super(MAX_WAITING_BYTES);
         this.peer = peer;
         this.addresses = addresses;
         this.setting = setting;
         this.loop = loop;
         this.backoff = backoff;
+        this.listener = listener;
     }
 
-    /** Keeps what is sent to a peer without an address until it calls, for a few seconds. To be called before any other method. */
-    void awaitCall() {
-        state = State.AWAITED;
-        var unused = loop.schedule(this::stopAwaiting, AWAITED_MILLIS, TimeUnit.MILLISECONDS);
+    /** Starts to connect. If the peer has no address, its messages are kept for a few seconds in case it connects. */
+    void start() {
+        connect();
+        if (state == State.AWAITED) {
+            var unused = loop.schedule(this::stopAwaiting, AWAITED_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     private void stopAwaiting() {
         if (state == State.AWAITED) {
-            log.warn(
-                    "{} sends to {}, which has no address here and has not called: that is lost",
-                    setting.own().node(),
-                    peer);
+            if (!held.isEmpty()) {
+                log.warn(
+                        "{} drops its messages to {}, which has no known address and has not connected",
+                        setting.own().node(),
+                        peer);
+            }
             state = State.DOWN;
             loseHeld();
         }
@@ -110,23 +141,46 @@ final class PeerLink extends SendQueue {
         return state == State.UP;
     }
 
-    NetStatus.Peer status() {
-        return new NetStatus.Peer(peer, place, isUp(), waitingBytes(), droppedMessages());
+    boolean hasNoAddress() {
+        return address == null;
     }
 
-    /** The peer has called from there: now it can be reached, maybe at another place than before. */
-    void heard(Hello hello, InetAddress from) {
-        loop.execute(() -> {
-            if (hello.port() > 0) {
-                addresses.seen(new Address(from.getHostAddress(), hello.port()));
-            }
-            if (state == State.UP && life != hello.life()) {
-                drop("it has started again"); // its end did not get here
-            } else if (state == State.DOWN || (state == State.AWAITED && hello.port() > 0)) {
-                state = State.DOWN;
-                connect();
-            }
-        });
+    /** Returns the {@link Hello#life} of the connected process. */
+    long life() {
+        return life;
+    }
+
+    /** Returns the {@link System#nanoTime} at which the connected process was last heard. */
+    long heardNanos() {
+        return heardNanos;
+    }
+
+    void heartbeatReceived() {
+        heardNanos = System.nanoTime();
+    }
+
+    void markUsed() {
+        idleSeconds = 0;
+    }
+
+    /** Notes that a second has passed, and returns the number of seconds since the last use. */
+    int countIdleSecond() {
+        return ++idleSeconds;
+    }
+
+    NetStatus.Peer status() {
+        return new NetStatus.Peer(
+                peer, Objects.toString(address, "nowhere yet"), isUp(), waitingBytes(), droppedMessages());
+    }
+
+    /** Connects without further delay, as the peer has just connected to this node. */
+    void called(boolean hasMoved) {
+        markUsed();
+        if (state == State.CONNECTING && hasMoved) {
+            tryNextAddress(); // the former address may not even refuse the connection
+        } else {
+            connect();
+        }
     }
 
     @Override
@@ -152,22 +206,32 @@ final class PeerLink extends SendQueue {
         held.clear();
     }
 
-    /** Begins to connect, and goes on until {@link #end}. */
+    /** Starts a round of attempts, unless the link is connected or connecting. Rounds repeat until {@link #end}. */
     void connect() {
-        var address = addresses.next();
-        if (state != State.DOWN || address.isEmpty()) {
+        if ((state == State.DOWN || state == State.AWAITED) && !addresses.isEmpty()) {
+            state = State.CONNECTING;
+            failures.clear();
+            addresses.startRound();
+            tryNextAddress();
+        }
+    }
+
+    private void tryNextAddress() {
+        var next = addresses.next().orElse(null);
+        if (next == null) {
+            failedRounds++;
+            goDown();
             return;
         }
-        state = State.CONNECTING;
         int number = ++attempt;
-        place = address.get().toString();
+        address = next;
         var unused = setting.names()
-                .lookUp(address.get().host(), number)
+                .lookUp(next.host())
                 .whenComplete((found, failure) -> loop.execute(() -> {
                     if (failure != null) {
-                        failed(number, address.get().host() + " is no name that is known here");
-                    } else if (state == State.CONNECTING) {
-                        connect(number, found, address.get().port());
+                        failed(number, "the host name cannot be resolved");
+                    } else if (state == State.CONNECTING && number == attempt) {
+                        connect(number, found.get(Math.floorMod(failedRounds, found.size())), next.port());
                     }
                 }));
     }
@@ -195,54 +259,67 @@ final class PeerLink extends SendQueue {
             FireAndForgetChannelOps.close(open);
             return;
         }
+        if (listener.isOtherProcessConnected(peer, hello.life())) {
+            failed(number, "another process with the id " + peer + " is connected to this node");
+            FireAndForgetChannelOps.close(open);
+            return;
+        }
         state = State.UP;
         channel = open;
+        heardNanos = System.nanoTime();
+        addresses.worked(Objects.requireNonNull(address));
+        failures.clear();
         life = hello.life();
         protocol = Math.min(Hello.VERSION, hello.version());
         backoff.reset();
-        hasTold = false;
-        log.info("{} reaches {} at {}", setting.own().node(), peer, place);
+        isFailureLogged = false;
+        log.info("{} reaches {} at {}", setting.own().node(), peer, address);
+        listener.stateChanged(peer);
         for (var next = held.poll(); next != null; next = held.poll()) {
             write(open, next.batch(), next.count());
         }
     }
 
-    /** An attempt has failed, or its connection is no more. */
+    /** Reports that an attempt has failed, or that its connection has closed. */
     void failed(int number, String reason) {
         if (state == State.ENDED || state == State.DOWN || number != attempt) {
             return;
         }
-        if (!hasTold) {
-            log.warn(
-                    "{} does not reach {} at {}: {}; it goes on trying",
-                    setting.own().node(),
-                    peer,
-                    place,
-                    reason);
-            hasTold = true;
-        }
+        var tried = Objects.requireNonNull(address);
+        failures.put(tried, reason);
         if (state == State.CONNECTING) {
-            addresses.failed();
+            addresses.failed(tried);
+            tryNextAddress();
+        } else {
+            goDown();
+        }
+    }
+
+    private void goDown() {
+        if (!isFailureLogged) {
+            isFailureLogged = true;
+            var reasons = failures.entrySet().stream()
+                    .map(failure -> "at " + failure.getKey() + ": " + failure.getValue())
+                    .collect(Collectors.joining("; "));
+            log.warn("{} does not reach {} {}; it will retry", setting.own().node(), peer, reasons);
         }
         state = State.DOWN;
         channel = null;
         protocol = Hello.OLDEST; // the peer may come back with an older release
-
         loseHeld();
-        var unused = loop.schedule((Runnable) this::connect, backoff.nextMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private void drop(String reason) {
-        var open = channel;
-        failed(attempt, reason);
-        if (open != null) {
-            FireAndForgetChannelOps.close(open);
-        }
-        connect();
+        listener.stateChanged(peer);
+        int last = attempt;
+        Runnable retry = () -> {
+            if (attempt == last) { // otherwise a later round has set its own timer
+                connect();
+            }
+        };
+        var unused = loop.schedule(retry, backoff.nextMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
-    @Nullable Channel connection() {
+    @Nullable
+    Channel connection() {
         return channel;
     }
 

@@ -3,34 +3,85 @@ package dev.gyre.net;
 import dev.gyre.core.PeerDirectory;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The connections between this node and its peers. */
+/**
+ * The connections between this node and its peers. For the node's thread, unless a method says otherwise.
+ *
+ * <p>A link is either <em>permanent</em> or made on demand. The links to published members are permanent, and so are
+ * those to the configured peers (the seeds) while this node is not a member itself. In a node that publishes no
+ * membership, every peer that is configured or has connected has a permanent link. Any other node gets a link when it
+ * connects, is introduced or is sent a message, and loses it after {@link #LINGER_SECONDS} without use. So a non-member
+ * can be answered and a removed member gets its last messages, but nobody reconnects to them for ever.
+ *
+ * <p>All connections with a peer belong to one of its processes, which {@link Hello#life} identifies. When another
+ * process connects with the same id, the peer has either restarted or been started twice. The newcomer waits until the
+ * connections of the former process close, or until their heartbeats prove that it is still running.
+ */
 final class PeerLinks implements PeerDirectory {
+    /** Longer than the usual timeout of a request, so that a conversation needs only one connection. */
+    static final int LINGER_SECONDS = 10;
+
     /** Each node connects to every other: no cluster is this large, and a stranger cannot make it so. */
     private static final int MAX_PEERS = 1000;
 
-    /** Limits the peers that are sent to before they have connected; there are more only if the service invents ids. */
+    /** Limits the peers that are sent to without any address; there are more only if the service invents ids. */
     private static final int MAX_AWAITED = 100;
+
+    /** A process that is heard this long after its successor connected is running; earlier bytes were in flight. */
+    private static final long IN_FLIGHT_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
+
+    private static final long RECHECK_MILLIS = 20;
+
+    private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
+
+    /** An observer of the peers that the status lists. It is called on any thread, but never concurrently. */
+    interface Watcher {
+        void added(String peer, PeerLink link);
+
+        void removed(String peer);
+    }
 
     private final NetSettings settings;
     private final ThreadlessPeerEventLoop loop;
-    private final OutboundPeerHandler.Setting calls;
+    private final OutboundPeerHandler.Setting outbound;
     private final SplittableRandom random = new SplittableRandom(System.nanoTime());
-    private final Map<String, PeerLink> peers = new ConcurrentHashMap<>();
-    private final List<BiConsumer<String, PeerLink>> watchers = new ArrayList<>();
-    private final Map<String, PeerLink> awaited = new TreeMap<>();
+    private final Map<String, PeerLink> links = new HashMap<>();
+    private final Map<String, InboundPeerHandler> inbound = new HashMap<>();
+
+    /** Outlives the links, so that an expired link can be made again. The least recently used peer comes first. */
+    private final Map<String, PeerAddresses> addresses = new LinkedHashMap<>(16, 0.75f, true);
+
+    private final Map<String, Set<String>> membersByGroup = new HashMap<>();
+
+    /** The number of groups that list each member. */
+    private final Map<String, Integer> listings = new HashMap<>();
+
+    /** The links that are permanent or connected. Changed while holding the lock of {@link #watchers}. */
+    private final Map<String, PeerLink> listed = new ConcurrentSkipListMap<>();
+
+    private final List<Watcher> watchers = new ArrayList<>();
+    private final AtomicLong duplicates = new AtomicLong();
+    private final RateLimitedLog alarms = new RateLimitedLog(log);
+    private boolean isClosed;
 
     /**
      * Creates the links; {@link #start} connects them.
@@ -38,98 +89,271 @@ final class PeerLinks implements PeerDirectory {
      * @param listening where the node listens, with the port that the system chose
      * @param node the thread that serves the connections
      */
-    PeerLinks(NetSettings settings, Address listening, Optional<TlsContexts> certificates, Thread node) {
+    PeerLinks(
+            NetSettings settings,
+            NetOptions options,
+            Address listening,
+            Optional<TlsContexts> certificates,
+            Thread node) {
         this.settings = settings;
-        var own = Hello.of(settings.cluster(), settings.nodeId(), random.nextLong(), listening.port());
-        this.calls = new OutboundPeerHandler.Setting(own, new HostResolver(), certificates);
+        var advertised = options.advertise().or(() -> ownEntry(settings));
+        var own = Hello.of(settings.cluster(), settings.nodeId(), random.nextLong(), listening, advertised);
+        this.outbound = new OutboundPeerHandler.Setting(own, new HostResolver(), certificates);
         this.loop = new ThreadlessPeerEventLoop(node);
+    }
+
+    PeerLinks(NetSettings settings, Address listening, Optional<TlsContexts> certificates, Thread node) {
+        this(settings, NetOptions.DEFAULT, listening, certificates, node);
+    }
+
+    /** A node that lists itself as localhost among peers on other machines cannot be reached there by those peers. */
+    private static Optional<Address> ownEntry(NetSettings settings) {
+        boolean isOneMachine = settings.peers().values().stream().allMatch(PeerAddresses::isLoopback);
+        return Optional.ofNullable(settings.peers().get(settings.nodeId()))
+                .filter(own -> PeerAddresses.isConnectable(own) && (isOneMachine || !PeerAddresses.isLoopback(own)));
     }
 
     ThreadlessPeerEventLoop loop() {
         return loop;
     }
 
-    /** Returns the hello with which this node introduces itself. */
+    /** Returns the hello with which this node introduces itself. For any thread. */
     Hello own() {
-        return calls.own();
+        return outbound.own();
     }
 
     /** Starts to connect to the configured peers. */
     void start() {
-        settings.peers().forEach((peer, address) -> {
-            if (!peer.equals(settings.nodeId())) {
-                link(peer, Optional.of(address)).connect();
-            }
-        });
+        reconcile();
+        var unused = loop.scheduleWithFixedDelay(this::expireLinks, 1, 1, TimeUnit.SECONDS);
     }
 
-    private PeerLink link(String peer, Optional<Address> address) {
-        synchronized (peers) {
-            var known = peers.get(peer);
-            if (known != null) {
-                return known;
+    @Override
+    public Optional<String> addressOf(String node) {
+        if (node.equals(settings.nodeId())) {
+            return Optional.of(ownAddress().toString());
+        }
+        return addresses.containsKey(node) || settings.peers().containsKey(node)
+                ? addresses(node).best().map(Address::toString)
+                : Optional.empty();
+    }
+
+    /** A node that listens at a wildcard keeps the address that others have stored, and otherwise has to guess. */
+    private Address ownAddress() {
+        return own().advertised()
+                .or(() -> own().host().flatMap(own()::at))
+                .or(() -> addresses(settings.nodeId()).published())
+                .orElseGet(() -> new Address(HostResolver.localName(), own().port()));
+    }
+
+    @Override
+    public void publish(String group, Collection<String> members, Map<String, String> published) {
+        published.forEach((member, address) -> {
+            try {
+                if (addresses(member).publish(PeerAddresses.parse(address))) {
+                    retry(member);
+                }
+            } catch (IllegalArgumentException e) {
+                // It is replicated state, which must not stop every node that reads it.
+                alarms.tell(settings.nodeId() + " ignores the stored address of " + member + ": " + e.getMessage());
             }
-            var made = Objects.requireNonNullElseGet(awaited.remove(peer), () -> newLink(peer, address));
-            peers.put(peer, made);
-            watchers.forEach(watcher -> watcher.accept(peer, made));
-            return made;
+        });
+        var current = Set.copyOf(members);
+        var former = membersByGroup.put(group, current);
+        if (!current.equals(former)) {
+            current.forEach(member -> listings.merge(member, 1, Integer::sum));
+            for (var member : former == null ? Set.<String>of() : former) {
+                listings.computeIfPresent(member, (id, count) -> count == 1 ? null : count - 1);
+            }
+            reconcile();
         }
     }
 
-    private PeerLink newLink(String peer, Optional<Address> address) {
-        var link = new PeerLink(peer, new PeerAddressSelector(address), calls, loop, new Backoff(random.split()));
-        if (address.isEmpty()) {
-            link.awaitCall();
+    @Override
+    public void introduce(String node, String address) {
+        var parsed = PeerAddresses.parse(address);
+        if (!node.equals(settings.nodeId()) && addresses(node).introduce(parsed)) {
+            retry(node);
+            var unused = linkTo(node);
+        }
+    }
+
+    @Override
+    public boolean isMember(String node) {
+        return membersByGroup.isEmpty() || listings.containsKey(node);
+    }
+
+    private PeerAddresses addresses(String peer) {
+        if (addresses.size() >= 2 * MAX_PEERS && !addresses.containsKey(peer)) {
+            addresses.keySet().stream()
+                    .filter(id -> !links.containsKey(id))
+                    .findFirst()
+                    .ifPresent(addresses::remove);
+        }
+        return addresses.computeIfAbsent(
+                peer,
+                id -> new PeerAddresses(Optional.ofNullable(settings.peers().get(id))));
+    }
+
+    private void retry(String peer) {
+        var link = links.get(peer);
+        if (link != null) {
+            link.connect();
+        }
+    }
+
+    /** Returns the link for a message to a peer, or null if there are too many links to make another. */
+    @Nullable
+    PeerLink linkTo(String peer) {
+        var link = links.get(peer);
+        if (link != null) {
+            link.markUsed();
+            return link;
+        }
+        boolean hasRoom = links.size() < MAX_PEERS
+                && (!addresses(peer).isEmpty()
+                        || links.values().stream()
+                                        .filter(PeerLink::hasNoAddress)
+                                        .count()
+                                < MAX_AWAITED);
+        return hasRoom && !isClosed ? link(peer) : null;
+    }
+
+    private PeerLink link(String peer) {
+        var link = links.get(peer);
+        if (link == null) {
+            link = new PeerLink(peer, addresses(peer), outbound, loop, new Backoff(random.split()), new LinkEvents());
+            links.put(peer, link);
+            link.start();
         }
         return link;
     }
 
-    /** Reports each peer, now and when it is found. */
-    void onPeer(BiConsumer<String, PeerLink> watcher) {
-        synchronized (peers) {
-            watchers.add(watcher);
-            peers.forEach(watcher);
+    /** Creates the permanent links that are missing, and updates the status. */
+    private void reconcile() {
+        if (isClosed) {
+            return;
+        }
+        for (var peers : List.of(settings.peers().keySet(), listings.keySet())) {
+            peers.stream().filter(this::isPermanent).forEach(this::link);
+        }
+        links.keySet().forEach(this::updateListing);
+    }
+
+    private boolean isPermanent(String peer) {
+        if (peer.equals(settings.nodeId())) {
+            return false;
+        }
+        if (membersByGroup.isEmpty()) {
+            return settings.peers().containsKey(peer) || inbound.containsKey(peer) || listed.containsKey(peer);
+        }
+        return listings.containsKey(peer)
+                || (settings.peers().containsKey(peer) && !listings.containsKey(settings.nodeId()));
+    }
+
+    private void expireLinks() {
+        links.entrySet().removeIf(entry -> {
+            var link = entry.getValue();
+            if (isPermanent(entry.getKey())) {
+                link.markUsed();
+            } else if (link.countIdleSecond() > LINGER_SECONDS) {
+                link.end();
+                updateListing(entry.getKey());
+                return true;
+            }
+            return false;
+        });
+    }
+
+    private void updateListing(String peer) {
+        var link = links.get(peer);
+        synchronized (watchers) {
+            if (link != null && (link.isUp() || isPermanent(peer))) {
+                if (listed.put(peer, link) == null) {
+                    watchers.forEach(watcher -> watcher.added(peer, link));
+                }
+            } else if (listed.remove(peer) != null) {
+                watchers.forEach(watcher -> watcher.removed(peer));
+            }
         }
     }
 
-    /** Returns the state of each link, ordered by node id. For any thread. */
+    /** Reports the listed peers to a watcher, and every later change. For any thread. */
+    void watch(Watcher watcher) {
+        synchronized (watchers) {
+            watchers.add(watcher);
+            listed.forEach(watcher::added);
+        }
+    }
+
+    /** Returns the state of the links that are permanent or connected, ordered by node id. For any thread. */
     List<NetStatus.Peer> status() {
-        return new TreeMap<>(peers).values().stream().map(PeerLink::status).toList();
+        return listed.values().stream().map(PeerLink::status).toList();
+    }
+
+    /** Returns how many connections were refused because a running peer has their id. For any thread. */
+    long duplicates() {
+        return duplicates.get();
     }
 
     /**
      * Takes over the connection of an authenticated peer: appends the handler of its frames, moves it to the node's
      * thread and answers the hello there. Called on the channel's event loop.
-     *
-     * @throws Hello.Refused if there are too many peers
      */
-    void accept(Hello hello, Channel channel, ConnectionManager wire) throws Hello.Refused {
-        if (peers.size() >= MAX_PEERS && !peers.containsKey(hello.node())) {
-            throw new Hello.Refused("there are " + MAX_PEERS + " nodes already");
-        }
-        link(hello.node(), Optional.empty()).heard(hello, ((InetSocketAddress) channel.remoteAddress()).getAddress());
-        channel.pipeline().addLast("frames", new InboundPeerHandler(wire, hello.node(), new ReadThrottle(channel)));
-        FireAndForgetChannelOps.move(channel, loop, () -> {
-            channel.pipeline().addBefore("frames", "idle", OutboundPeerHandler.idleness());
-            FireAndForgetChannelOps.send(channel, own().line());
-        });
+    void accept(Hello hello, Channel channel, ConnectionManager wire) {
+        var source = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+        var handler = new InboundPeerHandler(wire, hello, channel);
+        channel.pipeline().addLast(InboundPeerHandler.NAME, handler);
+        FireAndForgetChannelOps.move(channel, loop, () -> admit(hello, source, handler, System.nanoTime()));
     }
 
-    /** Returns the link to a peer, which need not have connected yet, or null if there are too many such peers. */
-    @Nullable PeerLink linkTo(String id) {
-        var known = peers.get(id);
-        return known != null ? known : awaited(id);
+    private void admit(Hello hello, InetAddress source, InboundPeerHandler handler, long arrivedNanos) {
+        if (isClosed || !handler.isOpen()) {
+            return;
+        }
+        var peer = hello.node();
+        var incumbentHeard = otherProcessHeardNanos(peer, hello.life());
+        if (incumbentHeard.isEmpty()) {
+            open(hello, source, handler);
+        } else if (incumbentHeard.getAsLong() - arrivedNanos > IN_FLIGHT_NANOS) {
+            duplicates.incrementAndGet();
+            var reason = "two processes have the node id " + peer + ": " + settings.nodeId() + " keeps the one at "
+                    + addressOf(peer).orElse("an unknown address") + " and refuses the one that connects from "
+                    + source.getHostAddress() + " and listens at port " + hello.port()
+                    + "; stop one of them, or give it another id";
+            alarms.tell(reason);
+            handler.refuse(reason);
+        } else {
+            var unused = loop.schedule(
+                    () -> admit(hello, source, handler, arrivedNanos), RECHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
-    private @Nullable PeerLink awaited(String id) {
-        synchronized (peers) {
-            var link = peers.containsKey(id) ? peers.get(id) : awaited.get(id);
-            if (link == null && awaited.size() < MAX_AWAITED) {
-                link = newLink(id, Optional.empty());
-                awaited.put(id, link);
-            }
-            return link;
+    private void open(Hello hello, InetAddress source, InboundPeerHandler handler) {
+        var peer = hello.node();
+        if (!links.containsKey(peer) && Math.max(links.size(), inbound.size()) >= MAX_PEERS) {
+            var reason = settings.nodeId() + " refuses " + peer + ": it already has " + MAX_PEERS + " peers";
+            alarms.tell(reason);
+            handler.refuse(reason);
+            return;
         }
+        inbound.put(peer, handler);
+        handler.open(own(), () -> inbound.remove(peer, handler));
+        boolean hasMoved = addresses(peer).calledFrom(source, hello);
+        link(peer).called(hasMoved);
+        updateListing(peer);
+    }
+
+    /** Returns when a connected process of this peer with a different life was last heard, if there is one. */
+    private OptionalLong otherProcessHeardNanos(String peer, long life) {
+        var handler = inbound.get(peer);
+        if (handler != null && handler.life() != life) {
+            return OptionalLong.of(handler.heardNanos());
+        }
+        var link = links.get(peer);
+        return link != null && link.isUp() && link.life() != life
+                ? OptionalLong.of(link.heardNanos())
+                : OptionalLong.empty();
     }
 
     /**
@@ -138,10 +362,8 @@ final class PeerLinks implements PeerDirectory {
      * @param closing other connections that are being closed, which this method also waits for
      */
     void close(ChannelGroup closing, Duration timeout) {
-        synchronized (peers) {
-            awaited.values().forEach(PeerLink::end);
-        }
-        for (var link : peers.values()) {
+        isClosed = true;
+        for (var link : links.values()) {
             var connection = link.connection();
             if (connection != null) {
                 closing.add(connection);
@@ -149,6 +371,18 @@ final class PeerLinks implements PeerDirectory {
             link.end();
         }
         loop.end(closing.newCloseFuture(), timeout);
-        calls.names().close();
+        outbound.names().close();
+    }
+
+    private final class LinkEvents implements PeerLink.Listener {
+        @Override
+        public boolean isOtherProcessConnected(String peer, long life) {
+            return otherProcessHeardNanos(peer, life).isPresent();
+        }
+
+        @Override
+        public void stateChanged(String peer) {
+            updateListing(peer);
+        }
     }
 }

@@ -48,22 +48,6 @@ final class TlsContexts {
         }
     }
 
-    /**
-     * What a client needs who has no certificate: it checks the server's, and that it is for the host that was called.
-     *
-     * @throws IllegalArgumentException when the file cannot be used
-     */
-    static SslContext trusting(Path authorities) {
-        try {
-            return SslContextBuilder.forClient()
-                    .trustManager(authorities.toFile())
-                    .protocols(PROTOCOL)
-                    .build();
-        } catch (IOException | RuntimeException e) {
-            throw new IllegalArgumentException(authorities + " has no certificates: " + reason(e), e);
-        }
-    }
-
     private static String reason(Throwable error) {
         var cause = error;
         while (cause.getCause() != null) {

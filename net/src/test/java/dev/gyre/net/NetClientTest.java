@@ -1,27 +1,43 @@
 package dev.gyre.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
-import java.io.BufferedReader;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.security.ClientCredentials;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class NetClientTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final String TOKEN = "0123456789abcdef";
+    private static final Msg ECHO = new Msg.Echo("a");
+    private static final Outcome<Msg> ECHOED = new Outcome.Ok<>(new Msg.EchoOk("a", "n0"));
+    private static final String OK = "\"type\":\"echo_ok\",\"echo\":\"a\",\"node\":\"scripted\"";
+    private static final Outcome<Msg> SCRIPTED = new Outcome.Ok<>(new Msg.EchoOk("a", "scripted"));
+    private static final NetClientOptions QUICK = NetClientOptions.DEFAULT.withAttemptTimeout(Duration.ofMillis(400));
+
+    /** For tests that count on the order of the addresses, also on a busy machine. */
+    private static final NetClientOptions PATIENT = NetClientOptions.DEFAULT.withAttemptTimeout(PATIENCE);
 
     private NetNode<Msg, String> node;
 
@@ -35,47 +51,6 @@ class NetClientTest {
         node.close();
     }
 
-    /** A node that takes requests, says this to each with its number in it, or closes the connection, and counts them. */
-    private static final class Stub implements AutoCloseable {
-        private final ServerSocket door = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-        private final AtomicInteger requests = new AtomicInteger();
-        private final String answer;
-
-        Stub(String answer) throws IOException {
-            this.answer = answer;
-            var thread = new Thread(this::serve, "stub");
-            thread.setDaemon(true);
-            thread.start();
-        }
-
-        private void serve() {
-            while (!door.isClosed()) {
-                try (var client = door.accept();
-                        var lines = new BufferedReader(
-                                new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8))) {
-                    for (var line = lines.readLine(); line != null; line = lines.readLine()) {
-                        int number = requests.incrementAndGet();
-                        if (answer.isEmpty()) {
-                            break;
-                        }
-                        client.getOutputStream().write(answer.formatted(number).getBytes(StandardCharsets.UTF_8));
-                    }
-                } catch (IOException e) {
-                    // the client or the test has ended
-                }
-            }
-        }
-
-        String address() {
-            return "localhost:" + door.getLocalPort();
-        }
-
-        @Override
-        public void close() throws IOException {
-            door.close();
-        }
-    }
-
     /** Holds a port at which nobody listens, so that nobody else can either. */
     private static Socket nobody() throws IOException {
         var socket = new Socket();
@@ -87,8 +62,16 @@ class NetClientTest {
         return "localhost:" + held.getLocalPort();
     }
 
-    private NetClient<Msg> client(Stub first) {
-        return NetClient.to(first.address() + "," + node.address(), Msg.class);
+    private NetClient<Msg> client(ScriptedNode first) {
+        return client(first.address() + "," + node.address());
+    }
+
+    private static NetClient<Msg> client(String addresses) {
+        return NetClient.to(addresses, Msg.class, PATIENT);
+    }
+
+    private static String error(int code, String text) {
+        return "\"type\":\"error\",\"code\":" + code + ",\"text\":\"" + text + "\"";
     }
 
     @Test
@@ -104,7 +87,7 @@ class NetClientTest {
 
     @Test
     void requestThatMayHaveHappenedIsNotRepeatedUnlessItMayHappenTwice() throws Exception {
-        try (var broken = new Stub("");
+        try (var broken = ScriptedNode.start("n7", request -> ScriptedNode.HANG_UP);
                 var client = client(broken);
                 var other = client(broken)) {
             assertThat(client.call(new Msg.Echo("a"), PATIENCE).get()).isInstanceOf(Outcome.Unknown.class);
@@ -118,8 +101,7 @@ class NetClientTest {
 
     @Test
     void requestThatWasRefusedForNowIsSentToAnotherNode() throws Exception {
-        var refusal = "{\"body\":{\"type\":\"error\",\"in_reply_to\":1,\"code\":11,\"text\":\"no leader\"}}\n";
-        try (var follower = new Stub(refusal);
+        try (var follower = ScriptedNode.start("n7", request -> error(11, "no leader"));
                 var client = client(follower)) {
             assertThat(client.call(new Msg.Echo("a"), PATIENCE).get())
                     .isEqualTo(new Outcome.Ok<>(new Msg.EchoOk("a", "n0")));
@@ -128,24 +110,24 @@ class NetClientTest {
     }
 
     @Test
-    void nodeThatIsSaidToLeadIsAskedNext() throws Exception {
-        var refusal = "{\"src\":\"n7\",\"body\":{\"type\":\"error\",\"in_reply_to\":%d,\"code\":11,"
-                + "\"text\":\"n0 leads: ask there\"}}\n";
-        try (var one = new Stub(refusal);
-                var other = new Stub(refusal);
-                var client = NetClient.to(one.address() + "," + other.address() + "," + node.address(), Msg.class)) {
-            assertThat(client.call(new Msg.Echo("a"), PATIENCE).get())
-                    .as("which address is that of n0 turns out on the way")
-                    .isEqualTo(new Outcome.Ok<>(new Msg.EchoOk("a", "n0")));
+    void leaderWhoseAddressIsUnknownIsSearchedFor() throws Exception {
+        try (var one = ScriptedNode.start("n1", request -> error(11, "n0 leads: ask there"));
+                var other = ScriptedNode.start("n2", request -> error(11, "n0 leads: ask there"));
+                var client = client(one.address() + "," + other.address() + "," + node.address())) {
+            assertThat(client.call(ECHO, PATIENCE).get())
+                    .as("the address of n0 is found on the way")
+                    .isEqualTo(ECHOED);
             assertThat(other.requests).hasValue(1);
+        }
+    }
 
-            var refused = client.call(new Msg.Fail(11), Duration.ofMillis(400)).get();
-            // Unknown if the time ends while a try is in flight.
-            assertThat(refused).isInstanceOfAny(Outcome.Failed.class, Outcome.Unknown.class);
-            assertThat(one.requests.get())
-                    .as("n0 has refused, and the next has named it")
-                    .isBetween(2, 10);
-            assertThat(other.requests).hasValue(1);
+    @Test
+    void redirectSkipsOtherNodesOnceTheLeaderIsKnown() throws Exception {
+        var isLeading = new AtomicBoolean();
+        try (var leader = ScriptedNode.start("n1", request -> isLeading.getAndSet(true) ? OK : error(11, "electing"));
+                var follower = ScriptedNode.start("n2", request -> error(11, "n1 leads"));
+                var client = client(leader.address() + "," + follower.address() + "," + node.address())) {
+            assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(SCRIPTED);
         }
     }
 
@@ -153,7 +135,7 @@ class NetClientTest {
     void callThatNobodyServesInTimeFailsWithTheReason() throws Exception {
         try (var gone = nobody();
                 var client = NetClient.to(address(gone), Msg.class)) {
-            assertThat(client.call(new Msg.Echo("a"), Duration.ofMillis(200)).get())
+            assertThat(client.call(new Msg.Echo("a"), Duration.ofSeconds(1)).get())
                     .isInstanceOfSatisfying(Outcome.Failed.class, failed -> {
                         assertThat(failed.error().code()).isEqualTo(ErrorCode.TEMPORARILY_UNAVAILABLE);
                         assertThat(failed.error().text()).contains(address(gone) + " cannot be reached");
@@ -164,22 +146,166 @@ class NetClientTest {
     @Test
     void answerThatDoesNotComeIsAnUnknownOutcome() throws Exception {
         try (var client = NetClient.to(node.address().toString(), Msg.class)) {
-            assertThat(client.call(new Msg.SignalsOk(1), Duration.ofMillis(200)).get())
+            assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(ECHOED);
+            assertThat(client.call(new Msg.SignalsOk(1), Duration.ofMillis(500)).get())
                     .isInstanceOf(Outcome.Unknown.class);
             assertThat(client.call(new Msg.Echo("a"), PATIENCE).get()).isInstanceOf(Outcome.Ok.class);
         }
     }
 
     @Test
-    void repeatedRequestStaysUnknownWhenLaterAttemptsAreRefused() {
-        var call = new NetClientCall<Msg>("echo", new Msg.Echo("a"), true);
-        call.sent();
-        assertThat(call.lost("the connection broke")).isTrue();
-        call.sent();
-        call.notDone("no leader");
+    void repeatedRequestStaysUnknownWhenLaterAttemptsAreRefused() throws Exception {
+        var isFirst = new AtomicBoolean(true);
+        try (var flaky = ScriptedNode.start(
+                "n1", request -> isFirst.getAndSet(false) ? error(13, "disk full") : error(11, "no leader"))) {
+            CompletableFuture<Outcome<Msg>> outcome;
+            try (var client = client(flaky.address())) {
+                outcome = client.ask(ECHO, PATIENCE);
+                await().until(() -> flaky.requests.get() >= 3);
+            }
+            assertThat(outcome.get())
+                    .isInstanceOfSatisfying(
+                            Outcome.Unknown.class,
+                            unknown -> assertThat(unknown.error().text()).isEqualTo("disk full"));
+        }
+    }
 
-        call.expire();
+    @Test
+    void writeIsNotSentToANodeThatOnlyAcceptsConnections() throws Exception {
+        try (var frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                var client =
+                        NetClient.to("localhost:" + frozen.getLocalPort() + "," + node.address(), Msg.class, QUICK)) {
+            assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(ECHOED);
+        }
+    }
 
-        assertThat(call.answer.join()).isInstanceOf(Outcome.Unknown.class);
+    @Test
+    void writeThatReachesAFreezingNodeIsUnknownAndLaterOnesGoElsewhere() throws Exception {
+        try (var freezing = ScriptedNode.start("n1", request -> ScriptedNode.FREEZE);
+                var client = client(freezing)) {
+            var first = client.call(ECHO, Duration.ofSeconds(2));
+            await().until(() -> freezing.requests.get() == 1);
+
+            assertThat(first.get()).isInstanceOf(Outcome.Unknown.class);
+            assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(ECHOED);
+        }
+    }
+
+    @Test
+    void askMovesOnAfterTheAttemptTimeout() throws Exception {
+        try (var deaf = ScriptedNode.start("n1", request -> ScriptedNode.IGNORE);
+                var client = NetClient.to(deaf.address() + "," + node.address(), Msg.class, QUICK)) {
+            assertThat(client.ask(ECHO, PATIENCE).get()).isEqualTo(ECHOED);
+        }
+    }
+
+    @Test
+    void lateAnswerToAnEarlierAttemptIsAccepted() throws Exception {
+        var firstId = new AtomicLong();
+        try (var slow = ScriptedNode.start(
+                        "n1",
+                        request ->
+                                firstId.compareAndSet(0, request.path("msg_id").asLong())
+                                        ? ScriptedNode.IGNORE
+                                        : OK + ",\"in_reply_to\":" + firstId);
+                var client = NetClient.to(slow.address(), Msg.class, QUICK)) {
+            assertThat(client.ask(ECHO, PATIENCE).get()).isEqualTo(SCRIPTED);
+        }
+    }
+
+    @Test
+    void nodeThatReportsATimeoutIsLeft() throws Exception {
+        try (var removed = ScriptedNode.start("n1", request -> error(0, "the leader has not answered"));
+                var client = client(removed)) {
+            assertThat(client.call(ECHO, PATIENCE).get()).isInstanceOf(Outcome.Unknown.class);
+            assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(ECHOED);
+            assertThat(removed.requests).hasValue(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {401, 403, 1000, 1001})
+    void errorIsPassedThroughWithoutARetry(int code) throws Exception {
+        try (var refusing = ScriptedNode.start("n1", request -> error(code, "no such account"));
+                var client = client(refusing)) {
+            var outcome = client.ask(ECHO, PATIENCE).get();
+
+            assertThatThrownBy(outcome::orThrow).isInstanceOfSatisfying(RpcError.class, error -> {
+                assertThat(error.code().value()).isEqualTo(code);
+                assertThat(error.text()).isEqualTo("no such account");
+            });
+            assertThat(refusing.requests).hasValue(1);
+        }
+    }
+
+    @Test
+    void rejectedTokenFailsTheCallBeforeItIsSent() throws Exception {
+        var options = NetClientOptions.DEFAULT.withCredentials(ClientCredentials.NONE.withToken(TOKEN));
+        try (var strict = ScriptedNode.start(
+                        "n1",
+                        request ->
+                                error(401, "unknown: " + request.path("token").asText()));
+                var client = NetClient.to(strict.address(), Msg.class, options)) {
+            assertThat(client.call(ECHO, PATIENCE).get()).isInstanceOfSatisfying(Outcome.Failed.class, failed -> {
+                assertThat(failed.error().code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
+                assertThat(failed.error().text()).isEqualTo("unknown: " + TOKEN);
+            });
+            assertThat(strict.requests).hasValue(1);
+        }
+    }
+
+    @Test
+    void tokenDoesNotKeepAClientFromANodeThatKnowsNoAuthentication() throws Exception {
+        var options = NetClientOptions.DEFAULT.withCredentials(ClientCredentials.NONE.withToken(TOKEN));
+        try (var older = ScriptedNode.start("n1", request -> request.has("token") ? error(10, "unknown type") : OK);
+                var client = NetClient.to(older.address(), Msg.class, options)) {
+            assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(SCRIPTED);
+        }
+    }
+
+    @Test
+    void connectionThatTheNodeHasClosedIsOpenedAgain() throws Exception {
+        try (var closing = ScriptedNode.start("n1", request -> OK);
+                var client = client(closing.address())) {
+            assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(SCRIPTED);
+            closing.closeConnections();
+
+            assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(SCRIPTED);
+            assertThat(closing.requests).hasValue(2);
+        }
+    }
+
+    @Test
+    void requestThatIsTooLargeFailsAtOnce() throws Exception {
+        try (var client = client(node.address().toString())) {
+            var refused = client.ask(new Msg.Echo("x".repeat(ClientLineHandler.MAX_BYTES)), PATIENCE);
+
+            assertThat(refused).isDone();
+            assertThat(refused.get()).isInstanceOfSatisfying(Outcome.Failed.class, failed -> {
+                assertThat(failed.error().code()).isEqualTo(ErrorCode.MALFORMED_REQUEST);
+                assertThat(failed.error().text()).contains("too large");
+            });
+            assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(ECHOED);
+        }
+    }
+
+    @Test
+    void badArgumentsAreExplained() {
+        assertThatIllegalArgumentException().isThrownBy(() -> client("kv")).withMessageContaining("host:port");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> client("http://kv:7000"))
+                .withMessageContaining("without a scheme");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> NetClient.to("kv:7000", Msg.class, Path.of("missing.pem")))
+                .withMessageContaining("missing.pem");
+    }
+
+    @Test
+    void closedClientRefusesCallsAndCanBeClosedAgain() throws Exception {
+        var client = client(node.address().toString());
+        client.close();
+        client.close();
+
+        assertThat(client.call(ECHO, PATIENCE).get()).isInstanceOf(Outcome.Failed.class);
     }
 }
