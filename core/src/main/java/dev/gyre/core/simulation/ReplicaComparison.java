@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Compares the states that the replicas of one run report for the same index of their log. The first replica to reach
@@ -18,7 +20,7 @@ public final class ReplicaComparison {
      */
     private static final int DENSE_INDICES = 128;
 
-    private final Trace trace;
+    private final Consumer<Supplier<String>> transcript;
     private final Map<String, Group> groups = new TreeMap<>();
 
     private record Sample(String node, JsonNode state) {}
@@ -30,13 +32,19 @@ public final class ReplicaComparison {
         long nextSampledIndex;
     }
 
-    ReplicaComparison(Trace trace) {
-        this.trace = trace;
+    /** Creates a comparison that has seen no state. */
+    public ReplicaComparison() {
+        this(line -> {});
+    }
+
+    /** @param transcript receives a line for each state, which it computes only if it needs it */
+    ReplicaComparison(Consumer<Supplier<String>> transcript) {
+        this.transcript = transcript;
     }
 
     /** Returns the description of a difference from the state that another replica had at this index, if there is one. */
     Optional<String> applied(String node, String group, long index, Object state) {
-        trace.content(() -> node + " has at index " + index + " of " + group + " the state " + image(state));
+        transcript.accept(() -> node + " has at index " + index + " of " + group + " the state " + image(state));
         var known = groups.computeIfAbsent(group, name -> new Group());
         var sample = known.samples.get(index);
         if (sample != null) {

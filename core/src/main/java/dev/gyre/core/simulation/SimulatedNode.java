@@ -152,6 +152,11 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         return isSwitchedOff;
     }
 
+    /** Crashes the node and empties its disk. */
+    public void wipe() {
+        wipe(identity);
+    }
+
     /** Crashes the node and empties its disk. It starts with {@code next} from now on. */
     void wipe(Identity next) {
         crash();
@@ -172,11 +177,13 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         }
     }
 
-    /** Returns the {@link Administration#progress} of the node's service; nothing if the node is down or paused. */
-    OptionalLong progress() {
-        return life == null || isPaused
-                ? OptionalLong.empty()
-                : life.administration().progress();
+    /**
+     * Returns the {@link Administration#progress} of the node's service, or nothing if the node is down or paused, or if
+     * its service cannot be administered.
+     */
+    public OptionalLong progress() {
+        var administration = life == null || isPaused ? null : life.hooks.administration;
+        return administration == null ? OptionalLong.empty() : administration.progress();
     }
 
     /** Makes the node stand still. */

@@ -65,7 +65,7 @@ public final class SimulationRun<M> {
         this.random = new RecordingRandom(streams.fork("clients"));
         this.founders = simulation.nodeIds();
         this.machines = simulation.machines();
-        this.replicas = simulation.checksReplicas() ? Optional.of(new ReplicaComparison(trace)) : Optional.empty();
+        this.replicas = simulation.checksReplicas() ? Optional.of(new ReplicaComparison(trace::content)) : Optional.empty();
         this.chaosNanos = simulation.chaosNanos();
         this.network = new SimulatedNetwork(timeline, simulation.latency(), streams.fork("network"), new Messages());
     }

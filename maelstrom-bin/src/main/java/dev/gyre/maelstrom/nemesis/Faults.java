@@ -10,6 +10,9 @@ import java.util.stream.Stream;
 
 /** The faults that the command line knows, by name. */
 public final class Faults {
+    /** The fault that empties the disk of a simulated node. Only replicated services survive it, so {@code all} omits it. */
+    public static final String WIPE = "wipe";
+
     /** Every second sync of a disk that is this slow takes longer than most time-outs. */
     private static final double SLOW_DISK_FACTOR = 2_000;
 
@@ -86,7 +89,8 @@ public final class Faults {
 
     /** A fault by its name; nothing when there is none of that name. */
     public static Optional<Fault> named(String name) {
-        return Stream.concat(ANYWHERE.stream(), IN_SIMULATION.stream())
+        return Stream.of(ANYWHERE, IN_SIMULATION, List.<Fault>of(new WipeFault()))
+                .flatMap(List::stream)
                 .filter(fault -> fault.name().equals(name))
                 .findFirst();
     }

@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.simulate;
 
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.RandomStreams;
+import dev.gyre.core.simulation.ReplicaComparison;
 import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.engine.ClusterHost;
@@ -22,6 +23,7 @@ final class SimulatedClusterHost implements ClusterHost {
     private final Timeline timeline;
     private final RandomStreams streams;
     private final Map<String, SimulatedNode<?, ?>> nodes = new LinkedHashMap<>();
+    private final ReplicaComparison replicas = new ReplicaComparison();
     private Consumer<NodeEvent> events = event -> {};
 
     SimulatedClusterHost(Program<?, ?> program, List<String> nodeIds, Timeline timeline, RandomStreams streams) {
@@ -51,12 +53,29 @@ final class SimulatedClusterHost implements ClusterHost {
 
     private <M, S> SimulatedNode<M, S> node(String id, Program<M, S> runs) {
         var identity = new SimulatedNode.Identity(id, nodeIds, runs.arguments());
-        return new SimulatedNode.Builder<>(identity, runs.payloads(), runs.factory(), streams, this::failed)
+        return new SimulatedNode.Builder<>(identity, runs.payloads(), runs.factory(), streams, new NodeWatcher())
                 .on(timeline, letter -> events.accept(new NodeEvent.Sent(id, Optional.empty(), letter)));
     }
 
     private void failed(String node, Throwable failure) {
         events.accept(new NodeEvent.Ended(node, "threw " + failure));
+    }
+
+    private final class NodeWatcher implements SimulatedNode.Watcher {
+        @Override
+        public void failed(String node, Throwable failure) {
+            SimulatedClusterHost.this.failed(node, failure);
+        }
+
+        @Override
+        public Optional<ReplicaComparison> replicas() {
+            return Optional.of(replicas);
+        }
+
+        @Override
+        public boolean wantsEarlySnapshots() {
+            return true;
+        }
     }
 
     @Override
