@@ -41,8 +41,9 @@ final class CoreStarterAndDamageReporter {
                 part.node().random(),
                 state,
                 part.node().nowNanos());
+        core.recordFounders();
         storage.damages().forEach(damage -> log.warn("{}: DAMAGE on the disk: {}", label, damage));
-        gauges = new DamageGauges(part.node(), options.group(), storage.damages());
+        gauges = new DamageGauges(part.node().monitoring(), options.group(), storage.damages());
         var lacksUpTo = storage.lacksUpTo();
         isLacking = lacksUpTo.index() > 0;
         if (isLacking) {
@@ -64,7 +65,7 @@ final class CoreStarterAndDamageReporter {
     void tell(RaftCore<?> core, LogWriter<?> disk) {
         long end = core.lacksUpTo().index();
         long missing = end == 0 ? 0 : Math.max(1, end - core.status().last().index());
-        Objects.requireNonNull(gauges).tell(disk.damages(), missing);
+        Objects.requireNonNull(gauges).update(disk.damages(), missing);
         if (isLacking && core.lacksUpTo().index() == 0) {
             isLacking = false;
             log.info("{}: has all entries again that the disk lost, but for those that were never committed", label);

@@ -1,38 +1,35 @@
 package dev.gyre.raft;
 
-import dev.gyre.core.NodeContext;
+import dev.gyre.core.Monitoring;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.DoubleConsumer;
 
-/** How the files of a group stand at this node, as {@linkplain NodeContext#gauge numbers for operators}. */
+/** The gauges for the condition of a group's files at this node. */
 final class DamageGauges {
-    private final NodeContext<?, ?> node;
-    private final String group;
     private final TreeSet<String> found;
-    private List<String> damages = List.of();
-    private long lackingEntries = -1;
+    private final DoubleConsumer foundGauge;
+    private final DoubleConsumer damagesGauge;
+    private final DoubleConsumer lackingGauge;
 
     /** @param atStart what was damaged when the node started */
-    DamageGauges(NodeContext<?, ?> node, String group, List<String> atStart) {
-        this.node = node;
-        this.group = group;
-        this.found = new TreeSet<>(atStart);
+    DamageGauges(Monitoring monitoring, String group, List<String> atStart) {
+        found = new TreeSet<>(atStart);
+        foundGauge = monitoring.gauge("raft_damages_found", "Damaged places found in the files since the start.", group);
+        damagesGauge = monitoring.gauge("raft_damages", "Damaged places in files that are still in use.", group);
+        lackingGauge = monitoring.gauge("raft_lacking_entries", "Entries that this node has lost and not yet fetched.", group);
     }
 
     /**
-     * Tells it, if something has changed.
+     * Updates the gauges.
      *
-     * @param now what is damaged, and in use as long as no snapshot covers it
-     * @param lacking which the disk has lost, and the others have not sent yet
+     * @param damages what is damaged, and in use until a snapshot covers it
+     * @param lacking the number of entries that the disk has lost and the other nodes have not sent yet
      */
-    void tell(List<String> now, long lacking) {
-        if (lacking != lackingEntries || !now.equals(damages)) {
-            lackingEntries = lacking;
-            damages = now;
-            found.addAll(now);
-            node.gauge("raft_damages_found", group, found.size());
-            node.gauge("raft_damages", group, now.size());
-            node.gauge("raft_lacking_entries", group, (double) lacking);
-        }
+    void update(List<String> damages, long lacking) {
+        found.addAll(damages);
+        foundGauge.accept(found.size());
+        damagesGauge.accept(damages.size());
+        lackingGauge.accept((double) lacking);
     }
 }

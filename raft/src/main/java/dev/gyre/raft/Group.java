@@ -1,5 +1,10 @@
 package dev.gyre.raft;
 
+import dev.gyre.raft.core.Message;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.raft.core.RaftCore;
+import dev.gyre.core.Timer;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.raft.core.Answer;
@@ -31,13 +36,19 @@ import org.slf4j.LoggerFactory;
 final class Group<E> {
     private static final Logger log = LoggerFactory.getLogger(Group.class);
 
+    /** A node is not ready if it has not heard its leader for this many election timeouts. */
+    private static final int LEADER_SILENCE_TIMEOUTS = 4;
+
+    /** Nor is it if it trails its leader by more than this many. */
+    private static final int LAG_TIMEOUTS = 20;
+
     final RaftOptions<E> options;
     private final GroupMultiplexer part;
     final LogWriter<Proposal<E>> disk;
     private final CoreStarterAndDamageReporter beginning;
-    final GroupIdentityCheck identification;
     private final WireMessages<E> wire;
-    private final GroupCounters counters = new GroupCounters();
+    private final GroupCounters counters;
+    private final Readiness readiness;
     private final DeferredSends<Proposal<E>> held;
     private final GroupSender<E> sender;
     private final ProposalFlushGate batching;
@@ -52,6 +63,7 @@ final class Group<E> {
     private final EarlyMessages early = new EarlyMessages();
     private boolean awaitsTurnEnd;
     private @Nullable HeartbeatFastPathCore<E> running;
+    private @Nullable Gate gate;
 
     final GroupShutdownHandover departure;
 
@@ -59,14 +71,16 @@ final class Group<E> {
     Group(RaftOptions<E> options, GroupMultiplexer part, Consumer<RaftEvent<E>> events) {
         this.options = options;
         this.part = part;
+        var monitoring = part.node().monitoring();
+        this.counters = new GroupCounters(new GroupMeters(monitoring, options.group(), part.groupCount()));
+        this.readiness = new Readiness(monitoring, options.group(), this::read, timeouts(LAG_TIMEOUTS));
         this.batching = new ProposalFlushGate(part);
         this.memory = part.logMemory().share(this::giveUpLog);
         this.wire = new WireMessages<>(options.group(), options.codec());
         this.reads = new PendingReads(options.settings().limits().maxWaitingReads());
         this.beginning = new CoreStarterAndDamageReporter(label());
         this.disk = new LogWriter<>(this, part, options.durability().stallTimeout(), counters);
-        this.identification = new GroupIdentityCheck(part, options, disk, this::accepted);
-        this.sender = new GroupSender<>(part, wire, identification, disk);
+        this.sender = new GroupSender<>(part, wire, this::gate, disk);
         this.held = new DeferredSends<>(sender::send);
         this.snapshots = new SnapshotSaverAndLoader<>(disk, part, events::accept);
         long heartbeatNanos = options.settings().timing().heartbeatIntervalNanos();
@@ -86,7 +100,7 @@ final class Group<E> {
     void start(LogStorage<Proposal<E>> storage, PersistedState<Proposal<E>> state) {
         disk.begin(storage);
         var core = beginning.core(options, part, state, storage);
-        identification.begin(core, state, storage);
+        gate = openGate(core, state, storage);
         long term = state.hardState().term();
         var proposals = new ProposalRouter<>(options, part, delivery::tell, delivery::tellFirst, counters, term);
         running = new HeartbeatFastPathCore<>(core, proposals);
@@ -97,6 +111,53 @@ final class Group<E> {
         memory.hold(core.logMemoryBytes());
         early.take().forEach(word -> received(word.from(), word.message()));
         atTurnEnd();
+    }
+
+    private Gate openGate(RaftCore<?> core, PersistedState<?> state, LogStorage<?> storage) {
+        var node = part.node();
+        var identity = new GroupIdentityCheck(node, options, core, disk::identify);
+        boolean isEmpty = identity.begin(state, storage);
+        var roster = new RosterKeeper(node, options, core, storage.roster(), disk::writeRoster);
+        var standing = new Standing(node, options, core, identity, roster, new Standing.Replica() {
+            @Override
+            public void send(String dest, RaftWire.OfGroup message) {
+                part.send(dest, message);
+            }
+
+            @Override
+            public void deliver(String src, RaftWire.OfGroup message) {
+                accepted(src, message);
+            }
+
+            @Override
+            public void resumed() {
+                ticks.arm(core.nextDeadlineNanos());
+            }
+
+            @Override
+            public void removed(long index, Membership members) {
+                delivery.tell(new RaftEvent.MembershipChanged<>(index, members, true));
+                atTurnEnd();
+            }
+
+            @Override
+            public Timer stoppedTimer(Runnable action) {
+                return part.stoppedTimer(action);
+            }
+        });
+        standing.begin(isEmpty, part.startNanos());
+        return new Gate(node, options, core, identity, roster, standing);
+    }
+
+    Gate gate() {
+        if (gate == null) {
+            throw new IllegalStateException(label() + ": the log is still being read");
+        }
+        return gate;
+    }
+
+    private long timeouts(int count) {
+        return count * options.settings().timing().electionTimeoutMaxNanos();
     }
 
     String name() {
@@ -117,15 +178,27 @@ final class Group<E> {
     void propose(E value) {
         quiescence.wake();
         var now = running;
+        var refusal = refusal();
         if (now == null) {
             delivery.tell(new RaftEvent.ProposalFailed<>(value, "the log is still being read"));
+        } else if (refusal.isPresent()) {
+            delivery.tellFirst(new RaftEvent.ProposalFailed<>(value, refusal.get()));
         } else {
             now.proposals.propose(value, admission);
         }
         atTurnEnd();
     }
 
+    /** Returns why this node has to send its clients elsewhere. */
+    private Optional<String> refusal() {
+        return gate == null ? Optional.empty() : gate.standing().refusal();
+    }
+
     Promise<Long> read() {
+        var refusal = refusal();
+        if (refusal.isPresent()) {
+            return failed(ErrorCode.TEMPORARILY_UNAVAILABLE, refusal.get());
+        }
         quiescence.wake();
         atTurnEnd();
         return reads.add(part.node().nowNanos() + options.proposals().timeout().toNanos());
@@ -152,11 +225,19 @@ final class Group<E> {
     }
 
     Promise<Membership> changeMembership(Membership target) {
-        return changes.begin(target, step(new Input.ChangeMembership<>(target)));
+        return refusal()
+                .map(reason -> Group.<Membership>failed(ErrorCode.TEMPORARILY_UNAVAILABLE, reason))
+                .orElseGet(() -> changes.begin(target, step(new Input.ChangeMembership<>(target))));
     }
 
     Promise<String> transferLeadership(String target) {
-        return changes.begin(target, step(new Input.TransferLeadership<>(target)));
+        return refusal()
+                .map(reason -> Group.<String>failed(ErrorCode.TEMPORARILY_UNAVAILABLE, reason))
+                .orElseGet(() -> changes.begin(target, step(new Input.TransferLeadership<>(target))));
+    }
+
+    static <T> Promise<T> failed(ErrorCode code, String reason) {
+        return Promise.of(Outcome.of(new RpcError(code, reason)));
     }
 
     HeartbeatFastPathCore<E> loaded() {
@@ -172,7 +253,7 @@ final class Group<E> {
         return !isAsked
                 && delivery.isEmpty()
                 && disk.isAtRest()
-                && identification.problems().isEmpty();
+                && gate().problems().isEmpty();
     }
 
     RaftStatus status() {
@@ -203,10 +284,13 @@ final class Group<E> {
 
     // ---- what happens to it
 
-    void received(String src, RaftWire.OfGroup message) {
-        if (running == null || identification.admits(src, message)) {
+    /** Takes a message, and returns false if it is refused because its sender is not a member. */
+    boolean received(String src, RaftWire.OfGroup message) {
+        var verdict = gate == null ? Gate.Verdict.PASS : gate.check(src, message, quiescence.isAsleep());
+        if (verdict == Gate.Verdict.PASS) {
             accepted(src, message);
         }
+        return verdict != Gate.Verdict.REFUSED;
     }
 
     private void accepted(String src, RaftWire.OfGroup message) {
@@ -227,6 +311,7 @@ final class Group<E> {
             case RaftWire.RaftForward lost -> {} // a network may lose messages, and a node that starts is no different
             case RaftWire.RaftForwardFailed lost -> {}
             case RaftWire.RaftAppend append when admission.isTooMuch(append) -> {} // it comes again
+            case RaftWire.RaftAppend append when now != null -> append(src, append);
             default -> {
                 var known = GroupMultiplexer.readable(src, () -> wire.toCore(src, self(), message));
                 if (now == null) {
@@ -239,6 +324,18 @@ final class Group<E> {
         if (now != null) {
             atTurnEndIfNeeded(now);
         }
+    }
+
+    private void append(String src, RaftWire.RaftAppend append) {
+        Message<Proposal<E>> decoded;
+        try {
+            decoded = wire.toCore(src, self(), append);
+        } catch (IllegalArgumentException e) {
+            gate().cannotDecode(src, append.term(), String.valueOf(e.getMessage()));
+            throw new RpcError(ErrorCode.MALFORMED_REQUEST, "from " + src + ": " + e.getMessage());
+        }
+        readiness.leaderCommitted(append.commit());
+        step(new Input.Received<>(decoded));
     }
 
     private void tick() {
@@ -255,12 +352,29 @@ final class Group<E> {
             reads.expire(nanos, admission::whyNoRead);
         }
         admission.caughtUp();
-        if (ticks.takeTick(now.leadership, now.core.nextDeadlineNanos())) {
+        refusal().ifPresent(now.proposals::failWaiting);
+        if (gate().standing().isSilent()) {
+            ticks.arm(nanos + options.settings().timing().electionTimeoutMinNanos());
+        } else if (ticks.takeTick(now.leadership, now.core.nextDeadlineNanos())) {
+            if (now.leadership.role() == RoleName.LEADER && gate().roster().refresh(!part.hasManyGroups())) {
+                now.core.requestNoOp();
+            }
             step(new Input.Tick<>());
         } else {
             ticks.arm(now.core.nextDeadlineNanos());
         }
+        monitor();
         atTurnEnd();
+    }
+
+    /** Brings the gauges and the readiness up to date. */
+    private void monitor() {
+        if (counters.meters.isExported) {
+            boolean hearsLeader = gate().hearsLeader(timeouts(LEADER_SILENCE_TIMEOUTS));
+            counters.meters.update(status(), hearsLeader);
+            var obstacle = gate().obstacle().or(() -> hearsLeader ? Optional.empty() : Optional.of("no leader is known"));
+            readiness.update(obstacle, delivery.index(), part.node().nowNanos());
+        }
     }
 
     /** Something waits for the end of this turn. */
@@ -311,7 +425,7 @@ final class Group<E> {
 
     /** Loops, not lambdas: most lists are empty, and without the optimising compiler each lambda costs a call into the JVM. */
     private void carryOut(HeartbeatFastPathCore<E> now, Output<Proposal<E>> output) {
-        identification.stepped(output);
+        gate().stepped(output);
         batching.stepped(output);
         sender.sendReady(output);
         if (output.write().isPresent()) {
@@ -356,8 +470,8 @@ final class Group<E> {
                 batching.leadershipChanged();
                 part.balancer().leadershipChanged();
                 ticks.goOn(leader.isPresent());
-                counters.elections += role == RoleName.CANDIDATE ? 1 : 0;
-                counters.leaderships += role == RoleName.LEADER ? 1 : 0;
+                counters.leadershipChanged(now.leadership);
+                part.signal(this::monitor);
                 log.info("{} {}: {} of term {}, leader {}", self(), name(), role, term, leader.orElse("not known"));
                 delivery.tell(new RaftEvent.LeaderChanged<>(role, term, leader));
                 atTurnEnd();

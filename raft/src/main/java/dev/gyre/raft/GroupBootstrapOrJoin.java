@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import dev.gyre.raft.wire.RaftWire.OfLeader;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.Membership;
@@ -59,6 +60,9 @@ final class GroupBootstrapOrJoin<E> {
     private final TreeMap<String, Long> newcomers = new TreeMap<>();
     /** Nodes that have entries. */
     private final TreeSet<String> members = new TreeSet<>();
+
+    /** Leaders that have sent to this node while it was outside. */
+    private final TreeSet<String> callers = new TreeSet<>();
 
     private Place place = Place.READING;
     private boolean wasAdmitted;
@@ -161,19 +165,28 @@ final class GroupBootstrapOrJoin<E> {
         }
     }
 
+    /** Returns the nodes to ask: those of the host's settings, which may be out of date, and any that have called. */
     private List<String> others() {
-        var others = new ArrayList<>(part.node().nodeIds());
+        var others = new TreeSet<>(part.node().nodeIds());
+        others.addAll(isOutside() || !here.isRunning() ? callers : here.gate().roster().members());
         others.remove(self());
-        return others;
+        return List.copyOf(others);
     }
 
-    /** Whether a message of the group is for what this node was before it lost its log: as lost, for the network may have held it up. */
-    boolean isForAnother(OfGroup message) {
+    /** Returns whether a message is meant for what this node was before it lost its log, and has to be dropped. */
+    boolean intercepts(String src, OfGroup message) {
+        if (isOutside() && message instanceof OfLeader) {
+            callers.add(src);
+        }
         return isOutside()
                 || (wasAdmitted && message instanceof RaftHeartbeat beat && beat.commit() > doorkeeper.lastIndex());
     }
 
-    void received(String src, OfEntrance message) {
+    /** Takes a message, and returns false if it is refused because its sender has no claim to be a member. */
+    boolean received(String src, OfEntrance message) {
+        if (!doorkeeper.isEligible(src) && !first.all().contains(src) && !callers.contains(src)) {
+            return false;
+        }
         switch (message) {
             case RaftSeek(var name, long from, boolean isInside) -> sought(src, from, isInside);
             case RaftKnown(var name, boolean hasEntries, var founders)
@@ -182,6 +195,7 @@ final class GroupBootstrapOrJoin<E> {
             case RaftKnown late -> {}
             case RaftAdmit late -> {}
         }
+        return true;
     }
 
     private void sought(String src, long from, boolean isInside) {

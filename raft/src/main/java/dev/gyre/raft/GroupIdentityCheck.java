@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import dev.gyre.core.NodeContext;
 import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.Output;
 import dev.gyre.raft.core.PersistedState;
@@ -9,94 +10,69 @@ import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.GroupIdentity;
 import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.wire.RaftWire;
-import dev.gyre.raft.wire.RaftWire.Here;
 import dev.gyre.raft.wire.RaftWire.Identified;
 import dev.gyre.raft.wire.RaftWire.OfLeader;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
-import dev.gyre.raft.wire.RaftWire.RaftPreVote;
-import dev.gyre.raft.wire.RaftWire.RaftPreVoteReply;
-import dev.gyre.raft.wire.RaftWire.RaftTimeoutNow;
 import dev.gyre.raft.wire.RaftWire.RaftVote;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a group from others of its name, and lets no node vote that has lost its log: it stands before the core, and keeps back what is not for it.
+ * Tells a group from others of the same name, and keeps their messages away from the core.
  *
- * <p><b>Two groups of one name.</b> When most nodes start on empty folders, they begin a new group, and nothing in its terms and indices tells it from that of a node which was away. So the first leader
- * draws a number. It stands in each log before the first entry, and in what is asked of others; and a node takes nothing from a group of another number. The number is certain once an entry is committed:
- * before that the first leader may have been alone with it, and the next one draws another. Groups that are older than numbers have 0, which nobody draws, so that nothing has to be agreed on while
- * their nodes are upgraded. Nodes of older releases tell no number, and are believed.
+ * <p>When most nodes start on empty folders, they found a new group, and its terms and indices do not distinguish it
+ * from the group of a node that was away. So the first leader draws a random number. It is stored in each log before the
+ * first entry and sent with each request. The number is certain once an entry is committed; before that, the first
+ * leader may have been the only one to know it, and the next leader draws another.
  *
- * <p><b>Nodes without their past</b> are silent until the others have told what there is: see {@link EmptyLogInquiry}.
- *
- * <p>A group in memory begins anew whenever most of its nodes do, and has no number.
+ * <p>Groups from releases without numbers have the number 0, which is never drawn, so nothing has to be agreed on during
+ * an upgrade. Nodes of such releases send no number and are believed. A group in memory has no number either.
  */
 final class GroupIdentityCheck {
     private static final Logger log = LoggerFactory.getLogger(GroupIdentityCheck.class);
 
-    /** The nodes of a cluster are not started at the same moment: so many election timeouts a group waits for the last ones before it begins. */
-    private static final int PATIENCE_TIMEOUTS = 3;
-
     /** Exact in any JSON library. */
     private static final long NUMBERS = 1L << 53;
 
-    private final GroupMultiplexer part;
+    private final NodeContext<?, ?> node;
     private final RaftOptions<?> options;
-    private final LogWriter<?> disk;
-    private final BiConsumer<String, RaftWire.OfGroup> toCore;
-    private @Nullable RaftCore<?> core;
+    private final RaftCore<?> core;
+    private final Consumer<GroupIdentity> storage;
     private GroupIdentity own = GroupIdentity.NONE;
     private boolean isCertain = true;
     private @Nullable Long id;
-    private Optional<EmptyLogInquiry> arrival = Optional.empty();
     private String problem = "";
-    /** Who is in another group of this name; empty if nobody is known to be. */
+
+    /** A node that is in another group of this name; empty if none is known. */
     private String stranger = "";
 
-    /** @param toCore takes a message, and who sent it, that was kept back */
+    /** @param storage writes an identity to the log */
     GroupIdentityCheck(
-            GroupMultiplexer part,
-            RaftOptions<?> options,
-            LogWriter<?> disk,
-            BiConsumer<String, RaftWire.OfGroup> toCore) {
-        this.part = part;
+            NodeContext<?, ?> node, RaftOptions<?> options, RaftCore<?> core, Consumer<GroupIdentity> storage) {
+        this.node = node;
         this.options = options;
-        this.disk = disk;
-        this.toCore = toCore;
+        this.core = core;
+        this.storage = storage;
     }
 
-    /** The log was read. */
-    void begin(RaftCore<?> newCore, PersistedState<?> state, LogStorage<?> storage) {
-        core = newCore;
+    /** Takes the identity from the log, and returns whether a durable log has no trace of any group. */
+    boolean begin(PersistedState<?> state, LogStorage<?> stored) {
         if (!options.durability().isDurable()) {
-            return;
+            return false;
         }
         boolean hasLog = state.snapshot().last().index() > 0 || !state.entries().isEmpty();
-        var stored = storage.identity();
-        if (!newCore.status().last().isAtLeastAsUpToDateAs(stored.learnsUpTo())
-                && stored.learnsUpTo().isAtLeastAsUpToDateAs(newCore.lacksUpTo())) {
-            newCore.lacksUpTo(stored.learnsUpTo());
+        var identity = stored.identity();
+        if (!core.status().last().isAtLeastAsUpToDateAs(identity.learnsUpTo())
+                && identity.learnsUpTo().isAtLeastAsUpToDateAs(core.lacksUpTo())) {
+            core.lacksUpTo(identity.learnsUpTo());
         }
-        boolean isWhole = storage.damages().isEmpty();
-        boolean isNamed = stored.namesGroup();
-        take(stored, stored.isCertain() || (hasLog && isWhole && !isNamed));
-        var first = state.snapshot().membership();
-        boolean isNew = !hasLog && isWhole && !isNamed && state.hardState().equals(HardState.INITIAL);
-        // what an admitting group does instead is told in GroupBootstrapOrJoin
-        if (isNew
-                && !options.isAdmitting()
-                && first.isVoter(self())
-                && first.electorate().size() > 1) {
-            long patience = PATIENCE_TIMEOUTS * options.settings().timing().electionTimeoutMaxNanos();
-            arrival = Optional.of(new EmptyLogInquiry(self(), first, part.node().nowNanos() + patience));
-        }
+        boolean isWhole = stored.damages().isEmpty();
+        boolean isNamed = identity.namesGroup();
+        take(identity, identity.isCertain() || (hasLog && isWhole && !isNamed));
+        return !hasLog && isWhole && !isNamed && state.hardState().equals(HardState.INITIAL);
     }
 
     private void take(GroupIdentity identity, boolean certain) {
@@ -107,49 +83,39 @@ final class GroupIdentityCheck {
 
     private void become(GroupIdentity identity) {
         take(identity, identity.isCertain());
-        disk.identify(identity);
+        storage.accept(identity);
     }
 
-    private String self() {
-        return part.node().nodeId();
+    /** Adopts what an {@link Inquiry} has found. */
+    void learn(GroupIdentity identity) {
+        become(identity);
+        if (!identity.learnsUpTo().equals(Position.START)) {
+            core.lacksUpTo(identity.learnsUpTo());
+        }
     }
 
-    /** What stands in messages: see {@link Identified}. */
+    /** Returns the number to put into messages: see {@link Identified}. */
     @Nullable Long id() {
         return id;
     }
 
-    /** Up to where others may count on entries that are not here. */
-    Position lacksUpTo() {
-        return core == null ? Position.START : core.lacksUpTo();
+    /** Returns whether another node's number may be that of this node's durable group. */
+    boolean mayBeOwn(@Nullable Long number) {
+        return number != null && options.durability().isDurable() && (id == null || Math.abs(number) == own.number());
     }
 
-    /** What an operator has to look after. */
-    List<String> problems() {
-        var problems = new ArrayList<String>();
-        if (!problem.isEmpty()) {
-            problems.add(problem);
-        }
-        if (lacksUpTo().index() > 0) {
-            problems.add(
-                    self() + " lacks entries that it had, up to " + lacksUpTo()
-                            + ". It takes them from the others, and neither leads nor helps one to lead that has less. If they do not come, start the nodes that are down");
-        }
-        return problems;
+    /** Returns whether a message has this group's number, as far as this node has one to compare. */
+    boolean isShownBy(Identified message) {
+        var number = message.id();
+        return !isCertain || own.number() == 0 || (number != null && Math.abs(number) == own.number());
     }
 
-    /** Adds to an answer what a node needs that has lost its log. */
-    RaftWire.OfGroup complete(String to, RaftWire.OfGroup message) {
-        if (!(message instanceof RaftPreVoteReply(var group, long term, boolean granted, var none, var of))) {
-            return message;
-        }
-        var status = Objects.requireNonNull(core).status();
-        var last = lacksUpTo().index() > 0 ? lacksUpTo() : status.last();
-        return new RaftPreVoteReply(
-                group, term, granted, new Here(last, status.membership().isVoter(to)), of);
+    /** Returns what an operator has to do because another group of this name exists. */
+    Optional<String> problem() {
+        return problem.isEmpty() ? Optional.empty() : Optional.of(problem);
     }
 
-    /** The core has made a step; called before anything of it is sent or written. */
+    /** Follows a step of the core. To be called before anything of that step is sent or written. */
     void stepped(Output<?> output) {
         if (isCertain) {
             return;
@@ -159,76 +125,23 @@ final class GroupIdentityCheck {
                         .filter(write -> !write.entries().isEmpty()
                                 && write.entries().getFirst().index() == 1)
                         .isPresent();
-        if (begins && Objects.requireNonNull(core).status().leadership().role() == RoleName.LEADER) {
-            arrival = Optional.empty();
-            become(own.of(1 + part.node().random().nextLong(NUMBERS - 1), false));
+        if (begins && core.status().leadership().role() == RoleName.LEADER) {
+            become(own.of(1 + node.random().nextLong(NUMBERS - 1), false));
         }
         if (!output.committed().isEmpty() || output.restore().isPresent()) {
             become(own.of(own.number(), true));
         }
     }
 
-    /** Whether a message is for the core. */
+    /** Returns whether a message belongs to this group, and adopts the number of a leader if the own is not certain. */
     boolean admits(String src, RaftWire.OfGroup message) {
         if (!(message instanceof Identified told)) {
-            return arrival.isEmpty() || !(message instanceof RaftTimeoutNow); // which is meant for what it was before
-        }
-        var number = told.id();
-        if (arrival.isEmpty()) {
-            return isOurs(src, told, number);
-        }
-        if (told instanceof OfLeader && (number == null || number < 0)) {
-            arrival = Optional.empty(); // nothing is committed yet: it is there from the beginning
-            problem = "";
-            return isOurs(src, told, number);
-        }
-        if (number != null && number >= 0 && problem.isEmpty()) {
-            problem = src + " has a log of this group, and " + self()
-                    + " has none: it learns what there is, and votes when it has caught up. For that all of the others have to answer, as each may count on a vote that it gave: start those that are down, or take "
-                    + self()
-                    + " out of the members and in again. If most have lost their logs, stop them, and give them back the folders that they had";
-            log.warn("{} {}: {}", self(), options.group(), problem);
-        }
-        if (told instanceof RaftPreVoteReply answer) {
-            answered(src, answer, arrival.get());
-            return false;
-        }
-        if (told instanceof OfLeader && number != null && arrival.get().isNewTo(src, number)) {
-            learn(src, new GroupIdentity(number, true, Position.START, told.term()));
             return true;
         }
-        if (told instanceof RaftPreVote && number == null && !problem.isEmpty()) {
-            // it has no log either, and waits for all to answer
-            part.send(src, new RaftPreVoteReply(options.group(), 0, false, null, null));
-        }
-        return problem.isEmpty();
-    }
-
-    private void answered(String src, RaftPreVoteReply answer, EmptyLogInquiry here) {
-        here.answered(src, answer);
-        if (problem.isEmpty()) {
-            here.toBegin(part.node().nowNanos()).forEach(toCore);
-        } else if (answer.id() != null) {
-            here.toLearn(Math.abs(answer.id())).ifPresent(identity -> learn(src, identity));
-        }
-    }
-
-    private void learn(String src, GroupIdentity identity) {
-        arrival = Optional.empty();
-        problem = "";
-        become(identity);
-        if (identity.learnsUpTo().index() > 0) {
-            Objects.requireNonNull(core).lacksUpTo(identity.learnsUpTo());
-        }
-        log.info("{} {}: learns all up to {}, and votes then", self(), options.group(), identity.learnsUpTo());
-        // moves the core to the latest term in which it may have voted
-        toCore.accept(src, new RaftPreVoteReply(options.group(), identity.forgottenTerm(), false, null, null));
-    }
-
-    private boolean isOurs(String src, Identified told, @Nullable Long number) {
         if (told instanceof RaftVote vote && vote.term() <= own.forgottenTerm()) {
             return false;
         }
+        var number = told.id();
         boolean isLeaders = told instanceof OfLeader;
         if (src.equals(stranger) && (number == null || Math.abs(number) == own.number())) {
             stranger = "";
@@ -253,17 +166,24 @@ final class GroupIdentityCheck {
         return false;
     }
 
+    /** Reports a non-member that leads another group of this name: that group counts this node as a member. */
+    void refused(String src, RaftWire.OfGroup message) {
+        if (message instanceof OfLeader told && told.id() instanceof Long number && !isShownBy(told)) {
+            stranger(src, Math.abs(number));
+        }
+    }
+
     private void stranger(String src, long other) {
         if (!problem.isEmpty()) {
-            return; // others of that group are no news
+            return;
         }
+        var self = node.nodeId();
         stranger = src;
-        problem = src + " is in ANOTHER GROUP of this name: number " + Long.toHexString(other) + ", and the log of "
-                + self() + " is of " + Long.toHexString(own.number())
-                + ". Nothing is taken from it. Most nodes were probably started on empty folders while others were away, and began anew. To go on with what "
-                + self()
-                + " has, stop the others, and give them back the folders that they had; to go on with what they have, start "
-                + self() + " on an empty folder";
-        log.error("{} {}: {}", self(), options.group(), problem);
+        problem = src + " is in ANOTHER GROUP of this name: its number is " + Long.toHexString(other)
+                + ", but the log of " + self + " has " + Long.toHexString(own.number())
+                + ". The two ignore each other. Probably some nodes were started on empty folders and founded a new"
+                + " group. To keep the data of " + self + ", stop the others and restore their folders. To keep theirs,"
+                + " start " + self + " on an empty folder";
+        log.error("{} {}: {}", self, options.group(), problem);
     }
 }

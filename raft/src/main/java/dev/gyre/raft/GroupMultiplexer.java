@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import java.util.TreeSet;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.InvariantViolation;
@@ -52,7 +53,12 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     /** The journal keeps a MiB for each group, up to this many: a start reads all of it. */
     private static final int RETAINED_MIB_MAX = 1 << 10;
 
+    /** Messages for a group that this node does not have are logged once per group, for this many groups. */
+    private static final int UNKNOWN_GROUPS_MAX = 100;
+
+    private final TreeSet<String> unknownGroups = new TreeSet<>();
     private final NodeContext<RaftWire, Runnable> node;
+    private final long startNanos;
     private final Timer turnEnd;
     private final Map<String, Group<?>> groups = new TreeMap<>();
     /** The same, for the look-up that each message needs. */
@@ -80,6 +86,7 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     /** @param journaledFrom with so many groups there is one sync for all */
     GroupMultiplexer(NodeContext<RaftWire, Runnable> node, int journaledFrom) {
         this.node = node;
+        this.startNanos = node.nowNanos();
         this.journaledFrom = journaledFrom;
         logMemory = new LogMemoryBudget(node.memoryBytes());
         outbox = new PerTurnAppendSendLimiter(node.network());
@@ -97,6 +104,15 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
 
     NodeContext<RaftWire, Runnable> node() {
         return node;
+    }
+
+    /** Returns when this node started. */
+    long startNanos() {
+        return startNanos;
+    }
+
+    int groupCount() {
+        return groups.size();
     }
 
     /** The files of a group. */
@@ -136,11 +152,15 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         return logMemory;
     }
 
-    void add(Group<?> group) {
-        if (groups.putIfAbsent(group.name(), group) != null) {
-            throw new IllegalArgumentException(
-                    "there is a group \"" + group.name() + "\" already: name this one otherwise");
+    /** @throws IllegalArgumentException if a group has this name */
+    void requireFree(String name) {
+        if (groups.containsKey(name)) {
+            throw new IllegalArgumentException("there is a group \"" + name + "\" already: name this one otherwise");
         }
+    }
+
+    void add(Group<?> group) {
+        groups.put(group.name(), group);
         byName.put(group.name(), group);
         balance.added();
         if (journal != null) {
@@ -202,7 +222,9 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             if (event instanceof Event.Signal<RaftWire, Runnable>(var action)) {
                 action.run();
             } else if (event instanceof Event.Received<RaftWire, Runnable>(var message)) {
-                received(message.src(), message.payload());
+                if (!received(message.src(), message.payload()) && message.body().msgId().isPresent()) {
+                    network.reply(message, ErrorCode.PERMISSION_DENIED, message.src() + " is not a member of this Raft group");
+                }
             } else {
                 groups.values().forEach(group -> group.departure.handOver());
             }
@@ -236,57 +258,64 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         }
     }
 
-    private void received(String src, RaftWire wire) {
+    /** Takes a message, and returns false if it is refused because its sender is not a member. */
+    private boolean received(String src, RaftWire wire) {
         if (hasManyGroups()) {
             liveness.heard(src);
         }
-        switch (wire) {
+        return switch (wire) {
             case RaftWire.OfGroup message -> received(src, message);
             case RaftWire.OfEntrance message -> {
                 var entrance = entrances.get(message.group());
-                if (entrance != null) {
-                    entrance.received(src, message);
-                }
+                yield entrance == null ? node.peers().isMember(src) : entrance.received(src, message);
             }
             case RaftBeats(var all, var life, var slow) -> {
-                liveness.announced(src, life == null ? 0 : life, slow != null);
-                balance.heard(src);
+                boolean isMember = node.peers().isMember(src);
+                if (isMember) {
+                    liveness.announced(src, life == null ? 0 : life, slow != null);
+                    balance.heard(src);
+                }
+                // Each group checks the sender itself, as it may be a leader that the group does not know yet.
                 all.forEach(beat -> received(src, beat));
+                yield isMember;
             }
-        }
+        };
     }
 
     private void received(String src, Beat beat) {
         var group = byName.get(beat.group());
-        if (group == null) {
+        if (group == null || !group.isRunning() || !group.gate().roster().members().contains(src)) {
             received(src, ofGroup(beat));
         } else {
             group.quiescence.received(src, beat, () -> received(src, ofGroup(beat)));
         }
     }
 
-    private void received(String src, RaftWire.OfGroup message) {
+    private boolean received(String src, RaftWire.OfGroup message) {
         var entrance = entrances.get(message.group());
-        if (entrance != null && entrance.isForAnother(message)) {
-            return;
+        if (entrance != null && entrance.intercepts(src, message)) {
+            return true;
         }
         var group = byName.get(message.group());
-        if (group == null) {
+        if (group != null) {
+            return group.received(src, message);
+        }
+        boolean isMember = node.peers().isMember(src);
+        if (isMember && unknownGroups.size() < UNKNOWN_GROUPS_MAX && unknownGroups.add(message.group())) {
             log.warn(
-                    "{}: dropped a message of {} for the group {}: this node has {}",
+                    "{}: dropping messages of {} for the group {}: this node has {}",
                     node.nodeId(),
                     src,
                     message.group(),
                     groups.keySet());
-        } else {
-            group.received(src, message);
         }
+        return isMember;
     }
 
     private static RaftWire.OfGroup ofGroup(Beat beat) {
         return beat.commit() == null
                 ? new RaftHeartbeatAck(beat.group(), beat.term(), beat.round())
-                : new RaftHeartbeat(beat.group(), beat.term(), beat.commit(), beat.round(), beat.id());
+                : new RaftHeartbeat(beat.group(), beat.term(), beat.commit(), beat.round(), beat.id(), null);
     }
 
     // ---- sending
@@ -297,8 +326,8 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
                 send(dest, append, append.entries().sizeBytes());
             case RaftWire.RaftForward forward ->
                 send(dest, forward, forward.proposals().sizeBytes());
-            case RaftHeartbeat(var group, long term, long commit, long round, var id)
-            when isShared() -> gather(dest, new Beat(group, term, commit, round, id, quietMark(group)));
+            case RaftHeartbeat(var group, long term, long commit, long round, var id, var roster)
+            when isShared() && (roster == null || hasManyGroups()) -> gather(dest, new Beat(group, term, commit, round, id, quietMark(group)));
             case RaftHeartbeatAck(var group, long term, long round)
             when isShared() -> gather(dest, new Beat(group, term, null, round, null, quietMark(group)));
             default -> node.network().send(dest, message);

@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import java.util.function.Supplier;
 import dev.gyre.raft.core.Message;
 import dev.gyre.raft.core.Output;
 import dev.gyre.raft.wire.Proposal;
@@ -10,14 +11,14 @@ import dev.gyre.raft.wire.WireMessages;
 final class GroupSender<E> {
     private final GroupMultiplexer part;
     private final WireMessages<E> wire;
-    private final GroupIdentityCheck identification;
+    private final Supplier<Gate> gate;
     private final LogWriter<?> disk;
     private final CommitNoticeCoalescer<Proposal<E>> commitNotices;
 
-    GroupSender(GroupMultiplexer part, WireMessages<E> wire, GroupIdentityCheck identification, LogWriter<?> disk) {
+    GroupSender(GroupMultiplexer part, WireMessages<E> wire, Supplier<Gate> gate, LogWriter<?> disk) {
         this.part = part;
         this.wire = wire;
-        this.identification = identification;
+        this.gate = gate;
         this.disk = disk;
         this.commitNotices = new CommitNoticeCoalescer<>(part, this::send);
     }
@@ -35,7 +36,7 @@ final class GroupSender<E> {
     }
 
     void send(Message<Proposal<E>> message) {
-        part.send(message.to(), identification.complete(message.to(), wire.toWire(message, identification.id())));
+        part.send(message.to(), gate.get().toWire(message, wire));
     }
 
     /** Notes which followers have clients that wait for commits. */

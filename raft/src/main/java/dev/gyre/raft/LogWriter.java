@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import dev.gyre.raft.storage.Roster;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.core.Snapshot;
@@ -111,6 +112,12 @@ final class LogWriter<V> {
         await();
     }
 
+    /** Writes a roster, which is durable no later than anything that is written after it. */
+    void writeRoster(Roster roster) {
+        storage().writeRoster(roster);
+        await();
+    }
+
     /** Keeps a snapshot that this node makes; see {@link LogStorage#keep(Snapshot, SnapshotWriter)}. */
     Promise<Snapshot> keep(Snapshot described, SnapshotWriter content) {
         return storage().keep(described, content).map(snapshot -> {
@@ -149,8 +156,7 @@ final class LogWriter<V> {
     private void synced(long token, List<Snapshot> written, long begunNanos) {
         isSyncing = false;
         stall.cancel();
-        counters.syncs++;
-        counters.syncNanosMax = Math.max(counters.syncNanosMax, part.node().nowNanos() - begunNanos);
+        counters.synced(part.node().nowNanos() - begunNanos);
         counters.snapshotsTaken += written.size();
         group.durable(token, written);
         if (hasUnsynced) {

@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import java.util.TreeSet;
 import dev.gyre.core.Outcome;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RoleName;
@@ -21,6 +22,9 @@ final class NewcomerAdmission {
     /** The lives of nodes that are learners by a change which this node has led, behind their removal. */
     private final TreeMap<String, Long> admitted = new TreeMap<>();
 
+    /** Members that this node has removed in order to add them again. */
+    private final TreeSet<String> returning = new TreeSet<>();
+
     NewcomerAdmission(GroupMultiplexer part, Group<?> group, Membership first) {
         this.part = part;
         this.group = group;
@@ -29,6 +33,13 @@ final class NewcomerAdmission {
 
     private Membership members() {
         return group.status().core().membership();
+    }
+
+    /** Returns whether a node may ask for admission: it is a member, or the host's settings name it. */
+    boolean isEligible(String node) {
+        return part.node().nodeIds().contains(node)
+                || returning.contains(node)
+                || (group.isRunning() && group.gate().roster().members().contains(node));
     }
 
     /** Whether the group is known to have begun: this node has entries, or came in as a new member. */
@@ -90,12 +101,14 @@ final class NewcomerAdmission {
                     .whenDone(outcome -> {
                         if (outcome instanceof Outcome.Ok) {
                             admitted.put(node, life);
+                            returning.remove(node);
                             part.signal(() -> letIn(node, life, admission)); // the present step is not over
                         }
                     });
         } else if (Long.valueOf(life).equals(admitted.get(node))) {
             admission.accept(group.status().core().leadership().term());
         } else {
+            returning.add(node);
             group.changeMembership(without(members, node)).whenDone(outcome -> {
                 if (outcome instanceof Outcome.Ok) {
                     part.signal(() -> letIn(node, life, admission));

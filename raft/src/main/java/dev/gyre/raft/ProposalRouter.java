@@ -146,6 +146,13 @@ final class ProposalRouter<E> {
                                         one.value, self + " has ended before it was known to be committed")));
     }
 
+    /** Fails the proposals that are still waiting for a leader. */
+    void failWaiting(String reason) {
+        if (!queue.isEmpty()) {
+            failQueued(reason);
+        }
+    }
+
     // ---- on their way
 
     /**
@@ -184,7 +191,8 @@ final class ProposalRouter<E> {
 
     /** As many as the settings have in one message, or one that is larger. */
     private List<Proposal<E>> takeBatch(ArrayDeque<Proposal<E>> from) {
-        long room = options.settings().limits().maxBatchBytes();
+        var limits = options.settings().limits();
+        long room = Math.min(limits.maxBatchBytes(), limits.maxUncommittedBytes());
         List<Proposal<E>> batch = new ArrayList<>(from.size());
         while (!from.isEmpty()) {
             room -= Entry.OVERHEAD_BYTES + from.getFirst().bytes().length;
@@ -323,7 +331,12 @@ final class ProposalRouter<E> {
 
     /** Whether a committed proposal is one of those that are open here; it is closed with that. */
     boolean isOwn(Proposal<E> proposal) {
-        return proposal.origin().equals(self) && open.close(proposal.ticket()) != null;
+        var closed = proposal.origin().equals(self) ? open.close(proposal.ticket()) : null;
+        if (closed != null && counters.meters.isExported) {
+            long proposedNanos = closed.deadlineNanos - options.proposals().timeout().toNanos();
+            counters.meters.proposalNanos.accept(part.node().nowNanos() - proposedNanos);
+        }
+        return closed != null;
     }
 
     /**

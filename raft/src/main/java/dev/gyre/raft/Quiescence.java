@@ -53,6 +53,10 @@ final class Quiescence {
         return state != State.AWAKE;
     }
 
+    boolean isAsleep() {
+        return state == State.ASLEEP;
+    }
+
     /** The group's timer has fired. Returns whether the group sleeps, and so leaves it at that. */
     boolean skipsTick() {
         long now = part.node().nowNanos();
@@ -152,6 +156,7 @@ final class Quiescence {
 
     /** The election timeout counts from the last sign of the leader's node; an answer without a mark wakes the leader. */
     private void followAgain(String leader) {
+        group.gate().heardLeader();
         group.loaded().repeatHeartbeat(part.liveness().heardNanos(leader));
         part.send(
                 leader,

@@ -1,5 +1,9 @@
 package dev.gyre.raft;
 
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import dev.gyre.raft.storage.LogFileNames;
+import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
 import dev.gyre.raft.core.Membership;
@@ -32,7 +36,17 @@ public final class RaftGroups<S> {
 
     /** Makes a node ready for groups. To be called once, while the node's service is made; a node with a single group needs only {@link RaftService#embed}. */
     public static <S> RaftGroups<S> embed(NodeContext<?, S> node) {
-        return new RaftGroups<>(node, node.embed(RaftWire.class, GroupMultiplexer::new));
+        try {
+            return new RaftGroups<>(node, node.embed(RaftWire.class, GroupMultiplexer::new));
+        } catch (IllegalArgumentException e) {
+            if (!String.valueOf(e.getMessage()).contains(RaftWire.class.getName() + " and " + RaftWire.class.getName())) {
+                throw e;
+            }
+            throw new IllegalArgumentException(
+                    "Raft is already embedded in this node. For several groups, call RaftGroups.embed(node) once, and"
+                            + " add each group to the result under a name of its own",
+                    e);
+        }
     }
 
     /** For tests: with this many groups they share their syncs. */
@@ -86,8 +100,10 @@ public final class RaftGroups<S> {
      * @throws dev.gyre.core.StorageException when the log on the disk is damaged, incomplete or another's: names file and offset
      */
     public <E> RaftService<E> add(RaftOptions<E> options, Function<RaftEvent<E>, S> toSignal) {
+        part.requireFree(options.group());
         options.codec().prepare();
-        var fitting = new MessageSizeLimit(part.node().maxMessageBytes()).fit(options);
+        var fitting = new MessageSizeLimit(part.node().maxMessageBytes())
+                .fit(SimulatedRaft.withEarlySnapshots(options, SimulationHooks.of(around)));
         var signals = around.vitalSignals();
         Consumer<RaftEvent<E>> events = event -> signals.send(toSignal.apply(event));
         return new RaftService<>(
@@ -110,8 +126,9 @@ public final class RaftGroups<S> {
         part.add(group);
         part.add(options.group(), entrance);
         var files = part.files(options.group());
-        boolean hasLog = options.durability().isDurable() && !files.list().isEmpty();
-        entrance.begin(hasLog, () -> files.list().forEach(files::delete));
+        Supplier<Stream<String>> ofLog = () -> files.list().stream().filter(LogFileNames::isOfLog);
+        boolean hasLog = options.durability().isDurable() && ofLog.get().findAny().isPresent();
+        entrance.begin(hasLog, () -> ofLog.get().forEach(files::delete));
         return group;
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import dev.gyre.raft.storage.Roster;
 import dev.gyre.core.Storage;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.HardState;
@@ -49,6 +50,7 @@ public final class RaftRecovery {
         long last = state.snapshot().last().index() + state.entries().size();
         long term = state.hardState().term() + 1;
         log.identify(new GroupIdentity(number, true, Position.START, 0));
+        log.writeRoster(Roster.NONE);
         log.write(new Write<>(
                 1,
                 Optional.of(new HardState(term, HardState.NO_VOTE)),

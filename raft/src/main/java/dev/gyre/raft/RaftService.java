@@ -1,5 +1,10 @@
 package dev.gyre.raft;
 
+import java.util.function.UnaryOperator;
+import dev.gyre.raft.core.RoleName;
+import dev.gyre.core.Storage;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
@@ -65,7 +70,9 @@ public final class RaftService<E> {
      */
     public static <M, S, E> RaftService<E> embed(
             NodeContext<M, S> node, RaftOptions<E> options, Function<RaftEvent<E>, S> toSignal) {
-        return RaftGroups.embed(node).add(options, toSignal);
+        var service = RaftGroups.embed(node).add(options, toSignal);
+        SimulationHooks.of(node).administer(new SimulatedRaft(service));
+        return service;
     }
 
     /**
@@ -149,51 +156,89 @@ public final class RaftService<E> {
     }
 
     /**
-     * Changes who takes part, by joint consensus (thesis §4.3): any target, one change at a time. New voters catch up first. A node that is new starts
-     * with {@link Membership#NONE}.
+     * Changes the members to {@code target} by joint consensus (thesis §4.3). Only the leader accepts a change, and only
+     * one at a time. New voters catch up as learners first; they must have been started with {@link Membership#NONE}.
+     * The change is aborted unless a majority of the target's voters answers the leader.
      *
-     * @return the membership, once it is committed. Failed when this node does not lead, cannot now, or has given it up: then the members become again what they
-     *     were. When it lost leadership meanwhile, new voters may have been left as learners, and the change may go on
+     * @return a promise of the membership, once it is committed. It fails if this node is not the leader, or if the
+     *     change was refused or aborted. Its outcome is unknown if leadership was lost: the change may still complete,
+     *     or new voters may remain as learners
      */
     public Promise<Membership> changeMembership(Membership target) {
         return part.node().guarded(group.changeMembership(target));
     }
 
     /**
-     * Adds a voter to the group. The new node must have been started with {@link Membership#NONE}. It catches up as a
-     * learner before it votes.
+     * Adds a voter, or promotes a learner.
      *
-     * @param address where the node listens, as {@code host:port}; if empty, the address that the node advertises
+     * @param address where the leader first tries the node, as {@code host:port}. It is not needed if the node has
+     *     contacted the leader. Once connected, the node's advertised address is stored with the membership
      * @return a promise with the same outcomes as that of {@link #changeMembership}
-     * @throws IllegalArgumentException if the address is malformed
-     * @throws IllegalStateException if the log is still being read
+     * @throws IllegalArgumentException if the id or the address is malformed
      */
     public Promise<Membership> addMember(String node, Optional<String> address) {
-        address.ifPresent(at -> part.node().peers().introduce(node, at));
-        var voters = new ArrayList<>(status().core().membership().voters());
-        voters.add(node);
-        return changeMembership(Membership.of(voters));
+        if (!node.matches(Storage.NAME_PATTERN)) {
+            throw new IllegalArgumentException("a node id consists of 1 to 200 letters, digits, '.', '_' and '-'");
+        }
+        return change(members -> {
+            if (members.voters().contains(node)) {
+                throw new RpcError(ErrorCode.PRECONDITION_FAILED, node + " is already a member");
+            }
+            address.ifPresent(at -> part.node().peers().introduce(node, at));
+            var voters = new ArrayList<>(members.voters());
+            voters.add(node);
+            return new Membership(voters, List.of(), without(members.learners(), node));
+        });
     }
 
     /**
-     * Removes a voter or a learner from the group.
+     * Removes a voter or a learner.
      *
      * @return a promise with the same outcomes as that of {@link #changeMembership}
-     * @throws IllegalStateException if the log is still being read
      */
     public Promise<Membership> removeMember(String node) {
-        var voters = new ArrayList<>(status().core().membership().voters());
-        voters.remove(node);
-        return changeMembership(Membership.of(voters));
+        return change(members -> {
+            if (!members.all().contains(node)) {
+                throw new RpcError(
+                        ErrorCode.PRECONDITION_FAILED, node + " is not a member; the members are " + members.all());
+            }
+            return new Membership(without(members.voters(), node), List.of(), without(members.learners(), node));
+        });
     }
 
-    /** Returns the addresses of the members by node id. It is empty on hosts without a real network. */
-    public SortedMap<String, String> addresses() {
-        var addresses = new TreeMap<String, String>();
-        for (var member : status().core().membership().all()) {
-            part.node().peers().addressOf(member).ifPresent(address -> addresses.put(member, address));
+    private static List<String> without(List<String> nodes, String node) {
+        return nodes.stream().filter(other -> !other.equals(node)).toList();
+    }
+
+    /** Derives a change from the members, which only a leader with no change in progress knows for certain. */
+    private Promise<Membership> change(UnaryOperator<Membership> change) {
+        if (!isRunning()) {
+            return Group.failed(ErrorCode.TEMPORARILY_UNAVAILABLE, "this node is still reading its log");
         }
-        return addresses;
+        var core = group.loaded().core;
+        var members = core.membership();
+        if (core.status().leadership().role() != RoleName.LEADER) {
+            return changeMembership(members.latest()); // is refused with the name of the leader
+        }
+        if (!members.isSettled() || members.latest().isJoint()) {
+            return Group.failed(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    "another membership change is in progress; try again when it has finished");
+        }
+        try {
+            return changeMembership(change.apply(members.latest()));
+        } catch (RpcError refusal) {
+            return Group.failed(refusal.code(), refusal.text());
+        }
+    }
+
+    /**
+     * Returns the replicated addresses of the members by node id. It is empty on hosts without a real network.
+     *
+     * @throws IllegalStateException if the log is still being read
+     */
+    public SortedMap<String, String> addresses() {
+        return group.gate().roster().addresses();
     }
 
     /**
@@ -215,7 +260,7 @@ public final class RaftService<E> {
      * from the others, and neither leads nor helps one to lead that has less.
      */
     public Position lacksUpTo() {
-        return group.identification.lacksUpTo();
+        return isRunning() ? group.loaded().core.lacksUpTo() : Position.START;
     }
 
     /**
@@ -223,7 +268,7 @@ public final class RaftService<E> {
      * node has told it too.
      */
     public List<String> problems() {
-        var problems = new ArrayList<>(group.identification.problems());
+        var problems = new ArrayList<>(isRunning() ? group.gate().problems() : List.<String>of());
         group.disk
                 .damages()
                 .forEach(damage -> problems.add(damage + ". The next snapshot takes its place: look after the disk"));

@@ -1,34 +1,28 @@
 package dev.gyre.raft;
 
-import static org.mockito.Mockito.inOrder;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.verifyNoMoreInteractions;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.NodeContext;
-import dev.gyre.raft.wire.RaftWire;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.mockito.InOrder;
 
 class DamageGaugesTest {
-    private static void verify(InOrder told, NodeContext<?, ?> node, int found, int damages, int lacking) {
-        told.verify(node).gauge("raft_damages_found", "orders", found);
-        told.verify(node).gauge("raft_damages", "orders", damages);
-        told.verify(node).gauge("raft_lacking_entries", "orders", lacking);
+    private final RecordingMonitoring monitoring = new RecordingMonitoring();
+
+    private List<Double> foundDamagesLacking() {
+        return List.of(
+                monitoring.value("raft_damages_found"),
+                monitoring.value("raft_damages"),
+                monitoring.value("raft_lacking_entries"));
     }
 
     @Test
-    void operatorsAreToldWhatWasDamagedAndWhatBecameOfIt() {
-        NodeContext<RaftWire, Runnable> node = mock();
-        var gauges = new DamageGauges(node, "orders", List.of("batch 3"));
-        var told = inOrder(node);
-        gauges.tell(List.of(), 5);
-        gauges.tell(List.of(), 5);
-        verify(told, node, 1, 0, 5);
-        gauges.tell(List.of("batch 7"), 0);
-        verify(told, node, 2, 1, 0);
-        gauges.tell(List.of(), 0);
-        verify(told, node, 2, 0, 0);
-        verifyNoMoreInteractions(node);
+    void gaugesShowWhatWasDamagedAndWhatStillIs() {
+        var gauges = new DamageGauges(monitoring, "orders", List.of("batch 3"));
+        gauges.update(List.of(), 5);
+        assertThat(foundDamagesLacking()).containsExactly(1.0, 0.0, 5.0);
+        gauges.update(List.of("batch 7"), 0);
+        assertThat(foundDamagesLacking()).containsExactly(2.0, 1.0, 0.0);
+        gauges.update(List.of(), 0);
+        assertThat(foundDamagesLacking()).containsExactly(2.0, 0.0, 0.0);
     }
 }

@@ -10,7 +10,7 @@ class EarlyMessagesTest {
     private final EarlyMessages early = new EarlyMessages();
 
     private static RaftWire.OfGroup heartbeat(long round) {
-        return new RaftWire.RaftHeartbeat("raft", 3, 0, round, null);
+        return new RaftWire.RaftHeartbeat("raft", 3, 0, round, null, null);
     }
 
     private static RaftWire.OfGroup timeoutNow() {

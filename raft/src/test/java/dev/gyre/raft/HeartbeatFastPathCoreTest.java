@@ -31,7 +31,7 @@ class HeartbeatFastPathCoreTest {
         for (int round = 1; round <= 2; round++) {
             group.step(new Input.Received<>(new Message.Heartbeat<>("a", "b", term, 0, round)), round);
         }
-        return group.answerToRepeated("a", new RaftHeartbeat("g", term, 0, 3, null), 3);
+        return group.answerToRepeated("a", new RaftHeartbeat("g", term, 0, 3, null, null), 3);
     }
 
     @Test

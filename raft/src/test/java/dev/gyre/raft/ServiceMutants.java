@@ -37,8 +37,8 @@ final class ServiceMutants {
             new Mutant(
                     "proposals of others are here",
                     "ProposalRouter",
-                    "return proposal.origin().equals(self) && open.close(proposal.ticket()) != null;",
-                    "return open.close(proposal.ticket()) != null || !proposal.origin().equals(self);"),
+                    "return closed != null;",
+"return closed != null || !proposal.origin().equals(self);"),
             new Mutant("nothing is here", "ApplyAndEventQueue", "proposals.get().isOwn(proposal)", "false"),
             new Mutant(
                     "read before the events before it are taken",
@@ -155,21 +155,17 @@ final class ServiceMutants {
                     "GroupIdentityCheck",
                     "stranger(src, other);\n        return false;",
                     "return true;"),
-            new Mutant(
-                    "votes though its log is gone",
-                    "GroupIdentityCheck",
-                    "boolean isNew = !hasLog",
-                    "boolean isNew = hasLog"),
+            new Mutant("votes though its log is gone", "Standing", "if (isEmpty && !options", "if (false && !options"),
             new Mutant(
                     "others without a log count as witnesses",
-                    "EmptyLogInquiry",
-                    "answer.id() == null || Math.abs(answer.id()) != number",
-                    "answer.id() != null && Math.abs(answer.id()) != number"),
+                    "Inquiry",
+                    "answer.number == null || answer.number != number",
+                    "answer.number != null && answer.number != number"),
             new Mutant(
                     "votes before it knows who counts on its vote",
-                    "EmptyLogInquiry",
-                    "!haveAllAnswered || !areEnough",
-                    "!areEnough"));
+                    "Inquiry",
+                    " || !unanswered(members).isEmpty()",
+                    ""));
 
     private ServiceMutants() {}
 }

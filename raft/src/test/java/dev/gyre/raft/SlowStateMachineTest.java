@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import dev.gyre.core.Monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
@@ -53,7 +54,7 @@ class SlowStateMachineTest {
         var part = new GroupMultiplexer(node);
         delivery = new ApplyAndEventQueue<>(
                 service,
-                new ApplyAndEventQueue.World(part, new GroupCounters(), new ApplyRate(HEARTBEAT)),
+                new ApplyAndEventQueue.World(part, new GroupCounters(new GroupMeters(Monitoring.NONE, "raft", 0)), new ApplyRate(HEARTBEAT)),
                 () -> proposals,
                 () -> goesOn = true,
                 snapshot -> new Promise<>());
@@ -156,7 +157,7 @@ class SlowStateMachineTest {
         commit(10);
         turn();
         admission.heard(new RaftWire.RaftAppend(
-                "raft", 1, new Position(10, 1), 5_010, Entries.of(List.of(), OPTIONS.codec()), null));
+                "raft", 1, new Position(10, 1), 5_010, Entries.of(List.of(), OPTIONS.codec()), null, null));
         assertThat(admission.whyNoRead()).contains("n2 is behind: it has applied up to entry 10, and 5000 more");
     }
 
@@ -181,7 +182,7 @@ class SlowStateMachineTest {
                 new Position(10, 1),
                 10,
                 Entries.of(List.of(new Entry.NoOp<>(11, 1)), OPTIONS.codec()),
-                null);
+                null, null);
         entryNanos = 100 * MILLI;
         entryBytes = 1 << 20;
         commit(150);

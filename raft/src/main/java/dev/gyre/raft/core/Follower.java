@@ -69,7 +69,7 @@ final class Follower<E> extends Role<E> {
             node.campaignBeforeTerm();
         } else {
             if (isLearner()) {
-                // It would not use the votes; but whoever leads learns that it is there: see RemovedPeers.
+                // It would not use the votes, but the answers tell its host whether it is still a member.
                 PreCandidate.ask(node);
             }
             restartTimer();

@@ -17,8 +17,8 @@ final class Leader<E> extends Role<E> {
     private final Optional<String> self;
     private final long firstIndex;
     private long uncommittedBytes;
-    private final RemovedPeers<E> leavers;
     private boolean mayHaveLeavers = true;
+    private boolean isNoOpRequested;
     private long heartbeatNanos;
     private long quorumCheckNanos;
     private boolean wasLate;
@@ -32,7 +32,6 @@ final class Leader<E> extends Role<E> {
         this.reads = new LeaderReads<>(node, peers);
         this.transfer = new LeadershipTransfer<>(node, peers);
         this.change = new MembershipChange<>(node, this, peers);
-        this.leavers = new RemovedPeers<>(node, peers);
         this.self = Optional.of(node.id());
         this.firstIndex = node.replica().log().lastIndex() + 1;
     }
@@ -51,8 +50,19 @@ final class Leader<E> extends Role<E> {
         var replica = node.replica();
         uncommittedBytes = replica.log().bytesOf(replica.commitIndex() + 1, firstIndex - 1);
         peers.enter(replica.membership(), node.settings().limits(), firstIndex, node.now());
-        append(new Entry.NoOp<>(firstIndex, node.term()));
+        append(
+                node.recordsFounders() && replica.membershipIndex() == 0
+                        ? new Entry.Configuration<>(firstIndex, node.term(), replica.membership())
+                        : new Entry.NoOp<>(firstIndex, node.term()));
         heartbeatNanos = node.now() + node.settings().timing().heartbeatIntervalNanos();
+    }
+
+    boolean isTermCommitted() {
+        return node.replica().commitIndex() >= firstIndex;
+    }
+
+    void requestNoOp() {
+        isNoOpRequested = true;
     }
 
     @Override
@@ -83,7 +93,8 @@ final class Leader<E> extends Role<E> {
             }
             size += Entry.OVERHEAD_BYTES + bytes;
         }
-        if (uncommittedBytes + size > limits.maxUncommittedBytes()) {
+        // A batch above the limit is accepted when nothing else waits, or it would be refused for ever.
+        if (uncommittedBytes > 0 && uncommittedBytes + size > limits.maxUncommittedBytes()) {
             return new Answer.Overloaded(
                     uncommittedBytes + " bytes wait to be committed; the limit is " + limits.maxUncommittedBytes());
         }
@@ -104,7 +115,6 @@ final class Leader<E> extends Role<E> {
     void appendMembership(Membership membership) {
         long index = node.replica().log().lastIndex() + 1;
         append(new Entry.Configuration<>(index, node.term(), membership));
-        leavers.comeBack(membership);
         peers.enter(membership, node.settings().limits(), index, node.now());
         mayHaveLeavers = true;
     }
@@ -141,11 +151,6 @@ final class Leader<E> extends Role<E> {
             progress.heard();
             progress.acknowledged(ack.matchIndex(), node.now());
         }
-    }
-
-    /** Somebody would like to lead. */
-    void preVoteAsked(String name) {
-        leavers.asks(name);
     }
 
     void appendReject(Message.AppendReject<E> reject) {
@@ -199,10 +204,11 @@ final class Leader<E> extends Role<E> {
         }
     }
 
-    private void beat() {
+    /** Sends a round of heartbeats, and returns its number. */
+    long beat() {
         long round = reads.nextRound();
-        leavers.beat(round);
         replicator.heartbeats(round);
+        return round;
     }
 
     /** Who hears from no quorum may have been replaced: it stops, so that its clients go elsewhere (§6.2). */
@@ -233,11 +239,18 @@ final class Leader<E> extends Role<E> {
     @Override
     void advance() {
         commit();
+        if (mayHaveLeavers) {
+            dismissLeavers();
+        }
+        if (isNoOpRequested) {
+            isNoOpRequested = false;
+            append(new Entry.NoOp<>(node.replica().log().lastIndex() + 1, node.term()));
+        }
         change.advance();
         if (transfer.isTold()) {
             reads.forbidLeases();
         }
-        if (reads.advance(node.replica().commitIndex() >= firstIndex)) {
+        if (reads.advance(isTermCommitted())) {
             reads.ask();
             beat();
         }
@@ -245,9 +258,8 @@ final class Leader<E> extends Role<E> {
         if (transfer.isUnderWay()) {
             transfer.advance();
         }
-        leavers.advance();
         if (mayHaveLeavers) {
-            partWithLeavers();
+            completeChange();
         }
     }
 
@@ -266,13 +278,25 @@ final class Leader<E> extends Role<E> {
         }
     }
 
-    /** A change is complete: whom it left out is told, and if that is this leader, another takes over (§4.2.2). */
-    private void partWithLeavers() {
+    /**
+     * Tells each node whose removal is committed about that, once, and forgets it. Until it knows, a removed node may
+     * campaign (§4.2.2). One that misses the message learns of its removal from the answers to its pre-votes.
+     */
+    private void dismissLeavers() {
+        for (var leaver : List.copyOf(peers.all())) {
+            if (!isSelf(leaver) && leaver.removalIndex() <= node.replica().commitIndex()) {
+                replicator.confirmRemoval(leaver);
+                peers.remove(leaver.member());
+            }
+        }
+    }
+
+    /** Hands leadership over if a completed change has removed this node from the voters (§4.2.2). */
+    private void completeChange() {
         var replica = node.replica();
         var membership = replica.membership();
         if (replica.isMembershipCommitted() && !membership.isJoint()) {
             mayHaveLeavers = false;
-            leavers.part(membership);
             if (!membership.isVoter(node.id())) {
                 handOver();
             }

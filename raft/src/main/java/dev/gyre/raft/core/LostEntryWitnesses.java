@@ -18,6 +18,12 @@ final class LostEntryWitnesses {
         lossTerm = term;
     }
 
+    /** Forgets all witnesses and counts no more: the members are not known for certain. */
+    void stopCounting() {
+        lossTerm = Long.MAX_VALUE;
+        ends.clear();
+    }
+
     void add(String candidate, Position end, long term) {
         if (term > lossTerm) {
             ends.put(candidate, end);
@@ -34,6 +40,9 @@ final class LostEntryWitnesses {
 
     /** The end of what may have been committed, of what this node had up to {@code lost}. */
     Position committedAtMost(Position lost, Membership members) {
+        if (ends.isEmpty() || members.voters().isEmpty()) {
+            return lost;
+        }
         if (members.isQuorum(node -> !ends.containsKey(node))) {
             return lost;
         }

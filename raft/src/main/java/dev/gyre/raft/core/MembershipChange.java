@@ -9,13 +9,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>new voters enter as learners, and catch up in rounds until one is short (§4.2.1);
+ *   <li>a majority of the new voters answers a fresh heartbeat, or else the group would stop at the next step;
  *   <li>the joint membership is appended: from now on decisions need a majority of old and of new;
  *   <li>once that is committed, the new one alone is appended, by whoever leads then.
  * </ol>
  *
- * No step is taken while the last one is uncommitted. Only the first can be given up: then the learners go again.
+ * No step is taken while the previous one is uncommitted. The change can be aborted until it is joint, and the learners
+ * that it has added are then removed again.
  */
 final class MembershipChange<E> {
+    /** The new voters have this many election timeouts to answer, so that several heartbeats may be lost. */
+    private static final int ROLL_CALL_TIMEOUTS = 3;
+
     private final RoleContext<E> node;
     private final Leader<E> leader;
     private final ProgressTracker peers;
@@ -29,6 +34,9 @@ final class MembershipChange<E> {
     private long deadlineNanos;
     private long roundStartNanos;
     private long roundEndIndex;
+
+    /** The round of heartbeats that a majority of the target's voters has to answer; 0 before it is sent. */
+    private long rollCallRound;
 
     MembershipChange(RoleContext<E> node, Leader<E> leader, ProgressTracker peers) {
         this.node = node;
@@ -46,16 +54,17 @@ final class MembershipChange<E> {
     Answer begin(Membership wanted) {
         var current = node.replica().membership();
         if (wanted.isJoint() || wanted.voters().isEmpty()) {
-            return new Answer.Refused("the target must have a voter, and must not be joint: " + wanted);
+            return new Answer.Refused(wanted.isJoint() ? "the target of a membership change must not be joint: " + wanted : "the change would leave the group without a voter");
         }
         if (isUnderWay()) {
-            return new Answer.Overloaded("a change of members is under way");
+            return new Answer.Overloaded("another membership change is in progress; try again when it has finished");
         }
         if (wanted.equals(current)) {
             return new Answer.Refused("these are the members already");
         }
         target = wanted;
         beforeChange = current;
+        rollCallRound = 0;
         deadlineNanos = node.now() + node.settings().timing().catchUpTimeoutNanos();
         startRound();
         var withNewcomers = current.withLearners(wanted.voters());
@@ -79,11 +88,29 @@ final class MembershipChange<E> {
             if (!before.equals(current)) {
                 leader.appendMembership(before);
             }
-        } else if (wanted != null && haveCaughtUp(newVoters(current, wanted))) {
+        } else if (wanted != null && current.voters().equals(wanted.voters())) {
             target = null;
-            boolean isVoteUnchanged = current.voters().equals(wanted.voters());
-            leader.appendMembership(isVoteUnchanged ? wanted : current.jointWith(wanted));
+            leader.appendMembership(wanted);
+        } else if (wanted != null && (rollCallRound != 0 || haveCaughtUp(newVoters(current, wanted)))) {
+            callRoll(current, wanted);
         }
+    }
+
+    private void callRoll(Membership current, Membership wanted) {
+        if (rollCallRound == 0) {
+            rollCallRound = leader.beat();
+            deadlineNanos =
+                    node.now() + ROLL_CALL_TIMEOUTS * node.settings().timing().electionTimeoutMaxNanos();
+        }
+        if (wanted.isQuorum(this::isPresent)) {
+            target = null;
+            leader.appendMembership(current.jointWith(wanted));
+        }
+    }
+
+    private boolean isPresent(String voter) {
+        var progress = peers.find(voter);
+        return voter.equals(node.id()) || (progress != null && progress.ackedRound() >= rollCallRound);
     }
 
     private static List<String> newVoters(Membership current, Membership wanted) {
@@ -116,9 +143,18 @@ final class MembershipChange<E> {
     }
 
     void abortIfLate() {
-        if (target != null && node.now() - deadlineNanos >= 0) {
-            former = beforeChange;
-            abort("the new voters did not catch up in time");
+        var wanted = target;
+        if (wanted == null || node.now() - deadlineNanos < 0) {
+            return;
+        }
+        former = beforeChange;
+        if (rollCallRound == 0) {
+            abort("the new voters " + newVoters(beforeChange, wanted)
+                    + " did not catch up in time; check that they are running and that the members can reach them");
+        } else {
+            var absent = wanted.voters().stream().filter(voter -> !isPresent(voter));
+            abort("the change would lose the quorum: of the voters " + wanted.voters() + ", " + absent.toList()
+                    + " did not answer. Start or remove those first");
         }
     }
 

@@ -43,6 +43,8 @@ final class Progress {
     /** It got a snapshot, and not yet all that was committed since. */
     private boolean isCatchingUp;
 
+    private long removalIndex = Long.MAX_VALUE;
+
     Progress(String member, Limits limits, long nextIndex, long now) {
         this.member = member;
         this.inFlight = new InFlightAppends(limits);
@@ -70,6 +72,20 @@ final class Progress {
 
     InFlightAppends inFlight() {
         return inFlight;
+    }
+
+    /** Records the index of the entry that removes the member. */
+    void removedAt(long index) {
+        removalIndex = Math.min(removalIndex, index);
+    }
+
+    /** Returns the index of the last entry that the member may receive, or {@link Long#MAX_VALUE}. */
+    long removalIndex() {
+        return removalIndex;
+    }
+
+    boolean isRemoved() {
+        return removalIndex != Long.MAX_VALUE;
     }
 
     // ---- heard from
@@ -191,7 +207,8 @@ final class Progress {
             case REPLICATE -> !inFlight.isEmpty();
             case SNAPSHOT -> transfer != null && transfer.isUnderWay();
         };
-        return isWaiting && now - movedNanos >= patienceNanos && ackedRound > movedRound;
+        long patience = transfer == null ? patienceNanos : transfer.patienceNanos(patienceNanos);
+        return isWaiting && now - movedNanos >= patience && ackedRound > movedRound;
     }
 
     // ---- the commit index

@@ -14,19 +14,26 @@ final class ProgressTracker {
     private List<Progress> outgoing = List.of();
     private long[] sorted = new long[0];
 
-    /** Takes in a membership that was appended. Who is left out is still sent to, so that it learns of that. */
+    /**
+     * Applies a membership that was appended at {@code nextIndex}. A node that it leaves out still receives the log up
+     * to that entry. A node that returns starts afresh, because it may have lost its log in between.
+     */
     void enter(Membership membership, Limits limits, long nextIndex, long now) {
-        for (var member : membership.all()) {
-            all.computeIfAbsent(member, name -> new Progress(name, limits, nextIndex, now));
+        var members = membership.all();
+        for (var peer : all.values()) {
+            if (!members.contains(peer.member())) {
+                peer.removedAt(nextIndex);
+            }
+        }
+        for (var member : members) {
+            var known = all.get(member);
+            if (known == null || known.isRemoved()) {
+                all.put(member, new Progress(member, limits, nextIndex, now));
+            }
         }
         voters = of(membership.voters());
         outgoing = of(membership.outgoing());
         sorted = new long[Math.max(voters.size(), outgoing.size())];
-    }
-
-    /** Takes in a node that is no member: it is sent to, and counts for nothing. */
-    void add(String name, Limits limits, long nextIndex, long now) {
-        all.put(name, new Progress(name, limits, nextIndex, now));
     }
 
     /** Forgets one that is no member. */

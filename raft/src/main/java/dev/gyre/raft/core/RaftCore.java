@@ -130,6 +130,57 @@ public final class RaftCore<E> {
         return Status.of(node);
     }
 
+    /** Returns the memberships that this node knows from its log. */
+    public MembershipState membership() {
+        var replica = node.replica();
+        return new MembershipState(
+                replica.membership(),
+                replica.membershipIndex(),
+                replica.committedMembership(),
+                replica.isMembershipCommitted());
+    }
+
+    /** Returns the index of the last entry in the log. */
+    public long lastIndex() {
+        return node.replica().log().lastIndex();
+    }
+
+    /** Returns whether this node is the leader and has committed an entry in its term. */
+    public boolean isEstablishedLeader() {
+        return node.role() instanceof Leader<E> leader && leader.isTermCommitted();
+    }
+
+    /**
+     * Makes a leader begin its term with the founding membership instead of a no-op, as long as no other entry or
+     * snapshot names the members. A node that starts empty with other settings then learns the members from the log.
+     */
+    public void recordFounders() {
+        node.recordFounders();
+    }
+
+    /**
+     * Makes a leader append a no-op in its next step. The host uses this to replicate information that it attaches to
+     * such entries. It has no effect on other roles.
+     */
+    public void requestNoOp() {
+        if (node.role() instanceof Leader<E> leader) {
+            leader.requestNoOp();
+        }
+    }
+
+    /**
+     * Restarts the election timer of a follower if it expired while the host was not stepping this core. Otherwise,
+     * nodes that resume together would campaign at the same moment.
+     */
+    public void resume(long nowNanos) {
+        if (node.role() instanceof Follower<E> follower
+                && !node.isAlone()
+                && nowNanos - follower.deadlineNanos() >= 0) {
+            node.begin(nowNanos);
+            follower.restartTimer();
+        }
+    }
+
     /** For tests of this package. */
     RoleContext<E> node() {
         return node;

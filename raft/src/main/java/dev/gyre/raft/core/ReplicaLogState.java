@@ -85,6 +85,9 @@ final class ReplicaLogState<E> {
     // ---- what storage lost
 
     void lacksUpTo(Position end) {
+        if (!end.equals(lacksUpTo)) {
+            witnesses.stopCounting();
+        }
         lacksUpTo = end;
     }
 
@@ -153,18 +156,21 @@ final class ReplicaLogState<E> {
     // ---- the log
 
     void append(Entry<E> entry) {
-        enter(entry);
         draft.append(entry.index());
-        if (entry instanceof Entry.Configuration<E>(var index, var term, var membership)) {
-            output.notice(new Notice.MembershipChanged(index, membership));
+        if (enter(entry)) {
+            output.notice(new Notice.MembershipChanged(entry.index(), membership()));
         }
     }
 
-    private void enter(Entry<E> entry) {
+    /** Adds an entry to the log, and returns whether it changes the membership. */
+    private boolean enter(Entry<E> entry) {
         log.append(entry);
-        if (entry instanceof Entry.Configuration<E>(var index, var term, var membership)) {
+        if (entry instanceof Entry.Configuration<E>(var index, var term, var membership)
+                && !membership.equals(membership())) {
             memberships.add(index, membership);
+            return true;
         }
+        return false;
     }
 
     /** Drops entries that contradict the leader's. */

@@ -17,7 +17,7 @@ final class Replicator<E> {
         long last = lastToSend();
         for (var progress : peers.all()) {
             if (!progress.member().equals(node.id())) {
-                sendTo(progress, last);
+                sendTo(progress, Math.min(last, progress.removalIndex()));
             }
         }
     }
@@ -35,6 +35,9 @@ final class Replicator<E> {
     private void sendTo(Progress progress, long last) {
         while (progress.maySend() && (progress.mode() != Progress.Mode.REPLICATE || progress.nextIndex() <= last)) {
             if (progress.nextIndex() - 1 < node.replica().log().base().index()) {
+                if (progress.isRemoved()) {
+                    return; // a snapshot may contain entries from after the removal
+                }
                 sendChunk(progress);
             } else if (progress.mode() == Progress.Mode.SNAPSHOT) {
                 // A late acknowledgement showed that the log has what it needs after all.
@@ -66,6 +69,13 @@ final class Replicator<E> {
         var previous = new Position(previousIndex, replica.log().termAt(previousIndex));
         node.sendNow(new Message.AppendEntries<>(
                 node.id(), progress.member(), node.term(), previous, replica.commitIndex(), entries));
+    }
+
+    /** Sends an empty append by which a removed node that has the entry of its removal learns that it is committed. */
+    void confirmRemoval(Progress progress) {
+        if (node.replica().log().knows(progress.removalIndex())) {
+            sendAppend(progress, progress.removalIndex(), List.of());
+        }
     }
 
     private void sendChunk(Progress progress) {
@@ -106,7 +116,7 @@ final class Replicator<E> {
         var transfer = progress.transfer();
         if (transfer != null) {
             progress.await(node.now());
-            node.output().sendChunk(transfer.repeat(node.id(), progress.member(), node.term()));
+            node.output().sendChunk(transfer.probe(node.id(), progress.member(), node.term()));
         } else if (log.knows(previous)) {
             progress.await(node.now());
             sendAppend(progress, previous, List.of());

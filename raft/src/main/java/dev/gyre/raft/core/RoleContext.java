@@ -34,9 +34,13 @@ final class RoleContext<E> {
     private static final int TIMEOUT_DOUBLINGS_MAX = 5;
 
     private long term;
-    /** The last term of which a leader is known; when the node starts, the last before it started. */
-    private long ledTerm;
+    /**
+     * The number of times that the term has changed since this node last knew a leader. A jump over several terms
+     * counts once, because the elections in between say nothing about this node's links or disk.
+     */
+    private int termsWithoutLeader;
 
+    private boolean recordsFounders;
     private String votedFor;
     private long withholdVotesUntilNanos;
     private boolean isStorageStalled;
@@ -63,7 +67,6 @@ final class RoleContext<E> {
         this.random = random;
         this.now = now;
         this.term = state.hardState().term();
-        this.ledTerm = term;
         this.votedFor = state.hardState().votedFor();
         this.replica = new ReplicaLogState<>(settings.compaction(), state);
         this.snapshotReceiver = new SnapshotReceiver<>(this);
@@ -115,6 +118,15 @@ final class RoleContext<E> {
         return snapshotReceiver;
     }
 
+    void recordFounders() {
+        recordsFounders = true;
+    }
+
+    /** See {@link RaftCore#recordFounders}. */
+    boolean recordsFounders() {
+        return recordsFounders;
+    }
+
     // ---- a step
 
     void begin(long nowNanos) {
@@ -164,7 +176,7 @@ final class RoleContext<E> {
         }
         var follower = (Follower<E>) role;
         follower.heardFrom(leader);
-        ledTerm = term;
+        termsWithoutLeader = 0;
         withholdVotesUntilNanos = now + settings.timing().electionTimeoutMinNanos();
         return follower;
     }
@@ -192,13 +204,14 @@ final class RoleContext<E> {
     }
 
     void lead() {
-        ledTerm = term;
+        termsWithoutLeader = 0;
         become(new Leader<>(this, role.openElection().map(Candidate::ageNanos).orElse(0L)), term, votedFor);
     }
 
     private void become(Role<E> next, long newTerm, String newVote) {
         role.leave();
         if (newTerm != term || !newVote.equals(votedFor)) {
+            termsWithoutLeader += newTerm != term ? 1 : 0;
             term = newTerm;
             votedFor = newVote;
             replica.draft().hardState();
@@ -256,14 +269,15 @@ final class RoleContext<E> {
     }
 
     /**
-     * Drawn anew each time that a timer starts, or split votes would repeat (§3.4). Twice as long with each term that has passed since a leader was heard:
-     * where disks or links take longer than the settings allow for, votes of one term come when the next has begun, until somebody waits long enough.
+     * Returns a new random election timeout; a fixed one would repeat split votes (§3.4). It doubles with each failed
+     * election that this node has seen. If disks or links are slower than the settings allow for, the votes of one term
+     * arrive after the next has begun, until some node waits long enough.
      */
     long electionTimeoutNanos() {
         var timing = settings.timing();
         long spread = timing.electionTimeoutMaxNanos() - timing.electionTimeoutMinNanos();
         long timeout = timing.electionTimeoutMinNanos() + timing.priority() * spread + random.nextLong(spread);
-        return timeout << Math.clamp(term - ledTerm - 1, 0, TIMEOUT_DOUBLINGS_MAX);
+        return timeout << Math.clamp(termsWithoutLeader - 1L, 0, TIMEOUT_DOUBLINGS_MAX);
     }
 
     /** For a question; never the same again. */

@@ -1,8 +1,14 @@
 package dev.gyre.raft.core;
 
+import java.util.ArrayDeque;
+
 /**
- * A snapshot on its way to one follower. Several chunks are under way, or a long link would carry one chunk in the time of an answer. The follower takes them in
- * order, and answers each with the offset that it wants next; so where one is lost, answers repeat themselves, and all is sent again from there.
+ * A snapshot on its way to one follower. Several chunks are in flight at a time, or a long link would carry only one
+ * chunk per round trip. The follower accepts them in order and answers each with the offset that it wants next. If a
+ * chunk is lost, the answers repeat, and the transfer resumes from that offset.
+ *
+ * <p>Silence does not cause a retransmission, because the follower may merely be slow. The leader sends a probe, a chunk
+ * without bytes, and retransmits only if the answer shows that a chunk sent before the probe is missing.
  */
 final class SnapshotTransfer {
     /** Fills a link of 100 MB/s and 80 ms. More would have to be read from the disk, and buffered, at once. */
@@ -10,6 +16,12 @@ final class SnapshotTransfer {
 
     /** Fewer may come of chunks that overtook each other. */
     private static final int REPEATED_ANSWERS = 3;
+
+    /** The leader waits at most sixteen times as long as usual before it probes. */
+    private static final int PATIENCE_DOUBLINGS_MAX = 4;
+
+    /** If this many probes are unanswered, the oldest is taken to be lost. */
+    private static final int PROBES_MAX = 4;
 
     private final Snapshot snapshot;
     private final long chunkBytes;
@@ -21,8 +33,12 @@ final class SnapshotTransfer {
     private int repeated;
     /** Nothing is under way: something must be, even of an empty snapshot. */
     private boolean isIdle = true;
-    /** The first chunk without an answer was sent once more: the answer tells whether those behind it are there. */
-    private boolean wasRepeated;
+
+    /** For each unanswered probe, the number of bytes that had been sent before it. */
+    private final ArrayDeque<Long> probes = new ArrayDeque<>();
+
+    /** Probes since the last loss. Each doubles the time to the next, as the follower is evidently slow. */
+    private int needlessProbes;
 
     SnapshotTransfer(Snapshot snapshot, long chunkBytes) {
         this.snapshot = snapshot;
@@ -56,11 +72,19 @@ final class SnapshotTransfer {
         return chunk;
     }
 
-    /** The first chunk without an answer once more: it was lost, or the follower is slow. */
-    ChunkToSend repeat(String from, String to, long term) {
-        wasRepeated = true;
-        int length = (int) Math.min(chunkBytes, snapshot.sizeBytes() - acknowledged);
-        return new ChunkToSend(from, to, term, snapshot, acknowledged, length);
+    /** Returns how long the follower may be silent before it is probed. */
+    long patienceNanos(long usualNanos) {
+        return usualNanos << Math.min(needlessProbes, PATIENCE_DOUBLINGS_MAX);
+    }
+
+    /** Returns a probe. For an empty snapshot, that is its only chunk again. */
+    ChunkToSend probe(String from, String to, long term) {
+        if (probes.size() == PROBES_MAX) {
+            probes.removeFirst();
+        }
+        probes.add(next);
+        needlessProbes++;
+        return new ChunkToSend(from, to, term, snapshot, acknowledged, 0);
     }
 
     /** The follower has the first {@code offset} bytes, and wants what follows. Says whether that is news. */
@@ -71,14 +95,10 @@ final class SnapshotTransfer {
             acknowledged = offset;
             next = Math.max(next, offset);
             repeated = 0;
-            if (wasRepeated && offset < next) {
-                startOver();
-            }
-            wasRepeated = false;
         } else if (offset < acknowledged) {
             acknowledged = offset; // it has started anew
             startOver();
-        } else if (++repeated == REPEATED_ANSWERS) {
+        } else if (probes.isEmpty() ? ++repeated == REPEATED_ANSWERS : offset < probes.removeFirst()) {
             startOver();
         }
         return isNews;
@@ -89,6 +109,8 @@ final class SnapshotTransfer {
         next = acknowledged;
         windowBytes = chunkBytes;
         repeated = 0;
+        probes.clear();
+        needlessProbes = 0;
         isIdle = true;
     }
 }

@@ -10,9 +10,6 @@ final class VoteHandler<E> {
 
     /** Says whether it would vote; changes no vote and no term, and so may be said at once (thesis §9.6). */
     void preVote(Message.RequestPreVote<E> request) {
-        if (node.role() instanceof Leader<E> leader) {
-            leader.preVoteAsked(request.from());
-        }
         var promised = node.replica().promisedBefore(request.from(), request.last(), request.term());
         boolean granted = request.term() > node.term()
                 && !node.hearsLeader()

@@ -31,7 +31,7 @@ final class LogFindingsCollector implements Consumer<Finding> {
 
     private Optional<Finding.Torn> torn = Optional.empty();
     private LogStateAtBatchBoundary mark = new LogStateAtBatchBoundary(
-            HardState.INITIAL, Snapshot.initial(Membership.NONE), Position.START, GroupIdentity.NONE);
+            HardState.INITIAL, Snapshot.initial(Membership.NONE), Position.START, GroupIdentity.NONE, Roster.NONE);
     private long base;
     private boolean hasStarted;
 

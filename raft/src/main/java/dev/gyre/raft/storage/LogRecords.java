@@ -28,6 +28,9 @@ final class LogRecords {
     /** Which group the log is of: see {@link GroupIdentity}. */
     static final int IDENTITY = 10;
 
+    /** The addresses and progress of the members: see {@link Roster}. */
+    static final int ROSTER = 11;
+
     private LogRecords() {}
 
     static void putStart(ByteSink sink, LogStateAtBatchBoundary mark) {
@@ -38,6 +41,39 @@ final class LogRecords {
         if (!mark.identity().equals(GroupIdentity.NONE)) {
             putIdentity(sink, mark.identity());
         }
+        if (!mark.roster().equals(Roster.NONE)) {
+            putRoster(sink, mark.roster());
+        }
+    }
+
+    static void putRoster(ByteSink sink, Roster roster) {
+        sink.putByte(ROSTER);
+        sink.putLong(roster.term());
+        sink.putLong(roster.revision());
+        sink.putLong(roster.membershipIndex());
+        sink.putInt(roster.members().size());
+        for (var member : roster.members()) {
+            sink.putText(member.id());
+            sink.putText(member.address());
+            sink.putLong(member.floor().term());
+            sink.putLong(member.floor().index());
+        }
+    }
+
+    /** Reads a roster if one comes next. Like an identity, it is not a {@link LogRecord}. */
+    static Optional<Roster> roster(ByteBuffer from) {
+        if (!from.hasRemaining() || from.get(from.position()) != ROSTER) {
+            return Optional.empty();
+        }
+        from.get();
+        long term = from.getLong();
+        long revision = from.getLong();
+        long membershipIndex = from.getLong();
+        List<Roster.Member> members = new ArrayList<>();
+        for (int count = from.getInt(); count > 0; count--) {
+            members.add(new Roster.Member(text(from), text(from), new Roster.Floor(from.getLong(), from.getLong())));
+        }
+        return Optional.of(new Roster(term, revision, membershipIndex, members));
     }
 
     static void putIdentity(ByteSink sink, GroupIdentity identity) {

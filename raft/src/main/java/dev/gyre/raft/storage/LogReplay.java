@@ -27,6 +27,7 @@ final class LogReplay<E> {
 
     private List<Entry<E>> log = new ArrayList<>();
     private GroupIdentity identity = GroupIdentity.NONE;
+    private Roster roster = Roster.NONE;
     private boolean hasStarted;
     private long startIndex;
     /** What stands before the first damage; null if there is none. */
@@ -54,6 +55,11 @@ final class LogReplay<E> {
             var named = isStart ? Optional.<GroupIdentity>empty() : LogRecords.identity(payload);
             if (named.isPresent()) {
                 identity = named.get();
+                continue;
+            }
+            var listed = isStart ? Optional.<Roster>empty() : LogRecords.roster(payload);
+            if (listed.isPresent()) {
+                roster = listed.get();
                 continue;
             }
             boolean isMended = payload.hasRemaining() && payload.get(payload.position()) == LogRecords.MENDED;
@@ -200,7 +206,7 @@ final class LogReplay<E> {
     }
 
     LogStateAtBatchBoundary mark() {
-        return new LogStateAtBatchBoundary(hardState, snapshot, last(), identity);
+        return new LogStateAtBatchBoundary(hardState, snapshot, last(), identity, roster);
     }
 
     /** The latest one, committed or not. */

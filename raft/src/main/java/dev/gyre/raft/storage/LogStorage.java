@@ -50,6 +50,14 @@ public interface LogStorage<E> {
     /** Writes down which group the log is of, up to the next {@link #sync}. A log that cannot tell groups apart does nothing. */
     default void identify(GroupIdentity identity) {}
 
+    /** Returns the roster that was written last. */
+    default Roster roster() {
+        return Roster.NONE;
+    }
+
+    /** Writes a roster, which is durable with the next {@link #sync}. A log in memory ignores it. */
+    default void writeRoster(Roster roster) {}
+
     /**
      * Reads one of the files through that are not written any more, beside the node's thread where there is another one. Each call takes the next one, round and round; none before the last is done.
      *

@@ -147,6 +147,18 @@ public final class RaftLog<E> implements LogStorage<E> {
     }
 
     @Override
+    public Roster roster() {
+        return mark.roster();
+    }
+
+    @Override
+    public void writeRoster(Roster roster) {
+        checkUsable();
+        LogRecords.putRoster(batch.bytes().sink(), roster);
+        mark = mark.with(roster);
+    }
+
+    @Override
     public Promise<Long> inspect() {
         return inspection.next(segments.all(), durableSnapshot);
     }

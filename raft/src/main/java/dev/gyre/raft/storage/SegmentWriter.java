@@ -51,7 +51,7 @@ final class SegmentWriter {
      * <p>The last batch is written again. If its sync failed in an earlier life, Linux has marked its pages clean: they can be read, and no sync would bring them to the disk.
      */
     List<Promise<Storage.Synced>> open(long syncedBytes, long soundBytes, long lastIndex) {
-        storage.list().stream().filter(name -> name.startsWith(SPARE_PREFIX)).forEach(storage::delete);
+        storage.list().stream().filter(LogFileNames::isSpare).forEach(storage::delete);
         if (segments.isEmpty()) {
             segments.add(new Segment(1, lastIndex));
         }

@@ -48,7 +48,7 @@ final class SnapshotFiles {
     }
 
     static boolean isSnapshot(String name) {
-        return name.startsWith(PREFIX);
+        return LogFileNames.isSnapshot(name);
     }
 
     /** What comes from a leader. */

@@ -66,13 +66,8 @@ final class TemporaryFiles {
     /** Deletes those of an earlier life. To be called before there are any of this one. */
     void deleteAll() {
         var left =
-                storage.list().stream().filter(name -> name.startsWith(PREFIX)).toList();
-        left.forEach(name -> count = Math.max(count, numberOf(name) + 1));
+                storage.list().stream().filter(LogFileNames::isTemporary).toList();
+        left.forEach(name -> count = Math.max(count, Integer.parseInt(name.substring(PREFIX.length())) + 1));
         left.forEach(this::delete);
-    }
-
-    private static int numberOf(String name) {
-        var number = name.substring(PREFIX.length());
-        return number.matches("\\d{1,9}") ? Integer.parseInt(number) : 0;
     }
 }

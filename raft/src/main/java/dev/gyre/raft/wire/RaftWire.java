@@ -1,5 +1,8 @@
 package dev.gyre.raft.wire;
 
+import java.util.Map;
+import dev.gyre.raft.core.Membership;
+import dev.gyre.raft.storage.Roster;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.raft.core.Position;
@@ -35,14 +38,25 @@ public sealed interface RaftWire {
     }
 
     /** What only a leader sends. */
-    sealed interface OfLeader extends Identified {}
+    sealed interface OfLeader extends Identified {
+        /** Returns the leader's roster, if it accompanies this message. */
+        @Nullable Roster roster();
+    }
 
-    /** See {@link dev.gyre.raft.core.Message.RequestPreVote}. */
+    /**
+     * See {@link dev.gyre.raft.core.Message.RequestPreVote}.
+     *
+     * @param inquiry present if the sender is not campaigning but asks about the group; identifies its present run.
+     *     Nodes of older releases answer an inquiry as they answer any pre-vote
+     * @param floor what the sender knows the receiver to have stored
+     */
     record RaftPreVote(
             String group,
             long term,
             Position last,
-            @Nullable Long id) implements Identified {}
+            @Nullable Long id,
+            @Nullable Long inquiry,
+            Roster.@Nullable Floor floor) implements Identified {}
 
     /**
      * See {@link dev.gyre.raft.core.Message.PreVoteReply}.
@@ -61,8 +75,43 @@ public sealed interface RaftWire {
      *
      * @param last the end of its log, or of what it had and may have promised
      * @param voter whether the receiver votes, by the members that it knows
+     * @param view absent in answers of older releases
      */
-    record Here(Position last, boolean voter) {}
+    record Here(Position last, boolean voter, @Nullable View view) {}
+
+    /**
+     * The group as the sender of an answer sees it.
+     *
+     * @param inquiry the inquiry that this answers; absent in the answer to an ordinary pre-vote
+     * @param members the latest membership in the sender's log
+     * @param index the index of that membership
+     * @param addresses of those members, where known
+     * @param settled whether that membership is known to be committed
+     * @param leads whether the sender is the leader and has committed an entry in its term
+     * @param durable whether the sender's whole log is durable
+     * @param founding how the sender relates to the founding of the group
+     * @param floor what the sender knows the receiver to have stored
+     */
+    record View(
+            @Nullable Long inquiry,
+            Membership members,
+            long index,
+            Map<String, String> addresses,
+            boolean settled,
+            boolean leads,
+            boolean durable,
+            Founding founding,
+            Roster.Floor floor) {}
+
+    /** What an answer says about the founding of the group. */
+    enum Founding {
+        /** The sender is a founder without a log, and knows of no existing group. */
+        WILLING,
+        /** The sender has founded the group, and the receiver, in its present run, was there at the time. */
+        WITH_YOU,
+        /** The sender does not help to found a group. */
+        NO
+    }
 
     /** See {@link dev.gyre.raft.core.Message.RequestVote}. */
     record RaftVote(
@@ -82,7 +131,7 @@ public sealed interface RaftWire {
             Position previous,
             long commit,
             Entries entries,
-            @Nullable Long id) implements OfLeader {}
+            @Nullable Long id, @Nullable Roster roster) implements OfLeader {}
 
     /** See {@link dev.gyre.raft.core.Message.AppendAck}. */
     record RaftAppendAck(String group, long term, long match) implements OfGroup {}
@@ -96,7 +145,7 @@ public sealed interface RaftWire {
             long term,
             long commit,
             long round,
-            @Nullable Long id) implements OfLeader {}
+            @Nullable Long id, @Nullable Roster roster) implements OfLeader {}
 
     /** See {@link dev.gyre.raft.core.Message.HeartbeatAck}. */
     record RaftHeartbeatAck(String group, long term, long round) implements OfGroup {}
@@ -106,7 +155,7 @@ public sealed interface RaftWire {
             String group,
             long term,
             SnapshotChunk chunk,
-            @Nullable Long id) implements OfLeader {}
+            @Nullable Long id, @Nullable Roster roster) implements OfLeader {}
 
     /** See {@link dev.gyre.raft.core.Message.InstallSnapshotAck}. */
     record RaftSnapshotAck(String group, long term, Position last, long next) implements OfGroup {}

@@ -1,5 +1,6 @@
 package dev.gyre.raft.wire;
 
+import dev.gyre.raft.storage.Roster;
 import dev.gyre.raft.core.Message;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.raft.wire.RaftWire.RaftAppend;
@@ -31,22 +32,23 @@ public record WireMessages<E>(String group, EntryCodec<E> codec) {
      * A message of the core as it travels.
      *
      * @param id of the sender's group: see {@link RaftWire.Identified}
+     * @param roster to attach, if it is a message of a leader
      */
-    public RaftWire.OfGroup toWire(Message<Proposal<E>> message, @Nullable Long id) {
+    public RaftWire.OfGroup toWire(Message<Proposal<E>> message, @Nullable Long id, @Nullable Roster roster) {
         long term = message.term();
         return switch (message) {
-            case Message.RequestPreVote<Proposal<E>> it -> new RaftPreVote(group, term, it.last(), id);
+            case Message.RequestPreVote<Proposal<E>> it -> new RaftPreVote(group, term, it.last(), id, null, null);
             case Message.PreVoteReply<Proposal<E>> it -> new RaftPreVoteReply(group, term, it.granted(), null, id);
             case Message.RequestVote<Proposal<E>> it -> new RaftVote(group, term, it.last(), it.isTransfer(), id);
             case Message.VoteReply<Proposal<E>> it -> new RaftVoteReply(group, term, it.granted());
             case Message.AppendEntries<Proposal<E>> it ->
-                new RaftAppend(group, term, it.previous(), it.commitIndex(), Entries.of(it.entries(), codec), id);
+                new RaftAppend(group, term, it.previous(), it.commitIndex(), Entries.of(it.entries(), codec), id, roster);
             case Message.AppendAck<Proposal<E>> it -> new RaftAppendAck(group, term, it.matchIndex());
             case Message.AppendReject<Proposal<E>> it ->
                 new RaftAppendReject(group, term, it.previousIndex(), it.hint());
-            case Message.Heartbeat<Proposal<E>> it -> new RaftHeartbeat(group, term, it.commitIndex(), it.round(), id);
+            case Message.Heartbeat<Proposal<E>> it -> new RaftHeartbeat(group, term, it.commitIndex(), it.round(), id, roster);
             case Message.HeartbeatAck<Proposal<E>> it -> new RaftHeartbeatAck(group, term, it.round());
-            case Message.InstallSnapshot<Proposal<E>> it -> new RaftSnapshot(group, term, it.chunk(), id);
+            case Message.InstallSnapshot<Proposal<E>> it -> new RaftSnapshot(group, term, it.chunk(), id, roster);
             case Message.InstallSnapshotAck<Proposal<E>> it ->
                 new RaftSnapshotAck(group, term, it.last(), it.nextOffset());
             case Message.TimeoutNow<Proposal<E>> it -> new RaftTimeoutNow(group, term);

@@ -1,5 +1,6 @@
 package dev.gyre.raft.core;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -261,8 +262,52 @@ class LeaderTest {
         bench.persist();
         bench.receive(new Message.AppendAck<>("n2", "n1", 1, 2));
         bench.pass(60_000);
-        assertThat(bench.step(new Input.Tick<>()).notices())
-                .contains(new Notice.MembershipChangeAborted(target, "the new voters did not catch up in time"));
+        assertThat(abortOf(bench.step(new Input.Tick<>()))).startsWith("the new voters [n4] did not catch up in time");
+    }
+
+    private static String abortOf(Output<?> output) {
+        return output.notices().stream()
+                .flatMap(notice -> notice instanceof Notice.MembershipChangeAborted aborted
+                        ? Stream.of(aborted.reason())
+                        : Stream.empty())
+                .findFirst()
+                .orElse("");
+    }
+
+    @Test
+    void changeWhoseVotersDoNotAnswerIsAbortedBeforeItIsJoint() {
+        var bench = Bench.leading();
+        bench.step(new Input.ChangeMembership<>(Membership.of(List.of("n1", "n3"))));
+        var reasons = new StringBuilder();
+        for (int beat = 0; beat < 30; beat++) {
+            bench.receive(new Message.HeartbeatAck<>("n2", "n1", 1, Long.MAX_VALUE));
+            bench.pass(50);
+            reasons.append(abortOf(bench.step(new Input.Tick<>())));
+        }
+        assertThat(reasons).contains("would lose the quorum", "[n3] did not answer");
+        assertThat(bench.core().status().membership()).isEqualTo(Membership.of(List.of("n1", "n2", "n3")));
+    }
+
+    @Test
+    void removedMemberGetsNoLaterEntryAndNothingAtAllOnceItIsTold() {
+        var bench = Bench.leading();
+        bench.receive(new Message.AppendAck<>("n3", "n1", 1, 1));
+        long round = lastRound(bench.step(new Input.ChangeMembership<>(Membership.of(List.of("n1", "n2")))));
+        bench.receive(new Message.HeartbeatAck<>("n2", "n1", 1, round));
+        bench.persist();
+        bench.receive(new Message.AppendAck<>("n2", "n1", 1, 2));
+        assertThat(appends(bench.propose("secret"), "n3")).isEmpty();
+        bench.persist();
+
+        assertThat(appends(bench.receive(new Message.AppendAck<>("n2", "n1", 1, 4)), "n3"))
+                .singleElement()
+                .satisfies(told -> {
+                    assertThat(told.lastIndex()).isEqualTo(3);
+                    assertThat(told.commitIndex()).isGreaterThanOrEqualTo(3);
+                });
+        bench.receive(new Message.RequestPreVote<>("n3", "n1", 2, Position.START));
+        bench.pass(50);
+        assertThat(bench.step(new Input.Tick<>()).send()).isNotEmpty().noneMatch(sent -> sent.to().equals("n3"));
     }
 
     @Test
@@ -273,6 +318,7 @@ class LeaderTest {
         for (var member : List.of("n2", "n4", "n5")) {
             bench.receive(new Message.AppendAck<>(member, "n1", 1, 2));
         }
+        bench.receive(new Message.HeartbeatAck<>("n4", "n1", 1, Long.MAX_VALUE));
         assertThat(bench.core().status().membership().isJoint()).isTrue();
         bench.persist();
         bench.receive(new Message.AppendAck<>("n4", "n1", 1, 3));
@@ -306,7 +352,10 @@ class LeaderTest {
         long round = lastRound(bench.step(new Input.Tick<>()));
         bench.receive(new Message.HeartbeatAck<>("n3", "n1", 1, round));
         assertThat(bench.tick().chunks())
-                .as("the first one seems to be lost")
+                .as("a probe, since the follower may only be slow")
+                .containsExactly(new ChunkToSend("n1", "n3", 1, first, 0, 0));
+        assertThat(bench.receive(new Message.InstallSnapshotAck<>("n3", "n1", 1, first.last(), 0)).chunks())
+                .as("the answer shows that the first one is lost")
                 .containsExactly(new ChunkToSend("n1", "n3", 1, first, 0, 4));
         bench.step(new Input.SnapshotTaken<>(bench.core().snapshotAt(2).withContent(9, 8)));
         assertThat(bench.core().snapshotsInUse()).containsExactly(first);

@@ -65,7 +65,7 @@ class RaftWireTest {
     private static <E> void requireRoundTrip(EntryCodec<E> codec, E value) {
         var wire = new WireMessages<>("g", codec);
         for (var message : messages(codec, value)) {
-            var sent = wire.toWire(message, 7L);
+            var sent = wire.toWire(message, 7L, null);
             assertThat(wire.toCore("n0", "n1", sent)).as("by reference").isEqualTo(message);
             var received = (RaftWire.OfGroup) overTheWire(sent);
             assertThat(received.group()).isEqualTo("g");
@@ -103,7 +103,7 @@ class RaftWireTest {
     void jsonValuesAreReadable() {
         var line = new String(
                 LINES.encode(
-                        new WireMessages<>("g", JSON).toWire(messages(JSON, PUT).get(4), null)),
+                        new WireMessages<>("g", JSON).toWire(messages(JSON, PUT).get(4), null, null)),
                 StandardCharsets.UTF_8);
         assertThat(line).contains("\"value\":{\"type\":\"put\"").contains("\"origin\":\"n7\"");
     }

@@ -1,0 +1,452 @@
+package dev.gyre.raft;
+
+import dev.gyre.core.InvariantViolation;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Timer;
+import dev.gyre.raft.core.Membership;
+import dev.gyre.raft.core.Position;
+import dev.gyre.raft.core.RaftCore;
+import dev.gyre.raft.core.RoleName;
+import dev.gyre.raft.storage.GroupIdentity;
+import dev.gyre.raft.storage.Roster;
+import dev.gyre.raft.wire.RaftWire;
+import dev.gyre.raft.wire.RaftWire.Founding;
+import dev.gyre.raft.wire.RaftWire.Here;
+import dev.gyre.raft.wire.RaftWire.Identified;
+import dev.gyre.raft.wire.RaftWire.OfLeader;
+import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
+import dev.gyre.raft.wire.RaftWire.RaftPreVote;
+import dev.gyre.raft.wire.RaftWire.RaftPreVoteReply;
+import dev.gyre.raft.wire.RaftWire.View;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The standing of this node in its group: whether it may take part at all. It sits in front of the core, and keeps the
+ * core idle in two situations.
+ *
+ * <ul>
+ *   <li><b>The folder cannot be trusted.</b> It is empty, or a peer knows that this node once had more, so it is an old
+ *       copy. An {@link Inquiry} decides when the node may take part again.
+ *   <li><b>The node was removed</b> and its log does not say so, because it was away at the time. It learns this from
+ *       the answers to its pre-votes, and then only asks from time to time whether it has been added again.
+ * </ul>
+ *
+ * <p>Inquiries travel as pre-votes, which nodes of older releases answer too. This class answers those of other nodes
+ * without involving the core. A node that starts with a log sends one inquiry to each member, so that an old copy of
+ * either folder is noticed before the first election.
+ */
+final class Standing {
+    private static final Logger log = LoggerFactory.getLogger(Standing.class);
+
+    /** Nodes are not started at the same moment, so founders wait this many election timeouts for the last ones. */
+    private static final int PATIENCE_TIMEOUTS = 3;
+
+    /** When nothing is happening, a node asks only in one of this many periods. */
+    private static final int IDLE_PERIODS = 8;
+
+    /** Exact in any JSON library. */
+    private static final long RUN_NUMBERS = 1L << 53;
+
+    /** No group has more founders, and it bounds what other nodes can make this one remember. */
+    private static final int COFOUNDERS_MAX = 1000;
+
+    /** The services of the group that a standing needs. */
+    interface Replica {
+        /** Sends a message to another node. */
+        void send(String dest, RaftWire.OfGroup message);
+
+        /** Passes a message to the core. */
+        void deliver(String src, RaftWire.OfGroup message);
+
+        /** Reports that the core is to be stepped again. */
+        void resumed();
+
+        /** Reports a committed membership without this node, which its own log does not show. */
+        void removed(long index, Membership members);
+
+        /** Returns a timer that is not running. */
+        Timer stoppedTimer(Runnable action);
+    }
+
+    private final NodeContext<?, ?> node;
+    private final RaftOptions<?> options;
+    private final RaftCore<?> core;
+    private final GroupIdentityCheck identity;
+    private final RosterKeeper roster;
+    private final Replica replica;
+    private final Timer timer;
+    private final String self;
+
+    /** Tells answers to this run of the node from delayed answers to an earlier one. */
+    private final long run;
+
+    /** The runs of nodes that asked before this one founded the group. They have promised nothing. */
+    private final TreeSet<Long> cofounders = new TreeSet<>();
+
+    private @Nullable Inquiry inquiry;
+    private boolean hasFounded;
+    private boolean isOldCopy;
+    private boolean isRemoved;
+    private long foundsFromNanos;
+    private long patientUntilNanos;
+    private int periodsUntilAsking;
+    private String loggedProblem = "";
+
+    Standing(
+            NodeContext<?, ?> node,
+            RaftOptions<?> options,
+            RaftCore<?> core,
+            GroupIdentityCheck identity,
+            RosterKeeper roster,
+            Replica replica) {
+        this.node = node;
+        this.options = options;
+        this.core = core;
+        this.identity = identity;
+        this.roster = roster;
+        this.replica = replica;
+        this.self = node.nodeId();
+        this.run = node.random().nextLong(RUN_NUMBERS);
+        this.timer = replica.stoppedTimer(this::periodEnded);
+    }
+
+    /**
+     * Starts, once the log has been read.
+     *
+     * @param isEmpty whether the folder has no trace of the group
+     * @param nodeStartNanos when the node started
+     */
+    void begin(boolean isEmpty, long nodeStartNanos) {
+        long now = node.nowNanos();
+        long patience = PATIENCE_TIMEOUTS * options.settings().timing().electionTimeoutMaxNanos();
+        var first = core.membership().latest();
+        // A sole founder has nobody to ask. On a real network, a group that has grown from it is about to call.
+        boolean isAlone = first.isVoter(self) && first.electorate().size() == 1;
+        foundsFromNanos = isAlone && node.peers().addressOf(self).isPresent() ? nodeStartNanos + patience : now;
+        patientUntilNanos = now + patience;
+        // An admitting group has accounted for an empty folder already: see GroupBootstrapOrJoin.
+        if (isEmpty && !options.isAdmitting() && !(isAlone && now - foundsFromNanos >= 0)) {
+            inquiry = new Inquiry(
+                    self, first.all().isEmpty() ? Membership.of(node.nodeIds()) : first, first.isVoter(self));
+        } else {
+            roster.publish();
+        }
+        if (inquiry != null || identity.id() != null) {
+            timer.reset(Duration.ZERO); // a node that is still being constructed cannot send
+        }
+    }
+
+    /** Returns whether the core is idle: it gets neither messages nor ticks. */
+    boolean isSilent() {
+        return inquiry != null || isRemoved;
+    }
+
+    /** Returns why this node cannot serve proposals and reads, if waiting for a leader would not help. */
+    Optional<String> refusal() {
+        var open = inquiry;
+        if (open != null && isOldCopy) {
+            return Optional.of(self + " was started on an old copy of its folder and is recovering; ask another node");
+        }
+        boolean isMember = open == null
+                ? !isRemoved && !roster.excludesSelf()
+                : open.reportedMembers()
+                        .orElseGet(() -> core.membership().latest())
+                        .all()
+                        .contains(self);
+        return isMember
+                ? Optional.empty()
+                : Optional.of(self + " is not a member of the group \"" + options.group()
+                        + "\": it was removed, or has not been added yet; ask another node");
+    }
+
+    /** Returns what an operator has to do before this node can take part. */
+    Optional<String> problem() {
+        var cause = isOldCopy ? " was started on an old copy of its folder" : " was started on an empty folder";
+        return Optional.ofNullable(inquiry)
+                .flatMap(Inquiry::obstacle)
+                .map(obstacle ->
+                        self + cause + ", and does not vote until the members have accounted for it: " + obstacle);
+    }
+
+    // ---- asking
+
+    private void periodEnded() {
+        var open = inquiry;
+        if (open != null) {
+            conclude(open);
+        }
+        if (open != null && inquiry == null) {
+            return;
+        }
+        if (periodsUntilAsking-- <= 0 || (open != null && node.nowNanos() - patientUntilNanos < 0)) {
+            periodsUntilAsking = IDLE_PERIODS - 1;
+            ask(open != null ? open.contacts() : roster.members());
+        }
+        problem().filter(problem -> !problem.equals(loggedProblem)).ifPresent(problem -> {
+            loggedProblem = problem;
+            log.warn("{} {}: {}", self, options.group(), problem);
+        });
+        if (isSilent()) {
+            timer.reset(Duration.ofNanos(options.settings().timing().electionTimeoutMinNanos()));
+        }
+    }
+
+    private void ask(Collection<String> others) {
+        others.stream().filter(other -> !other.equals(self)).forEach(this::ask);
+    }
+
+    private void ask(String other) {
+        boolean isTrusted = inquiry == null;
+        replica.send(
+                other,
+                new RaftPreVote(
+                        options.group(),
+                        1,
+                        Position.START,
+                        isTrusted ? identity.id() : null,
+                        run,
+                        isTrusted ? roster.floorOf(other) : null));
+    }
+
+    // ---- while the folder is not trusted
+
+    /** Takes a message if an inquiry is open, and returns whether it has. */
+    boolean intercepts(String src, RaftWire.OfGroup message) {
+        var open = inquiry;
+        if (open == null) {
+            return false;
+        }
+        if (!(message instanceof Identified identified)) {
+            return true;
+        }
+        if (message instanceof OfLeader && identified.id() == null && !isOldCopy) {
+            takePart(); // a leader of the first release cannot account for anybody
+            return false;
+        }
+        if (message instanceof RaftPreVoteReply reply) {
+            answered(open, src, reply);
+            return true;
+        }
+        boolean isNews = open.addContact(src);
+        if (identified.id() != null) {
+            isNews |= open.heardFromHolder(src, message instanceof OfLeader);
+            periodsUntilAsking = message instanceof OfLeader ? 0 : periodsUntilAsking;
+        }
+        if (message instanceof RaftPreVote request) {
+            answerWithoutLog(open, src, request);
+            isNews |= !open.hasAnswered(src);
+        }
+        if (isNews) {
+            ask(src);
+        }
+        return true;
+    }
+
+    private void answerWithoutLog(Inquiry open, String src, RaftPreVote request) {
+        if (request.inquiry() != null && request.id() == null && cofounders.size() < COFOUNDERS_MAX) {
+            cofounders.add(request.inquiry());
+        }
+        var founding = open.isWilling() ? Founding.WILLING : Founding.NO;
+        var view = new View(
+                request.inquiry(), Membership.NONE, 0, Map.of(), false, false, true, founding, Roster.Floor.NONE);
+        replica.send(src, new RaftPreVoteReply(options.group(), 0, false, new Here(Position.START, false, view), null));
+    }
+
+    private void answered(Inquiry open, String src, RaftPreVoteReply reply) {
+        var view = viewOf(reply);
+        if (view != null && !Long.valueOf(run).equals(view.inquiry())) {
+            return;
+        }
+        open.answered(src, reply);
+        if (view != null) {
+            for (var member : view.members().all()) {
+                var address = view.addresses().get(member);
+                if (address != null && !member.equals(self)) {
+                    node.peers().introduce(member, address);
+                }
+                if (open.addContact(member)) {
+                    ask(member);
+                }
+            }
+        }
+        conclude(open);
+    }
+
+    private void conclude(Inquiry open) {
+        long now = node.nowNanos();
+        if (now - foundsFromNanos >= 0 && open.founds(now - patientUntilNanos >= 0)) {
+            hasFounded = true;
+            takePart();
+        } else if (open.isCofounder()) {
+            takePart();
+        } else {
+            open.accounted().ifPresent(this::catchUp);
+        }
+    }
+
+    private void catchUp(GroupIdentity learned) {
+        log.info(
+                "{} {}: the members have accounted for this node; it catches up to entry {} before it votes",
+                self,
+                options.group(),
+                learned.learnsUpTo());
+        identity.learn(learned);
+        takePart();
+        // Moves the core to the last term in which this node may have voted.
+        replica.deliver(self, new RaftPreVoteReply(options.group(), learned.forgottenTerm(), false, null, null));
+    }
+
+    private void takePart() {
+        inquiry = null;
+        isOldCopy = false;
+        isRemoved = false;
+        loggedProblem = "";
+        timer.cancel();
+        roster.publish();
+        core.resume(node.nowNanos());
+        replica.resumed();
+    }
+
+    // ---- while it is
+
+    /** Answers a pre-vote without involving the core: it is an inquiry, or its sender is not a member. */
+    void answer(String src, RaftPreVote request) {
+        long term = core.status().leadership().term();
+        replica.send(
+                src, new RaftPreVoteReply(options.group(), term, false, here(src, request.inquiry()), identity.id()));
+    }
+
+    /** Adds what the receiver needs to know about its own standing to a message of the core. */
+    RaftWire.OfGroup complete(String dest, RaftWire.OfGroup message) {
+        return switch (message) {
+            case RaftPreVote it -> new RaftPreVote(it.group(), it.term(), it.last(), it.id(), null, roster.floorOf(dest));
+            case RaftPreVoteReply it ->
+                new RaftPreVoteReply(it.group(), it.term(), it.granted(), here(dest, null), it.id());
+            default -> message;
+        };
+    }
+
+    private Here here(String asker, @Nullable Long askerRun) {
+        var status = core.status();
+        var members = core.membership();
+        // A node that lacks entries vouches for those that it once had, but does not know the members that they name.
+        boolean isLacking = core.lacksUpTo().index() > 0;
+        var founding = hasFounded && askerRun != null && cofounders.contains(askerRun)
+                ? Founding.WITH_YOU
+                : identity.id() == null ? Founding.WILLING : Founding.NO;
+        var view = new View(
+                askerRun,
+                isLacking ? Membership.NONE : members.latest(),
+ members.index(),
+                roster.addresses(),
+                members.isSettled() && !isLacking,
+                core.isEstablishedLeader(),
+                status.durableIndex() >= status.last().index(),
+                founding,
+                roster.floorOf(asker));
+        return new Here(
+                isLacking ? core.lacksUpTo() : status.last(), members.latest().isVoter(asker), view);
+    }
+
+    /**
+     * Examines a message of this node's own group for news about its standing.
+     *
+     * @return whether the message is for the core
+     */
+    boolean examine(String src, RaftWire.OfGroup message) {
+        switch (message) {
+            case OfLeader ofLeader -> fromLeader(src, ofLeader);
+            case RaftPreVote request -> {
+                checkFloor(src, request.id(), request.floor());
+                return request.inquiry() == null && inquiry == null;
+            }
+            case RaftPreVoteReply reply -> {
+                return fromVoter(src, reply);
+            }
+            default -> {}
+        }
+        return inquiry == null;
+    }
+
+    private void fromLeader(String src, OfLeader message) {
+        if (isRemoved) {
+            takePart();
+        }
+        if (message instanceof RaftHeartbeat heartbeat && heartbeat.commit() > core.lastIndex()) {
+            checkFloor(src, message.id(), new Roster.Floor(0, heartbeat.commit()));
+        }
+        var sent = message.roster();
+        if (sent != null) {
+            sent.member(self).ifPresent(own -> checkFloor(src, message.id(), own.floor()));
+            roster.adopt(sent);
+        }
+    }
+
+    private boolean fromVoter(String src, RaftPreVoteReply reply) {
+        var here = reply.here();
+        var view = viewOf(reply);
+        if (here == null || view == null) {
+            return true;
+        }
+        checkFloor(src, reply.id(), view.floor());
+        if (inquiry == null && view.settled() && here.last().isAtLeastAsUpToDateAs(core.status().last())) {
+            boolean isMember = view.members().all().contains(self);
+            if (!isMember && !isRemoved && reply.id() != null && roster.members().contains(self) && !leads()) {
+                log.warn(
+                        "{} {}: this node has been removed; according to {}, the members are {}",
+                        self,
+                        options.group(),
+                        src,
+                        view.members().all());
+                isRemoved = true;
+                replica.removed(view.index(), view.members());
+                periodsUntilAsking = IDLE_PERIODS;
+                timer.reset(Duration.ZERO);
+            } else if (isMember && isRemoved) {
+                takePart();
+            }
+        }
+        return view.inquiry() == null && !isSilent();
+    }
+
+    private boolean leads() {
+        return core.status().leadership().role() == RoleName.LEADER;
+    }
+
+    /** Opens an inquiry if a peer knows that this node has stored more than it has now. */
+    private void checkFloor(String src, @Nullable Long srcId, Roster.@Nullable Floor floor) {
+        if (floor == null || inquiry != null || core.lacksUpTo().index() > 0 || !identity.mayBeOwn(srcId)) {
+            return;
+        }
+        long term = core.status().leadership().term();
+        if (floor.index() <= core.lastIndex() && floor.term() <= term) {
+            return;
+        }
+        var finding = self + " was started on an old copy of its folder: it has term " + term + " and entries up to "
+                + core.lastIndex() + ", but " + src + " knows that it had " + "entry " + floor.index()
+                + (floor.term() > term ? " and term " + floor.term() : "");
+        if (leads()) {
+            throw new InvariantViolation(finding + ". It has become the leader of the group \"" + options.group()
+                    + "\" without those entries. Restart it once the other members are running");
+        }
+        log.warn("{} {}: {}. It recovers from the other members", self, options.group(), finding);
+        isOldCopy = true;
+        inquiry = new Inquiry(self, core.membership().latest(), false);
+        inquiry.addContact(src);
+        inquiry.heardFromHolder(src, false);
+        periodsUntilAsking = 0;
+        timer.reset(Duration.ZERO);
+    }
+
+    private static @Nullable View viewOf(RaftPreVoteReply reply) {
+        var here = reply.here();
+        return here == null ? null : here.view();
+    }
+}

@@ -1,0 +1,50 @@
+package dev.gyre.raft.storage;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A leader's record of the members of its group: where each one listens, and how far it is known to have come. It
+ * travels with every entry and snapshot that names the members or starts a term, and is stored in the same batch.
+ *
+ * @param term the term of the leader that wrote it
+ * @param revision orders the rosters of one term
+ * @param membershipIndex the index of the membership that it describes
+ */
+public record Roster(long term, long revision, long membershipIndex, List<Member> members) {
+    /** The roster of a log that has none. */
+    public static final Roster NONE = new Roster(0, 0, 0, List.of());
+
+    /** Copies the list of members. */
+    public Roster {
+        members = List.copyOf(members);
+    }
+
+    /**
+     * One member.
+     *
+     * @param address where it listens, as {@code host:port}; empty if that is unknown or the host uses no addresses
+     */
+    public record Member(String id, String address, Floor floor) {}
+
+    /**
+     * A lower bound on what a member has stored. A member that has less was started on an old copy of its folder.
+     *
+     * @param term a term that it has reached
+     * @param index the index of a committed entry that it has acknowledged
+     */
+    public record Floor(long term, long index) {
+        /** The floor of a member about which nothing is known. */
+        public static final Floor NONE = new Floor(0, 0);
+    }
+
+    /** Returns the member with this id, if there is one. */
+    public Optional<Member> member(String id) {
+        return members.stream().filter(member -> member.id.equals(id)).findFirst();
+    }
+
+    /** Returns whether this roster replaces {@code other}. */
+    public boolean isNewerThan(Roster other) {
+        return term > other.term || (term == other.term && revision > other.revision);
+    }
+}
