@@ -15,9 +15,11 @@ final class DamageGauges {
     /** @param atStart what was damaged when the node started */
     DamageGauges(Monitoring monitoring, String group, List<String> atStart) {
         found = new TreeSet<>(atStart);
-        foundGauge = monitoring.gauge("raft_damages_found", "Damaged places found in the files since the start.", group);
+        foundGauge =
+                monitoring.gauge("raft_damages_found", "Damaged places found in the files since the start.", group);
         damagesGauge = monitoring.gauge("raft_damages", "Damaged places in files that are still in use.", group);
-        lackingGauge = monitoring.gauge("raft_lacking_entries", "Entries that this node has lost and not yet fetched.", group);
+        lackingGauge =
+                monitoring.gauge("raft_lacking_entries", "Entries that this node has lost and not yet fetched.", group);
     }
 
     /**

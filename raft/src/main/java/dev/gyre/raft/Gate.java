@@ -85,7 +85,8 @@ final class Gate {
         if (standing.intercepts(src, message)) {
             return Verdict.CONSUMED;
         }
-        boolean isLeader = leadership.leader().isPresent() && leadership.leader().get().equals(src);
+        boolean isLeader =
+                leadership.leader().isPresent() && leadership.leader().get().equals(src);
         if (!isLeader && !roster.members().contains(src) && !admitsNonMember(message, isAsleep)) {
             if (message instanceof RaftWire.RaftPreVote request) {
                 standing.answer(src, request);

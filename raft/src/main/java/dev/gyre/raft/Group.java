@@ -1,18 +1,18 @@
 package dev.gyre.raft;
 
-import dev.gyre.raft.core.Message;
-import dev.gyre.core.RpcError;
 import dev.gyre.core.ErrorCode;
-import dev.gyre.raft.core.RaftCore;
-import dev.gyre.core.Timer;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.Timer;
 import dev.gyre.raft.core.Answer;
 import dev.gyre.raft.core.Input;
 import dev.gyre.raft.core.Membership;
+import dev.gyre.raft.core.Message;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.core.Output;
 import dev.gyre.raft.core.PersistedState;
+import dev.gyre.raft.core.RaftCore;
 import dev.gyre.raft.core.ReadOutcome;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.core.Snapshot;
@@ -372,7 +372,8 @@ final class Group<E> {
         if (counters.meters.isExported) {
             boolean hearsLeader = gate().hearsLeader(timeouts(LEADER_SILENCE_TIMEOUTS));
             counters.meters.update(status(), hearsLeader);
-            var obstacle = gate().obstacle().or(() -> hearsLeader ? Optional.empty() : Optional.of("no leader is known"));
+            var obstacle =
+                    gate().obstacle().or(() -> hearsLeader ? Optional.empty() : Optional.of("no leader is known"));
             readiness.update(obstacle, delivery.index(), part.node().nowNanos());
         }
     }

@@ -1,6 +1,5 @@
 package dev.gyre.raft;
 
-import dev.gyre.raft.wire.RaftWire.OfLeader;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.Membership;
@@ -12,6 +11,7 @@ import dev.gyre.raft.wire.Proposal;
 import dev.gyre.raft.wire.RaftWire.Newcomer;
 import dev.gyre.raft.wire.RaftWire.OfEntrance;
 import dev.gyre.raft.wire.RaftWire.OfGroup;
+import dev.gyre.raft.wire.RaftWire.OfLeader;
 import dev.gyre.raft.wire.RaftWire.RaftAdmit;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
 import dev.gyre.raft.wire.RaftWire.RaftKnown;
@@ -168,7 +168,10 @@ final class GroupBootstrapOrJoin<E> {
     /** Returns the nodes to ask: those of the host's settings, which may be out of date, and any that have called. */
     private List<String> others() {
         var others = new TreeSet<>(part.node().nodeIds());
-        others.addAll(isOutside() || !here.isRunning() ? callers : here.gate().roster().members());
+        others.addAll(
+                isOutside() || !here.isRunning()
+                        ? callers
+                        : here.gate().roster().members());
         others.remove(self());
         return List.copyOf(others);
     }

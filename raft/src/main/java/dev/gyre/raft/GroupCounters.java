@@ -1,7 +1,7 @@
 package dev.gyre.raft;
 
-import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.core.Notice;
+import dev.gyre.raft.core.RoleName;
 
 /** What a group counts; see {@link RaftStatus.Counts}. */
 final class GroupCounters {

@@ -95,7 +95,8 @@ final class GroupIdentityCheck {
     }
 
     /** Returns the number to put into messages: see {@link Identified}. */
-    @Nullable Long id() {
+    @Nullable
+    Long id() {
         return id;
     }
 
@@ -168,8 +169,8 @@ final class GroupIdentityCheck {
 
     /** Reports a non-member that leads another group of this name: that group counts this node as a member. */
     void refused(String src, RaftWire.OfGroup message) {
-        if (message instanceof OfLeader told && told.id() instanceof Long number && !isShownBy(told)) {
-            stranger(src, Math.abs(number));
+        if (message instanceof OfLeader told && !isShownBy(told)) {
+            Optional.ofNullable(told.id()).ifPresent(number -> stranger(src, Math.abs(number)));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.Monitoring;
 import dev.gyre.raft.core.RoleName;
 import java.util.List;
@@ -34,25 +35,44 @@ final class GroupMeters {
         boolean isSeparate = ordinal < SEPARATE_GROUPS_MAX;
         var label = isSeparate ? group : OTHER_GROUPS;
         this.group = group;
-        isExported = !monitoring.equals(Monitoring.NONE);
+        isExported = !monitoring.equals(Monitoring.NONE) && !(monitoring instanceof SimulationHooks);
         gaugesOf = isSeparate ? monitoring : Monitoring.NONE;
         elections = monitoring.counter("raft_elections", "Elections that this node has started.", label);
         leaderChanges = monitoring.counter("raft_leader_changes", "New leaders that this node has seen.", label);
-        proposalNanos = monitoring.timer(
-                "raft_proposal", "Time from a proposal at this node until it is applied here.", label);
+        proposalNanos =
+                monitoring.timer("raft_proposal", "Time from a proposal at this node until it is applied here.", label);
         syncNanos = monitoring.timer("raft_fsync", "Time to make one batch of the log durable.", label);
         hasLeader = gaugesOf.gauge("raft_has_leader", "1 if this node is or hears a leader, else 0.", group);
         gauges = List.of(
-                gauge("raft_is_leader", "1 if this node is the leader, else 0.",
+                gauge(
+                        "raft_is_leader",
+                        "1 if this node is the leader, else 0.",
                         status -> status.core().leadership().role() == RoleName.LEADER ? 1 : 0),
-                gauge("raft_term", "The current term.", status -> status.core().leadership().term()),
-                gauge("raft_last_index", "The index of the last entry in the log.", status -> status.core().last().index()),
-                gauge("raft_commit_index", "The index of the last committed entry.", status -> status.core().commitIndex()),
+                gauge(
+                        "raft_term",
+                        "The current term.",
+                        status -> status.core().leadership().term()),
+                gauge(
+                        "raft_last_index",
+                        "The index of the last entry in the log.",
+                        status -> status.core().last().index()),
+                gauge(
+                        "raft_commit_index",
+                        "The index of the last committed entry.",
+                        status -> status.core().commitIndex()),
                 gauge("raft_applied_index", "The index of the last applied entry.", RaftStatus::appliedIndex),
-                gauge("raft_snapshot_index", "The index of the last entry in the latest snapshot.",
+                gauge(
+                        "raft_snapshot_index",
+                        "The index of the last entry in the latest snapshot.",
                         status -> status.core().snapshot().last().index()),
-                gauge("raft_voters", "Members that vote.", status -> status.core().membership().voters().size()),
-                gauge("raft_learners", "Members that do not vote.", status -> status.core().membership().learners().size()));
+                gauge(
+                        "raft_voters",
+                        "Members that vote.",
+                        status -> status.core().membership().voters().size()),
+                gauge(
+                        "raft_learners",
+                        "Members that do not vote.",
+                        status -> status.core().membership().learners().size()));
     }
 
     private Gauge gauge(String name, String help, ToLongFunction<RaftStatus> value) {

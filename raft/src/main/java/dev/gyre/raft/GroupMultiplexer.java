@@ -1,6 +1,5 @@
 package dev.gyre.raft;
 
-import java.util.TreeSet;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.InvariantViolation;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -222,8 +222,12 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             if (event instanceof Event.Signal<RaftWire, Runnable>(var action)) {
                 action.run();
             } else if (event instanceof Event.Received<RaftWire, Runnable>(var message)) {
-                if (!received(message.src(), message.payload()) && message.body().msgId().isPresent()) {
-                    network.reply(message, ErrorCode.PERMISSION_DENIED, message.src() + " is not a member of this Raft group");
+                if (!received(message.src(), message.payload())
+                        && message.body().msgId().isPresent()) {
+                    network.reply(
+                            message,
+                            ErrorCode.PERMISSION_DENIED,
+                            message.src() + " is not a member of this Raft group");
                 }
             } else {
                 groups.values().forEach(group -> group.departure.handOver());
@@ -284,7 +288,9 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
 
     private void received(String src, Beat beat) {
         var group = byName.get(beat.group());
-        if (group == null || !group.isRunning() || !group.gate().roster().members().contains(src)) {
+        if (group == null
+                || !group.isRunning()
+                || !group.gate().roster().members().contains(src)) {
             received(src, ofGroup(beat));
         } else {
             group.quiescence.received(src, beat, () -> received(src, ofGroup(beat)));
@@ -327,7 +333,8 @@ final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             case RaftWire.RaftForward forward ->
                 send(dest, forward, forward.proposals().sizeBytes());
             case RaftHeartbeat(var group, long term, long commit, long round, var id, var roster)
-            when isShared() && (roster == null || hasManyGroups()) -> gather(dest, new Beat(group, term, commit, round, id, quietMark(group)));
+            when isShared() && (roster == null || hasManyGroups()) ->
+                gather(dest, new Beat(group, term, commit, round, id, quietMark(group)));
             case RaftHeartbeatAck(var group, long term, long round)
             when isShared() -> gather(dest, new Beat(group, term, null, round, null, quietMark(group)));
             default -> node.network().send(dest, message);

@@ -1,11 +1,11 @@
 package dev.gyre.raft;
 
-import java.util.function.Supplier;
 import dev.gyre.raft.core.Message;
 import dev.gyre.raft.core.Output;
 import dev.gyre.raft.wire.Proposal;
 import dev.gyre.raft.wire.RaftWire;
 import dev.gyre.raft.wire.WireMessages;
+import java.util.function.Supplier;
 
 /** Puts the messages of a group's core on the wire. */
 final class GroupSender<E> {

@@ -186,10 +186,12 @@ final class Inquiry {
             return members.isJoint() || view.map(View::settled).orElse(true);
         }
         // No leader can exist without this node, so it must not wait for entries that a crash could still take away.
-        return members.electorate().stream().filter(voter -> !voter.equals(self)).allMatch(voter -> {
-            var answer = witnesses.get(voter);
-            return answer != null && (answer.view == null || answer.view.durable());
-        });
+        return members.electorate().stream()
+                .filter(voter -> !voter.equals(self))
+                .allMatch(voter -> {
+                    var answer = witnesses.get(voter);
+                    return answer != null && (answer.view == null || answer.view.durable());
+                });
     }
 
     private SortedSet<Long> numbers() {
@@ -214,7 +216,10 @@ final class Inquiry {
         var end = Position.START;
         for (var answer : answers) {
             var view = answer.view;
-            if (view == null || view.members().all().isEmpty() || answer.number == null || !answer.last.isAtLeastAsUpToDateAs(end)) {
+            if (view == null
+                    || view.members().all().isEmpty()
+                    || answer.number == null
+                    || !answer.last.isAtLeastAsUpToDateAs(end)) {
                 continue;
             }
             if (latest == null || !answer.last.equals(end) || view.settled()) {

@@ -1,12 +1,12 @@
 package dev.gyre.raft;
 
-import dev.gyre.raft.storage.Roster;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.core.Write;
 import dev.gyre.raft.storage.GroupIdentity;
 import dev.gyre.raft.storage.LogStorage;
+import dev.gyre.raft.storage.Roster;
 import dev.gyre.raft.storage.SnapshotReader;
 import dev.gyre.raft.storage.SnapshotWriter;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package dev.gyre.raft;
 
-import java.util.TreeSet;
 import dev.gyre.core.Outcome;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RoleName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 
 /**

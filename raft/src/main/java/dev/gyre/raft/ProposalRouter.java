@@ -333,7 +333,8 @@ final class ProposalRouter<E> {
     boolean isOwn(Proposal<E> proposal) {
         var closed = proposal.origin().equals(self) ? open.close(proposal.ticket()) : null;
         if (closed != null && counters.meters.isExported) {
-            long proposedNanos = closed.deadlineNanos - options.proposals().timeout().toNanos();
+            long proposedNanos =
+                    closed.deadlineNanos - options.proposals().timeout().toNanos();
             counters.meters.proposalNanos.accept(part.node().nowNanos() - proposedNanos);
         }
         return closed != null;

@@ -1,12 +1,10 @@
 package dev.gyre.raft;
 
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import dev.gyre.raft.storage.LogFileNames;
-import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
+import dev.gyre.core.SimulationHooks;
 import dev.gyre.raft.core.Membership;
+import dev.gyre.raft.storage.LogFileNames;
 import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.storage.MemoryLog;
 import dev.gyre.raft.storage.RaftLog;
@@ -18,6 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Several Raft groups in one node, each with its own members, leader and log. They share the links between nodes: heartbeats of all groups travel
@@ -39,7 +39,8 @@ public final class RaftGroups<S> {
         try {
             return new RaftGroups<>(node, node.embed(RaftWire.class, GroupMultiplexer::new));
         } catch (IllegalArgumentException e) {
-            if (!String.valueOf(e.getMessage()).contains(RaftWire.class.getName() + " and " + RaftWire.class.getName())) {
+            if (!String.valueOf(e.getMessage())
+                    .contains(RaftWire.class.getName() + " and " + RaftWire.class.getName())) {
                 throw e;
             }
             throw new IllegalArgumentException(
@@ -127,7 +128,8 @@ public final class RaftGroups<S> {
         part.add(options.group(), entrance);
         var files = part.files(options.group());
         Supplier<Stream<String>> ofLog = () -> files.list().stream().filter(LogFileNames::isOfLog);
-        boolean hasLog = options.durability().isDurable() && ofLog.get().findAny().isPresent();
+        boolean hasLog =
+                options.durability().isDurable() && ofLog.get().findAny().isPresent();
         entrance.begin(hasLog, () -> ofLog.get().forEach(files::delete));
         return group;
     }

@@ -1,6 +1,5 @@
 package dev.gyre.raft;
 
-import dev.gyre.raft.storage.Roster;
 import dev.gyre.core.Storage;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.HardState;
@@ -13,6 +12,7 @@ import dev.gyre.raft.storage.GroupIdentity;
 import dev.gyre.raft.storage.Journal;
 import dev.gyre.raft.storage.RaftLog;
 import dev.gyre.raft.storage.RaftLogSettings;
+import dev.gyre.raft.storage.Roster;
 import java.util.List;
 import java.util.Optional;
 

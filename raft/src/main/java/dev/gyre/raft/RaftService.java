@@ -1,24 +1,23 @@
 package dev.gyre.raft;
 
-import java.util.function.UnaryOperator;
-import dev.gyre.raft.core.RoleName;
-import dev.gyre.core.Storage;
-import dev.gyre.core.RpcError;
-import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.SimulationHooks;
+import dev.gyre.core.Storage;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
+import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.SnapshotReader;
 import dev.gyre.raft.storage.SnapshotWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Raft in a node: what is proposed at any node of a group is, once committed, handed to every node of it, in one order.

@@ -115,8 +115,8 @@ final class RosterKeeper {
         var status = core.status();
         var listed = listMembers(status);
         var before = addresses();
-        boolean hasMoved = listed.stream()
-                .anyMatch(member -> !member.address().equals(before.getOrDefault(member.id(), "")));
+        boolean hasMoved =
+                listed.stream().anyMatch(member -> !member.address().equals(before.getOrDefault(member.id(), "")));
         if (hasMoved || (tracksProgress && listed.size() > 1 && !listed.equals(roster.members()))) {
             revise(status, listed);
         }
@@ -155,7 +155,8 @@ final class RosterKeeper {
     }
 
     /** Returns the roster if it has to accompany a message of the core. */
-    @Nullable Roster attachmentFor(Message<?> message) {
+    @Nullable
+    Roster attachmentFor(Message<?> message) {
         boolean isDue = switch (message) {
             case Message.AppendEntries<?> append -> hasControlEntry(append.entries());
             case Message.InstallSnapshot<?> install -> true;

@@ -326,7 +326,8 @@ final class Standing {
     /** Adds what the receiver needs to know about its own standing to a message of the core. */
     RaftWire.OfGroup complete(String dest, RaftWire.OfGroup message) {
         return switch (message) {
-            case RaftPreVote it -> new RaftPreVote(it.group(), it.term(), it.last(), it.id(), null, roster.floorOf(dest));
+            case RaftPreVote it ->
+                new RaftPreVote(it.group(), it.term(), it.last(), it.id(), null, roster.floorOf(dest));
             case RaftPreVoteReply it ->
                 new RaftPreVoteReply(it.group(), it.term(), it.granted(), here(dest, null), it.id());
             default -> message;
@@ -344,7 +345,7 @@ final class Standing {
         var view = new View(
                 askerRun,
                 isLacking ? Membership.NONE : members.latest(),
- members.index(),
+                members.index(),
                 roster.addresses(),
                 members.isSettled() && !isLacking,
                 core.isEstablishedLeader(),
@@ -396,9 +397,15 @@ final class Standing {
             return true;
         }
         checkFloor(src, reply.id(), view.floor());
-        if (inquiry == null && view.settled() && here.last().isAtLeastAsUpToDateAs(core.status().last())) {
+        if (inquiry == null
+                && view.settled()
+                && here.last().isAtLeastAsUpToDateAs(core.status().last())) {
             boolean isMember = view.members().all().contains(self);
-            if (!isMember && !isRemoved && reply.id() != null && roster.members().contains(self) && !leads()) {
+            if (!isMember
+                    && !isRemoved
+                    && reply.id() != null
+                    && roster.members().contains(self)
+                    && !leads()) {
                 log.warn(
                         "{} {}: this node has been removed; according to {}, the members are {}",
                         self,

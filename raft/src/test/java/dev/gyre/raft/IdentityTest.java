@@ -133,7 +133,7 @@ class IdentityTest {
             });
         });
         assertThat(hasLeader("n0", "n1", "n2")).isFalse();
-        assertThat(problems("n1")).singleElement().asString().contains("has a log of this group");
+        assertThat(problems("n1")).singleElement().asString().contains("only [n0] of the voters");
     }
 
     /** n1 has missed the last entry; n2 has acknowledged it, and has forgotten that. */
@@ -204,7 +204,7 @@ class IdentityTest {
             });
             propose(run, 13, "n3", 1);
         });
-        assertThat(waits).singleElement().asString().contains("n3 has none", "all of the others have to answer");
+        assertThat(waits).singleElement().asString().contains("n3 was started on an empty folder", "the voters [n4]");
         assertThat(committed("n3")).hasSize(4);
         assertThat(problems("n3")).isEmpty();
     }

@@ -90,7 +90,7 @@ class RaftServiceStreamTest {
                     "n0",
                     "{\"type\":\"raft_append\",\"group\":\"raft\",\"term\":1000,\"previous\":{\"index\":0,\"term\":0},"
                             + "\"commit\":9,\"entries\":[{\"term\":1,\"origin\":\"n1\",\"ticket\":1,\"value\":[]}]}");
-            assertThat(garbage.path("code").asInt()).as("%s", garbage).isEqualTo(12);
+            assertThat(garbage.path("code").asInt()).as("%s", garbage).isEqualTo(403);
             assertThat(cluster.call("n0", "{\"type\":\"sum_read\"}")
                             .path("total")
                             .asLong())

@@ -38,7 +38,7 @@ final class ServiceMutants {
                     "proposals of others are here",
                     "ProposalRouter",
                     "return closed != null;",
-"return closed != null || !proposal.origin().equals(self);"),
+                    "return closed != null || !proposal.origin().equals(self);"),
             new Mutant("nothing is here", "ApplyAndEventQueue", "proposals.get().isOwn(proposal)", "false"),
             new Mutant(
                     "read before the events before it are taken",

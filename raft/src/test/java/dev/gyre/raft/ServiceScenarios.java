@@ -144,10 +144,13 @@ final class ServiceScenarios {
                             .withContent(state.length, SnapshotChunk.checksum(state));
                     List<Entry<Proposal<HostPut>>> entries = List.of(entry(11), entry(12));
                     var leader = scripted.getFirst();
-                    leader.send("n1", new RaftWire.RaftSnapshot("raft", 5, SnapshotChunk.of(snapshot, 0, state), null, null));
                     leader.send(
                             "n1",
-                            new RaftWire.RaftAppend("raft", 5, last, 12, Entries.of(entries, HostValue.BINARY), null, null));
+                            new RaftWire.RaftSnapshot("raft", 5, SnapshotChunk.of(snapshot, 0, state), null, null));
+                    leader.send(
+                            "n1",
+                            new RaftWire.RaftAppend(
+                                    "raft", 5, last, 12, Entries.of(entries, HostValue.BINARY), null, null));
                 }));
         assertThat(told).containsExactly("state at 10", "entry 11", "entry 12");
     }

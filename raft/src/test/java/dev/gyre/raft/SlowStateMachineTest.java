@@ -1,12 +1,12 @@
 package dev.gyre.raft;
 
-import dev.gyre.core.Monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.gyre.core.EventSender;
+import dev.gyre.core.Monitoring;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Timer;
@@ -54,7 +54,8 @@ class SlowStateMachineTest {
         var part = new GroupMultiplexer(node);
         delivery = new ApplyAndEventQueue<>(
                 service,
-                new ApplyAndEventQueue.World(part, new GroupCounters(new GroupMeters(Monitoring.NONE, "raft", 0)), new ApplyRate(HEARTBEAT)),
+                new ApplyAndEventQueue.World(
+                        part, new GroupCounters(new GroupMeters(Monitoring.NONE, "raft", 0)), new ApplyRate(HEARTBEAT)),
                 () -> proposals,
                 () -> goesOn = true,
                 snapshot -> new Promise<>());
@@ -182,7 +183,8 @@ class SlowStateMachineTest {
                 new Position(10, 1),
                 10,
                 Entries.of(List.of(new Entry.NoOp<>(11, 1)), OPTIONS.codec()),
-                null, null);
+                null,
+                null);
         entryNanos = 100 * MILLI;
         entryBytes = 1 << 20;
         commit(150);

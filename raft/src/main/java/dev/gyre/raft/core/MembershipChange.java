@@ -54,7 +54,10 @@ final class MembershipChange<E> {
     Answer begin(Membership wanted) {
         var current = node.replica().membership();
         if (wanted.isJoint() || wanted.voters().isEmpty()) {
-            return new Answer.Refused(wanted.isJoint() ? "the target of a membership change must not be joint: " + wanted : "the change would leave the group without a voter");
+            return new Answer.Refused(
+                    wanted.isJoint()
+                            ? "the target of a membership change must not be joint: " + wanted
+                            : "the change would leave the group without a voter");
         }
         if (isUnderWay()) {
             return new Answer.Overloaded("another membership change is in progress; try again when it has finished");

@@ -225,7 +225,8 @@ final class Progress {
 
     // ---- snapshots
 
-    @Nullable SnapshotTransfer transfer() {
+    @Nullable
+    SnapshotTransfer transfer() {
         return transfer;
     }
 

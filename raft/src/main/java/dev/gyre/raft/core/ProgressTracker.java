@@ -49,7 +49,8 @@ final class ProgressTracker {
         return all.values();
     }
 
-    @Nullable Progress find(String member) {
+    @Nullable
+    Progress find(String member) {
         return all.get(member);
     }
 

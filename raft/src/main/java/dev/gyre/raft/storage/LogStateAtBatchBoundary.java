@@ -9,7 +9,8 @@ import dev.gyre.raft.core.Snapshot;
  *
  * @param last the last entry, or that of the snapshot if none is behind it; behind a truncation its term may be given too high
  */
-record LogStateAtBatchBoundary(HardState hardState, Snapshot snapshot, Position last, GroupIdentity identity, Roster roster) {
+record LogStateAtBatchBoundary(
+        HardState hardState, Snapshot snapshot, Position last, GroupIdentity identity, Roster roster) {
     long lastIndex() {
         return last.index();
     }

@@ -173,7 +173,8 @@ public final class RaftLogReader {
             List<LogRecord<byte[]>> records = new ArrayList<>();
             var payload = frame.payload().duplicate();
             while (payload.hasRemaining()) {
-                if (LogRecords.identity(payload).isEmpty() && LogRecords.roster(payload).isEmpty()) {
+                if (LogRecords.identity(payload).isEmpty()
+                        && LogRecords.roster(payload).isEmpty()) {
                     records.add(LogRecords.next(payload, BYTES));
                 }
             }

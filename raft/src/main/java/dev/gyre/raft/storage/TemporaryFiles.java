@@ -65,8 +65,7 @@ final class TemporaryFiles {
 
     /** Deletes those of an earlier life. To be called before there are any of this one. */
     void deleteAll() {
-        var left =
-                storage.list().stream().filter(LogFileNames::isTemporary).toList();
+        var left = storage.list().stream().filter(LogFileNames::isTemporary).toList();
         left.forEach(name -> count = Math.max(count, Integer.parseInt(name.substring(PREFIX.length())) + 1));
         left.forEach(this::delete);
     }

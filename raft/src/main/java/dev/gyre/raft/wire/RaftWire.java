@@ -1,13 +1,13 @@
 package dev.gyre.raft.wire;
 
-import java.util.Map;
-import dev.gyre.raft.core.Membership;
-import dev.gyre.raft.storage.Roster;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
+import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.SnapshotChunk;
+import dev.gyre.raft.storage.Roster;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,8 @@ public sealed interface RaftWire {
     /** What only a leader sends. */
     sealed interface OfLeader extends Identified {
         /** Returns the leader's roster, if it accompanies this message. */
-        @Nullable Roster roster();
+        @Nullable
+        Roster roster();
     }
 
     /**
@@ -56,7 +57,8 @@ public sealed interface RaftWire {
             Position last,
             @Nullable Long id,
             @Nullable Long inquiry,
-            Roster.@Nullable Floor floor) implements Identified {}
+            Roster.@Nullable Floor floor)
+            implements Identified {}
 
     /**
      * See {@link dev.gyre.raft.core.Message.PreVoteReply}.
@@ -131,7 +133,9 @@ public sealed interface RaftWire {
             Position previous,
             long commit,
             Entries entries,
-            @Nullable Long id, @Nullable Roster roster) implements OfLeader {}
+            @Nullable Long id,
+            @Nullable Roster roster)
+            implements OfLeader {}
 
     /** See {@link dev.gyre.raft.core.Message.AppendAck}. */
     record RaftAppendAck(String group, long term, long match) implements OfGroup {}
@@ -145,7 +149,8 @@ public sealed interface RaftWire {
             long term,
             long commit,
             long round,
-            @Nullable Long id, @Nullable Roster roster) implements OfLeader {}
+            @Nullable Long id,
+            @Nullable Roster roster) implements OfLeader {}
 
     /** See {@link dev.gyre.raft.core.Message.HeartbeatAck}. */
     record RaftHeartbeatAck(String group, long term, long round) implements OfGroup {}
@@ -155,7 +160,8 @@ public sealed interface RaftWire {
             String group,
             long term,
             SnapshotChunk chunk,
-            @Nullable Long id, @Nullable Roster roster) implements OfLeader {}
+            @Nullable Long id,
+            @Nullable Roster roster) implements OfLeader {}
 
     /** See {@link dev.gyre.raft.core.Message.InstallSnapshotAck}. */
     record RaftSnapshotAck(String group, long term, Position last, long next) implements OfGroup {}

@@ -1,8 +1,8 @@
 package dev.gyre.raft.wire;
 
-import dev.gyre.raft.storage.Roster;
 import dev.gyre.raft.core.Message;
 import dev.gyre.raft.storage.EntryCodec;
+import dev.gyre.raft.storage.Roster;
 import dev.gyre.raft.wire.RaftWire.RaftAppend;
 import dev.gyre.raft.wire.RaftWire.RaftAppendAck;
 import dev.gyre.raft.wire.RaftWire.RaftAppendReject;
@@ -42,11 +42,13 @@ public record WireMessages<E>(String group, EntryCodec<E> codec) {
             case Message.RequestVote<Proposal<E>> it -> new RaftVote(group, term, it.last(), it.isTransfer(), id);
             case Message.VoteReply<Proposal<E>> it -> new RaftVoteReply(group, term, it.granted());
             case Message.AppendEntries<Proposal<E>> it ->
-                new RaftAppend(group, term, it.previous(), it.commitIndex(), Entries.of(it.entries(), codec), id, roster);
+                new RaftAppend(
+                        group, term, it.previous(), it.commitIndex(), Entries.of(it.entries(), codec), id, roster);
             case Message.AppendAck<Proposal<E>> it -> new RaftAppendAck(group, term, it.matchIndex());
             case Message.AppendReject<Proposal<E>> it ->
                 new RaftAppendReject(group, term, it.previousIndex(), it.hint());
-            case Message.Heartbeat<Proposal<E>> it -> new RaftHeartbeat(group, term, it.commitIndex(), it.round(), id, roster);
+            case Message.Heartbeat<Proposal<E>> it ->
+                new RaftHeartbeat(group, term, it.commitIndex(), it.round(), id, roster);
             case Message.HeartbeatAck<Proposal<E>> it -> new RaftHeartbeatAck(group, term, it.round());
             case Message.InstallSnapshot<Proposal<E>> it -> new RaftSnapshot(group, term, it.chunk(), id, roster);
             case Message.InstallSnapshotAck<Proposal<E>> it ->

@@ -1,10 +1,10 @@
 package dev.gyre.raft.core;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LeaderTest {
@@ -307,7 +307,9 @@ class LeaderTest {
                 });
         bench.receive(new Message.RequestPreVote<>("n3", "n1", 2, Position.START));
         bench.pass(50);
-        assertThat(bench.step(new Input.Tick<>()).send()).isNotEmpty().noneMatch(sent -> sent.to().equals("n3"));
+        assertThat(bench.step(new Input.Tick<>()).send())
+                .isNotEmpty()
+                .noneMatch(sent -> sent.to().equals("n3"));
     }
 
     @Test
@@ -354,7 +356,8 @@ class LeaderTest {
         assertThat(bench.tick().chunks())
                 .as("a probe, since the follower may only be slow")
                 .containsExactly(new ChunkToSend("n1", "n3", 1, first, 0, 0));
-        assertThat(bench.receive(new Message.InstallSnapshotAck<>("n3", "n1", 1, first.last(), 0)).chunks())
+        assertThat(bench.receive(new Message.InstallSnapshotAck<>("n3", "n1", 1, first.last(), 0))
+                        .chunks())
                 .as("the answer shows that the first one is lost")
                 .containsExactly(new ChunkToSend("n1", "n3", 1, first, 0, 4));
         bench.step(new Input.SnapshotTaken<>(bench.core().snapshotAt(2).withContent(9, 8)));
