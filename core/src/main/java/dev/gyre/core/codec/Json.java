@@ -27,6 +27,7 @@ public final class Json {
             .addModule(new ParameterNamesModule())
             .addModule(new Jdk8Module())
             .addModule(new JavaTimes())
+            .addModule(new JdkValues())
             .accessorNaming(new RecordComponentsOnlyNaming())
             .annotationIntrospector(
                     AnnotationIntrospector.pair(RequiredUnlessNullable.beforeJacksons(), new SealedTypeIntrospector()))

@@ -1,0 +1,289 @@
+package dev.gyre.core.json;
+
+import com.fasterxml.jackson.annotation.JacksonAnnotation;
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.introspect.AnnotatedClass;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.gyre.core.codec.Json;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields that make up the state of a class's instances, and how Jackson treats them. Fields that are transient or
+ * ignored by a Jackson annotation are not part of the state.
+ */
+final class Members {
+    /** Annotations that rename, reorder or omit fields, but leave the form of their values alone. */
+    private static final List<Class<?>> NAMING = List.of(
+            JsonProperty.class,
+            JsonAlias.class,
+            JsonInclude.class,
+            JsonTypeName.class,
+            JsonNaming.class,
+            JsonPropertyOrder.class,
+            JsonAutoDetect.class,
+            JsonIgnoreProperties.class);
+
+    /** Annotations that change the form of one value, but leave the object around it alone. */
+    private static final List<Class<?>> FORMATTING =
+            List.of(JsonFormat.class, JsonSerialize.class, JsonDeserialize.class);
+
+    private static final ClassValue<Members> ALL = new ClassValue<>() {
+        @Override
+        protected Members computeValue(Class<?> type) {
+            return new Members(type);
+        }
+    };
+
+    /**
+     * One field.
+     *
+     * @param accessor the record's accessor, if the field itself is closed to reflection
+     * @param jsonName the field's name in JSON; null if Jackson does not both write and read it
+     * @param isCustom whether annotations decide the form of its value
+     */
+    record Member(
+            Field field, @Nullable Method accessor, JavaType type, @Nullable String jsonName, boolean isCustom) {
+        String name() {
+            return field.getName();
+        }
+
+        /** Returns the name under which a {@link Shape} describes the field. */
+        String key() {
+            return jsonName == null ? name() : jsonName;
+        }
+
+        JavaType typeIn(JavaType owner) {
+            return owner.getBindings().isEmpty() ? type : resolve(field, owner);
+        }
+
+        @Nullable Object get(Object owner) {
+            try {
+                return accessor == null ? field.get(owner) : accessor.invoke(owner);
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalArgumentException("cannot read " + field + ": " + e, e);
+            }
+        }
+
+        void set(Object owner, @Nullable Object value) {
+            try {
+                field.set(owner, value);
+            } catch (IllegalAccessException e) {
+                throw new IllegalArgumentException("cannot set " + field + ": " + e, e);
+            }
+        }
+    }
+
+    private final List<Member> all = new ArrayList<>();
+    private final boolean overridesEquals;
+    private final boolean hasOwnForm;
+    private boolean isCustom;
+    private boolean isComplete = true;
+    private boolean hasVariables;
+
+    private Members(Class<?> type) {
+        overridesEquals = Arrays.stream(type.getMethods())
+                .anyMatch(method -> method.getName().equals("equals") && method.getDeclaringClass() != Object.class);
+        hasOwnForm = !type.isHidden() && hasOwnForm(type);
+        var javaType = Json.MAPPER.constructType(type);
+        var jackson = isJdk(type) || type.isHidden() ? Properties.NONE : Properties.of(javaType);
+        isCustom = jackson.isCustom;
+        for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
+            var fields = owner.getDeclaredFields();
+            Arrays.sort(fields, Comparator.comparing(Field::getName));
+            for (var field : fields) {
+                if (Modifier.isStatic(field.getModifiers())) {
+                    continue;
+                }
+                if (isJdk(owner)) {
+                    isComplete = false;
+                } else if (!Modifier.isTransient(field.getModifiers())
+                        && !field.getName().startsWith("this$")
+                        && !jackson.ignored.contains(field.getName())) {
+                    add(field, javaType, jackson);
+                }
+            }
+        }
+    }
+
+    static Members of(Class<?> type) {
+        return ALL.get(type);
+    }
+
+    /** What Jackson knows of a class. */
+    private record Properties(
+            List<BeanPropertyDefinition> written,
+            List<BeanPropertyDefinition> read,
+            List<String> ignored,
+            boolean isCustom) {
+        static final Properties NONE = new Properties(List.of(), List.of(), List.of(), false);
+
+        static Properties of(JavaType type) {
+            var config = Json.MAPPER.getDeserializationConfig();
+            try {
+                BeanDescription reading = config.introspect(type);
+                var read = reading.findProperties();
+                var ignored = new ArrayList<>(reading.getIgnoredPropertyNames());
+                var listed = reading.getClassAnnotations().get(JsonIgnoreProperties.class);
+                if (listed != null) {
+                    ignored.addAll(List.of(listed.value()));
+                }
+                var written =
+                        Json.MAPPER.getSerializationConfig().introspect(type).findProperties();
+                boolean isCustom = reading.findAnySetterAccessor() != null || isAnnotated(reading.getClassInfo());
+                return new Properties(written, read, ignored, isCustom);
+            } catch (IllegalArgumentException conflictingDefinitions) {
+                return new Properties(List.of(), List.of(), List.of(), true); // Jackson reports them when it writes
+            }
+        }
+
+        private static boolean isAnnotated(AnnotatedClass type) {
+            var ancestors = ClassUtil.findRawSuperTypes(type.getRawType(), Object.class, true);
+            return ancestors.stream()
+                    .flatMap(ancestor -> Arrays.stream(ancestor.getAnnotations()))
+                    .anyMatch(annotation -> isJacksons(annotation) && !NAMING.contains(annotation.annotationType()));
+        }
+    }
+
+    private void add(Field field, JavaType owner, Properties jackson) {
+        Method accessor = null;
+        if (!open(field)) {
+            accessor = accessorOf(field).filter(Members::open).orElse(null);
+            if (accessor == null) {
+                isComplete = false;
+                return;
+            }
+        }
+        hasVariables |= !Modifier.isFinal(field.getModifiers());
+        var written = find(jackson.written, field).filter(BeanPropertyDefinition::couldSerialize);
+        var read = find(jackson.read, field).filter(BeanPropertyDefinition::couldDeserialize);
+        var annotations = Stream.concat(
+                        written.map(BeanPropertyDefinition::getAccessor).stream(),
+                        read.map(BeanPropertyDefinition::getMutator).stream())
+                .flatMap(Members::jacksonAnnotations)
+                .filter(annotation -> !NAMING.contains(annotation))
+                .toList();
+        isCustom |= !FORMATTING.containsAll(annotations);
+        var jsonName = read.isPresent() || owner.isRecordType()
+                ? written.map(BeanPropertyDefinition::getName).orElse(null)
+                : null;
+        all.add(new Member(field, accessor, resolve(field, owner), jsonName, !annotations.isEmpty()));
+    }
+
+    private static Optional<BeanPropertyDefinition> find(List<BeanPropertyDefinition> properties, Field field) {
+        return properties.stream()
+                .filter(property -> property.getInternalName().equals(field.getName())
+                        || (property.hasField()
+                                && property.getField().getAnnotated().equals(field)))
+                .findFirst();
+    }
+
+    private static Stream<Class<?>> jacksonAnnotations(AnnotatedMember member) {
+        List<Class<?>> found = new ArrayList<>();
+        var annotations = member.getAllAnnotations();
+        if (annotations != null) {
+            for (var annotation : annotations.annotations()) {
+                if (isJacksons(annotation)) {
+                    found.add(annotation.annotationType());
+                }
+            }
+        }
+        return found.stream();
+    }
+
+    private static boolean isJacksons(Annotation annotation) {
+        return annotation.annotationType().isAnnotationPresent(JacksonAnnotation.class);
+    }
+
+    private static Optional<Method> accessorOf(Field field) {
+        return Stream.ofNullable(field.getDeclaringClass().getRecordComponents())
+                .flatMap(Arrays::stream)
+                .filter(component -> component.getName().equals(field.getName()))
+                .map(component -> component.getAccessor())
+                .findFirst();
+    }
+
+    private static JavaType resolve(Field field, JavaType owner) {
+        var bindings = owner.findSuperType(field.getDeclaringClass()).getBindings();
+        return Json.MAPPER.getTypeFactory().resolveMemberType(field.getGenericType(), bindings);
+    }
+
+    /** Makes a member accessible. Jackson does it, because a user's module may be open to Jackson alone. */
+    static boolean open(java.lang.reflect.Member member) {
+        try {
+            ClassUtil.checkAndFixAccess(member, true);
+            return true;
+        } catch (IllegalArgumentException closedModule) {
+            return false;
+        }
+    }
+
+    private static boolean hasOwnForm(Class<?> type) {
+        try {
+            var serializer = Json.MAPPER.getSerializerProviderInstance().findValueSerializer(type, null);
+            return !BeanSerializerBase.class.isInstance(serializer) && !UnknownSerializer.class.isInstance(serializer);
+        } catch (JsonMappingException e) {
+            return false;
+        }
+    }
+
+    static boolean isJdk(Class<?> type) {
+        var loader = type.getClassLoader();
+        return loader == null || loader.equals(ClassLoader.getPlatformClassLoader());
+    }
+
+    /** Returns the fields that can be read, without those of JDK superclasses. */
+    List<Member> all() {
+        return all;
+    }
+
+    /** Returns whether {@link #all} holds every field: none belongs to the JDK or to a closed module. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    /** Returns whether a dedicated serializer writes the class, rather than Jackson's for beans. */
+    boolean hasOwnForm() {
+        return hasOwnForm;
+    }
+
+    /** Returns whether annotations change how the object is laid out in JSON, so that only Jackson can read it. */
+    boolean isCustom() {
+        return isCustom;
+    }
+
+    boolean overridesEquals() {
+        return overridesEquals;
+    }
+
+    /** Returns whether a program can tell one instance referenced twice from two equal instances. */
+    boolean hasIdentity() {
+        return hasVariables || !overridesEquals;
+    }
+}

@@ -1,0 +1,107 @@
+package dev.gyre.core.json;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A JDK class that holds one other value and has the same JSON as that value: {@code Optional}, {@code AtomicReference},
+ * or an unmodifiable or synchronized view.
+ *
+ * @param name the name in snapshots
+ * @param wrap wraps a value
+ */
+record Wrapper(String name, Class<?> type, Function<@Nullable Object, Object> wrap) {
+    private static final Map<Class<?>, Wrapper> BY_CLASS = new LinkedHashMap<>();
+    private static final Map<String, Wrapper> BY_NAME = new LinkedHashMap<>();
+
+    static final Wrapper OPTIONAL = add(new Wrapper("Optional", Optional.class, Optional::ofNullable));
+    static final Wrapper REFERENCE = add(new Wrapper("AtomicReference", AtomicReference.class, AtomicReference::new));
+
+    static {
+        var list = new LinkedList<Object>();
+        var set = new TreeSet<Object>();
+        var map = new TreeMap<Object, Object>();
+        view("unmodifiableCollection", list, (Collection<Object> all) -> Collections.unmodifiableCollection(all));
+        view("unmodifiableList", list, (List<Object> all) -> Collections.unmodifiableList(all));
+        view("unmodifiableList", new ArrayList<>(), (List<Object> all) -> Collections.unmodifiableList(all));
+        Wrapper.<Set<Object>>view("unmodifiableSet", set, Collections::unmodifiableSet);
+        Wrapper.<java.util.SequencedSet<Object>>view(
+                "unmodifiableSequencedSet", set, Collections::unmodifiableSequencedSet);
+        Wrapper.<java.util.SortedSet<Object>>view("unmodifiableSortedSet", set, Collections::unmodifiableSortedSet);
+        Wrapper.<java.util.NavigableSet<Object>>view(
+                "unmodifiableNavigableSet", set, Collections::unmodifiableNavigableSet);
+        Wrapper.<Map<Object, Object>>view("unmodifiableMap", map, Collections::unmodifiableMap);
+        Wrapper.<java.util.SequencedMap<Object, Object>>view(
+                "unmodifiableSequencedMap", map, Collections::unmodifiableSequencedMap);
+        Wrapper.<java.util.SortedMap<Object, Object>>view(
+                "unmodifiableSortedMap", map, Collections::unmodifiableSortedMap);
+        Wrapper.<java.util.NavigableMap<Object, Object>>view(
+                "unmodifiableNavigableMap", map, Collections::unmodifiableNavigableMap);
+        view("synchronizedList", list, (List<Object> all) -> Collections.synchronizedList(all));
+        view("synchronizedList", new ArrayList<>(), (List<Object> all) -> Collections.synchronizedList(all));
+        Wrapper.<Set<Object>>view("synchronizedSet", set, Collections::synchronizedSet);
+        Wrapper.<java.util.SortedSet<Object>>view("synchronizedSortedSet", set, Collections::synchronizedSortedSet);
+        Wrapper.<Map<Object, Object>>view("synchronizedMap", map, Collections::synchronizedMap);
+        Wrapper.<java.util.SortedMap<Object, Object>>view(
+                "synchronizedSortedMap", map, Collections::synchronizedSortedMap);
+    }
+
+    /** Registers the class of view that {@code wrap} returns for {@code sample}. */
+    @SuppressWarnings("unchecked") // a snapshot that names the wrong view fails with a ClassCastException
+    private static <T> void view(String name, T sample, Function<T, Object> wrap) {
+        var unused = add(new Wrapper(
+                name, wrap.apply(sample).getClass(), value -> wrap.apply((T) java.util.Objects.requireNonNull(value))));
+    }
+
+    private static Wrapper add(Wrapper wrapper) {
+        BY_CLASS.put(wrapper.type, wrapper);
+        BY_NAME.putIfAbsent(wrapper.name, wrapper);
+        return wrapper;
+    }
+
+    static @Nullable Wrapper of(Object value) {
+        return BY_CLASS.get(value.getClass());
+    }
+
+    static @Nullable Wrapper named(String name) {
+        return BY_NAME.get(name);
+    }
+
+    boolean isView() {
+        return type != Optional.class && type != AtomicReference.class;
+    }
+
+    /** Returns the wrapped value. */
+    static @Nullable Object contentOf(Object wrapper) {
+        return switch (wrapper) {
+            case Optional<?> optional -> optional.orElse(null);
+            case AtomicReference<?> reference -> reference.get();
+            default ->
+                Captures.first(wrapper)
+                        .filter(backing -> backing instanceof Collection || backing instanceof Map)
+                        .orElseGet(() -> copyOf(wrapper));
+        };
+    }
+
+    /** Stands in for a backing collection that hides behind a serialization proxy, as the immutable ones do. */
+    private static Object copyOf(Object view) {
+        return switch (view) {
+            case Map<?, ?> map -> new LinkedHashMap<>(map);
+            case Set<?> set -> new LinkedHashSet<>(set);
+            default -> new ArrayList<>((Collection<?>) view);
+        };
+    }
+}
