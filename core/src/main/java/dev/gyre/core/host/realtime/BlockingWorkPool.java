@@ -41,7 +41,7 @@ final class BlockingWorkPool {
         if (!room.take(weight)) {
             return Promise.of(Outcome.of(new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    "what waits for the works of " + nodeId + " takes too much memory")));
+                    "the requests that wait for background tasks of " + nodeId + " take too much memory")));
         }
         return threads.call(() -> Outcome.attempt(work), () -> room.giveBack(weight));
     }

@@ -18,6 +18,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One life of a node in real time, whatever carries its messages. A turn is a batch of messages, then what others want done on this thread, such as the ends of
@@ -53,6 +55,8 @@ public final class RealTimeNode implements AutoCloseable {
     /** All nodes of a process have the same clock. */
     private static final long ORIGIN_NANOS = System.nanoTime();
 
+    private static final Logger log = LoggerFactory.getLogger(RealTimeNode.class);
+
     /**
      * Who a node is, and how it lives.
      *
@@ -72,6 +76,7 @@ public final class RealTimeNode implements AutoCloseable {
     private final NodeLoop loop;
     private final AdaptiveSpin vigil;
     private final GroupCommitDelay groupCommit;
+    private final Watchdog watchdog;
     /** Something has come since the node slept last: more is likely to. */
     private boolean hasHeard;
 
@@ -100,11 +105,13 @@ public final class RealTimeNode implements AutoCloseable {
         this.loop = new NodeLoop(new Port(), setup.id, setup.nodeIds, setup.arguments);
         this.vigil = new AdaptiveSpin(setup.spin.toNanos());
         this.groupCommit = new GroupCommitDelay(RealTimeNode::nowNanos, inbox::staysEmpty);
+        this.watchdog = new Watchdog(log, setup.id, setup.threads + "watchdog", Watchdog.THRESHOLD);
     }
 
     /** Makes the node's service. What the factory throws, this throws. */
     public <M, S> void start(PayloadTypes<M> types, ServiceFactory<M, S> factory) {
         loop.start(types, factory);
+        watchdog.start();
     }
 
     /** The protocol that messages of a type belong to. For any thread, once the node has started. */
@@ -119,7 +126,17 @@ public final class RealTimeNode implements AutoCloseable {
      * @throws InterruptedException when the thread is interrupted while the node has nothing to do; it may go on after
      */
     public void live() throws InterruptedException {
+        watchdog.resume();
+        try {
+            takeTurns();
+        } finally {
+            watchdog.suspend();
+        }
+    }
+
+    private void takeTurns() throws InterruptedException {
         while (!inbox.isKilled()) {
+            watchdog.beginTurn();
             int taken = takeBatch();
             loop.runDueTimers();
             if (inbox.isStopping() && end != End.LEAVING) {
@@ -222,6 +239,7 @@ public final class RealTimeNode implements AutoCloseable {
                 return;
             }
             long before = now;
+            watchdog.beginTurn(); // spinning is not blocking
             Thread.yield();
             now = nowNanos();
             isAwake = vigil.goesOn(before, now);
@@ -229,7 +247,9 @@ public final class RealTimeNode implements AutoCloseable {
         long patience = deadline == Long.MAX_VALUE ? deadline : deadline - now;
         if (patience > 0) {
             hasHeard = false;
+            watchdog.suspend();
             inbox.park(patience, this::mustNotSleep);
+            watchdog.resume();
         }
     }
 
@@ -245,6 +265,7 @@ public final class RealTimeNode implements AutoCloseable {
     /** Interrupts work that blocks, waits for what the disk is at, and gives the files back. */
     @Override
     public void close() {
+        watchdog.close();
         inbox.close();
         works.close();
         files.close();
