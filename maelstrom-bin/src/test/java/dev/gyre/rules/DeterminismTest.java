@@ -21,6 +21,7 @@ class DeterminismTest {
     /** The packages that may read clocks, start threads and do I/O. */
     private static final String[] HOSTS = {
         "dev.gyre.core.host..",
+        "dev.gyre.core.security..", // reloads the credentials of hosts and clients from files
         "dev.gyre.net..",
         "dev.gyre.kafka..", // waits for brokers so that no worker has to
         "dev.gyre.flink..",
@@ -55,6 +56,9 @@ class DeterminismTest {
 
     /** The command line of a store, which waits for the answers of its nodes. */
     private static final String KV_CLIENT = "dev.gyre.examples.kv.Kv";
+
+    /** Reads or writes deeply nested JSON on a thread with a large stack, and waits for it at once. */
+    private static final String DEEP_STACK = "dev.gyre.core.codec.DeepStack";
 
     private static final Set<String> FORBIDDEN_CALLS = Set.of(
             "java.lang.System.nanoTime",
@@ -135,6 +139,8 @@ class DeterminismTest {
                 .doNotHaveFullyQualifiedName(KV_CLIENT)
                 .and()
                 .doNotHaveFullyQualifiedName(FILE_LOOK)
+                .and()
+                .doNotHaveFullyQualifiedName(DEEP_STACK)
                 .should()
                 .accessTargetWhere(forbidden())
                 .check(CLASSES);

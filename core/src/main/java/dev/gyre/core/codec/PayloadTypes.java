@@ -1,9 +1,9 @@
 package dev.gyre.core.codec;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -187,21 +187,26 @@ public final class PayloadTypes<M> {
      * @param type the name of the payload's type
      */
     public M convert(String type, Object foreign) throws MalformedPayload {
+        var own = require(type);
         try {
-            var json = Json.MAPPER.writeValueAsBytes(foreign);
-            return read(type, json, 0, json.length);
-        } catch (JsonProcessingException e) {
-            throw new MalformedPayload("a \"" + type + "\" message cannot be written: " + e.getOriginalMessage());
+            var json = TrustedJson.write(foreign);
+            return TrustedJson.read(own, json, 0, json.length);
+        } catch (IOException e) {
+            throw new MalformedPayload("a \"" + type + "\" message does not fit: " + TrustedJson.explain(e));
         }
     }
 
-    /** The payload that a part of some bytes is, as JSON. */
+    /** Reads a payload from a range of bytes that holds JSON. */
     public M read(String type, byte[] json, int from, int length) throws MalformedPayload {
+        return require(type).read(json, from, length);
+    }
+
+    private PayloadType<? extends M> require(String type) throws MalformedPayload {
         var own = named(type);
         if (own == null) {
             throw new MalformedPayload("\"" + type + "\" is none of " + byName.keySet());
         }
-        return own.read(json, from, length);
+        return own;
     }
 
     private static String nameOf(Class<?> type) {

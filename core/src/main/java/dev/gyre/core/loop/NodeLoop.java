@@ -60,7 +60,7 @@ public final class NodeLoop {
     /** Process supervisors typically wait about ten seconds before they kill a process. */
     private static final Duration FAREWELL_MAX = Duration.ofSeconds(5);
 
-    private static final Logger log = LoggerFactory.getLogger(NodeLoop.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
 
     final HostPort port;
     final String nodeId;
@@ -90,6 +90,10 @@ public final class NodeLoop {
      * @param arguments what the node was started with
      */
     public NodeLoop(HostPort port, String nodeId, List<String> nodeIds, List<String> arguments) {
+        this(port, nodeId, nodeIds, arguments, LOG);
+    }
+
+    NodeLoop(HostPort port, String nodeId, List<String> nodeIds, List<String> arguments, Logger log) {
         this.port = port;
         this.members = new MemberDirectory(port);
         this.nodeId = nodeId;

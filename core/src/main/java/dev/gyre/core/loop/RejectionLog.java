@@ -49,7 +49,12 @@ final class RejectionLog {
 
     private void write(LogLimiter limiter, Level level, String where, String src, String problem) {
         if (log.isEnabledForLevel(level) && limiter.tryAcquire()) {
-            log.atLevel(level).log("{}: from {}: {}", LogText.of(where), LogText.of(src), LogText.escape(problem));
+            var line = LogText.of(where) + ": from " + LogText.of(src) + ": " + LogText.escape(problem);
+            if (level == Level.WARN) {
+                log.warn("{}", line);
+            } else {
+                log.info("{}", line);
+            }
         }
     }
 }
