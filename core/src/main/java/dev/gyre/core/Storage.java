@@ -1,6 +1,8 @@
 package dev.gyre.core;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The files of a node, in one flat folder. What is written here outlives the node's process; what is synced outlives a loss of
@@ -50,6 +52,11 @@ public interface Storage {
     /** How messages to people name a file, so that they find it: where it is in a folder of the machine, its whole path. The name need not be in use. */
     default String describe(String name) {
         return name;
+    }
+
+    /** Returns the folder of the machine that holds the files, or nothing if they are in memory or simulated. */
+    default Optional<Path> folder() {
+        return Optional.empty();
     }
 
     /** A sync is done. */

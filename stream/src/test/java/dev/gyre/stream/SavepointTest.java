@@ -181,6 +181,26 @@ class SavepointTest {
     }
 
     @Test
+    void savepointInsideTheDataFolderOfANodeIsRefused() throws Exception {
+        var data = folder.resolve("data");
+        try (var running = LocalJob.start(job(), LocalJob.Settings.workers(2).durableIn(data))) {
+            readUpTo(10);
+            Path own;
+            try (var files = Files.walk(data)) {
+                own = files.filter(file -> file.endsWith("n0")).findFirst().orElseThrow();
+            }
+            var link = Files.createSymbolicLink(folder.resolve("link"), own);
+            for (var inside : List.of(own, own.resolveSibling("n1"), link, own.resolve("../n0"))) {
+                assertThat(running.savepoint(inside.resolve("saved")).join())
+                        .asString()
+                        .contains("Refused", "the data folder of a node");
+                assertThat(inside.resolve("saved")).doesNotExist();
+            }
+            assertThat(running.savepoint(data.resolve("saved")).join()).isInstanceOf(Answer.Done.class);
+        }
+    }
+
+    @Test
     void savepointThatDoesNotFitIsRefusedWithTheReason() throws Exception {
         var savepoint = saved();
         var once = LocalJob.Settings.workers(1).restarts(0);

@@ -20,6 +20,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -173,6 +174,11 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
 
     private IllegalArgumentException missing(String name, IOException cause) {
         return new IllegalArgumentException(folder + " has no file \"" + name + "\"", cause);
+    }
+
+    @Override
+    public Optional<Path> folder() {
+        return Optional.of(folder);
     }
 
     @Override

@@ -5,7 +5,9 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The host's storage as a part of a node sees it: what a callback of a sync throws is answered to the request that was at hand
@@ -30,6 +32,11 @@ record CallbackGuardedStorage(NodeLoop node, Storage host) implements Storage {
     @Override
     public void delete(String name) {
         host.delete(name);
+    }
+
+    @Override
+    public Optional<Path> folder() {
+        return host.folder();
     }
 
     @Override

@@ -70,9 +70,22 @@ public record SavepointFolder(Path path) {
         return new Savepoint(path.toAbsolutePath().toString(), groups, manifest.snapshot);
     }
 
-    /** Makes the folder, for its owner alone. It must be new: the request comes over a network, and is not to touch what is there. */
-    Path create() throws IOException {
+    /**
+     * Creates the folder, accessible to its owner only. It must be new, because the request comes over a network and
+     * must not touch existing files.
+     *
+     * @param dataFolders folders that belong to nodes, which would take the savepoint for their own files
+     */
+    Path create(List<Path> dataFolders) throws IOException {
         try {
+            var target = resolved(path);
+            for (var data : dataFolders) {
+                if (target.startsWith(resolved(data))) {
+                    throw new RpcError(
+                            ErrorCode.PRECONDITION_FAILED,
+                            path + " is inside " + data + ", the data folder of a node: name a folder elsewhere");
+                }
+            }
             return isPosix()
                     ? Files.createDirectory(
                             path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")))
@@ -82,6 +95,14 @@ public record SavepointFolder(Path path) {
         } catch (NoSuchFileException e) {
             throw new RpcError(ErrorCode.PRECONDITION_FAILED, path.getParent() + " does not exist: make it first");
         }
+    }
+
+    /** Returns an absolute path with its symbolic links resolved, as far as it exists. */
+    private static Path resolved(Path path) throws IOException {
+        var parent = path.getParent();
+        return parent == null || Files.exists(path)
+                ? path.toRealPath()
+                : resolved(parent).resolve(path.getFileName());
     }
 
     /** Writes a piece of an object durably, and returns where the next one begins. */

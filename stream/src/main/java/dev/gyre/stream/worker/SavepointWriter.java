@@ -14,11 +14,13 @@ import dev.gyre.stream.snapshot.SnapshotStore;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,6 +73,14 @@ final class SavepointWriter {
         return copy.answer;
     }
 
+    /** Returns this node's data folder, and those that the other nodes have if they run on the same machine. */
+    private List<Path> dataFolders() {
+        return node.storage().folder().map(Path::toAbsolutePath).stream()
+                .flatMap(own ->
+                        Stream.concat(Stream.of(own), node.nodeIds().stream().map(own::resolveSibling)))
+                .toList();
+    }
+
     private static boolean isAbsolute(String folder) {
         try {
             return Path.of(folder).isAbsolute();
@@ -116,7 +126,8 @@ final class SavepointWriter {
                 var snapshot = state.lastCommitted().orElseThrow();
                 inUse = OptionalLong.of(snapshot.snapshot());
                 renewLease();
-                after(node.background(folder::create), made -> {
+                var reserved = dataFolders();
+                after(node.background(() -> folder.create(reserved)), made -> {
                     hasFolder = true;
                     measure(snapshot, 0);
                 });
