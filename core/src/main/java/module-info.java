@@ -27,7 +27,8 @@ module dev.gyre.core {
     exports dev.gyre.core.host.realtime to
             dev.gyre.net;
     exports dev.gyre.core.loop to
-            dev.gyre.net;
+            dev.gyre.net,
+            dev.gyre.stream;
 
     opens dev.gyre.core.codec to
             com.fasterxml.jackson.databind;

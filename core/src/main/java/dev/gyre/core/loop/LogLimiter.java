@@ -6,8 +6,9 @@ import org.slf4j.Logger;
 /**
  * Limits how many lines of one kind a node logs per minute, and counts the rest. The count is logged before the next
  * line that passes, and when the node ends. It sets no timer, so that logging never changes the course of a simulation.
+ * Thread-safe.
  */
-final class LogLimiter {
+public final class LogLimiter {
     /** Enough to see what is going on. */
     static final int LINES_PER_MINUTE = 20;
 
@@ -22,7 +23,7 @@ final class LogLimiter {
     private long suppressed;
 
     /** Creates a limiter for lines about {@code topic}, such as "messages from clients". */
-    LogLimiter(Logger log, String nodeId, String topic, LongSupplier clock) {
+    public LogLimiter(Logger log, String nodeId, String topic, LongSupplier clock) {
         this.log = log;
         this.nodeId = nodeId;
         this.topic = topic;
@@ -30,7 +31,7 @@ final class LogLimiter {
     }
 
     /** Returns whether the caller may log one line now. If not, the line is counted as suppressed. */
-    boolean tryAcquire() {
+    public synchronized boolean tryAcquire() {
         long now = clock.getAsLong();
         if (lines == 0 || now - minuteStartNanos >= MINUTE_NANOS) {
             flush();
@@ -48,7 +49,7 @@ final class LogLimiter {
     }
 
     /** Logs the number of suppressed lines, if there are any. */
-    void flush() {
+    public synchronized void flush() {
         if (suppressed > 0) {
             log.warn("{}: suppressed {} log lines about {}", nodeId, suppressed, topic);
             suppressed = 0;

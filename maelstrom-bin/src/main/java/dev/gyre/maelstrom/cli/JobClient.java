@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.json.JsonRecords;
+import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
@@ -20,6 +21,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import javax.net.ssl.SSLException;
 
 /** An HTTP client of a running job: of a server that it has ({@link dev.gyre.stream.http.JobServer}), or of a node that it is a part of. */
 final class JobClient {
@@ -33,6 +35,7 @@ final class JobClient {
     private static final int MAX_BYTES = 16 << 20;
 
     private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
     private static final int CONFLICT = 409;
     private static final int NOT_YET = 504;
 
@@ -42,14 +45,16 @@ final class JobClient {
     private static final JsonRecords<Problem> PROBLEMS = JsonRecords.of(Problem.class);
 
     private final URI base;
+    private final ClientCredentials credentials;
 
     /**
      * A client.
      *
      * @param base where the job is served, without a slash at its end
      */
-    JobClient(URI base) {
+    JobClient(URI base, ClientCredentials credentials) {
         this.base = base;
+        this.credentials = credentials;
     }
 
     /** There was no reply, or not one of a job. The message says what to do. */
@@ -65,6 +70,10 @@ final class JobClient {
     record Reply(int status, String body) {
         boolean isOk() {
             return status == OK;
+        }
+
+        boolean isUnauthenticated() {
+            return status == UNAUTHORIZED;
         }
     }
 
@@ -155,13 +164,13 @@ final class JobClient {
                         content.isEmpty()
                                 ? HttpRequest.BodyPublishers.noBody()
                                 : HttpRequest.BodyPublishers.ofString(content))
-                .timeout(PATIENCE)
-                .build();
-        try (var client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_PATIENCE)
-                .build()) {
-            var response = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+                .timeout(PATIENCE);
+        credentials.token().ifPresent(token -> request.header("Authorization", "Bearer " + token));
+        var builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_PATIENCE);
+        credentials.sslContext().ifPresent(builder::sslContext);
+        try (var client = builder.build()) {
+            var response = client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
             try (var body = response.body()) {
                 byte[] bytes = body.readNBytes(MAX_BYTES + 1);
                 if (bytes.length > MAX_BYTES) {
@@ -176,9 +185,14 @@ final class JobClient {
         } catch (HttpTimeoutException e) {
             throw new NoAnswer("no answer from " + base + " (" + e.getMessage()
                     + "): the request may still be carried out; see job status");
+        } catch (SSLException e) {
+            throw new NoAnswer("TLS with " + base + " failed (" + e.getMessage() + "): check that the server uses TLS,"
+                    + " that its certificate is for this host and from the authority in --tls-ca, and that it accepts"
+                    + " the certificate in --tls-cert, if you gave one");
         } catch (IOException e) {
+            var hint = "http".equalsIgnoreCase(base.getScheme()) ? ". If the server uses TLS, use an https URL" : "";
             throw new NoAnswer("the connection to " + base + " broke (" + e.getMessage()
-                    + "): the request may have been carried out; see job status");
+                    + "): the request may have been carried out; see job status" + hint);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.maelstrom.cli.JobClient.NoAnswer;
 import dev.gyre.maelstrom.cli.JobClient.Told;
 import dev.gyre.stream.control.Answer;
@@ -8,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -16,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code job}: the command line of a running dataflow job that is served over HTTP: by a {@link dev.gyre.stream.http.JobServer}, or by any node of a cluster. A program of its own, with exit codes of its own. */
 @Command(
@@ -43,7 +47,7 @@ public final class JobCommand {
     private static final String DEFAULT_PLACE = "http://localhost:8080";
 
     private final Console console;
-    private final Optional<String> environment;
+    private final Map<String, String> environment;
 
     @Option(
             names = "--at",
@@ -56,33 +60,66 @@ public final class JobCommand {
     @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print the answer as JSON.")
     private boolean isJson;
 
-    /**
-     * The command.
-     *
-     * @param environment the URL of the job in the environment
-     */
-    JobCommand(Console console, Optional<String> environment) {
+    @Option(
+            names = "--tls-ca",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "The authorities that certify the server, as PEM. Default: those of the JDK.")
+    private @Nullable String authorities;
+
+    @Option(
+            names = "--tls-cert",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "The client certificate to authenticate with, as PEM.")
+    private @Nullable String certificate;
+
+    @Option(
+            names = "--tls-key",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "The private key of that certificate, as PEM.")
+    private @Nullable String key;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            scope = ScopeType.INHERIT,
+            description = "A file with the token to authenticate with. Default: the token in "
+                    + ClientCredentials.TOKEN_VARIABLE + ".")
+    private @Nullable String tokenFile;
+
+    JobCommand(Console console, Map<String, String> environment) {
         this.console = console;
         this.environment = environment;
     }
 
     /** Runs a command, and ends the JVM with its exit code. */
     public static void main(String[] arguments) {
-        var environment = Optional.ofNullable(System.getenv(ENVIRONMENT)).filter(place -> !place.isBlank());
-        System.exit(new JobCommand(Console.ofProcess(), environment).run(arguments));
+        System.exit(new JobCommand(Console.ofProcess(), System.getenv()).run(arguments));
     }
 
     /** Runs a command and returns its exit code. */
     int run(String... arguments) {
         var commandLine = new CommandLine(this);
         console.attach(commandLine);
-        commandLine.setParameterExceptionHandler((e, all) -> usage(FlagParsers.explain(e)));
+        commandLine.setParameterExceptionHandler((e, all) -> usage(explain(e)));
         commandLine.setExecutionExceptionHandler((e, command, parsed) -> switch (e) {
             case UsageError error -> usage(error.getMessage());
             case NoAnswer none -> failed(none.getMessage());
             default -> failed("internal error: " + e);
         });
         return commandLine.execute(arguments);
+    }
+
+    /** Names an unknown flag without its value, which may be a secret. */
+    private static String explain(ParameterException e) {
+        if (!(e instanceof UnmatchedArgumentException unmatched) || !unmatched.isUnknownOption()) {
+            return FlagParsers.explain(e);
+        }
+        var flag = unmatched.getUnmatched().getFirst().split("=", 2)[0];
+        var known = e.getCommandLine().getCommandSpec().optionsMap().keySet();
+        return "Unknown option: '" + flag + "'." + SpellingSuggestions.didYouMean(flag, known) + FlagParsers.seeHelp(e);
     }
 
     private int usage(@Nullable String problem) {
@@ -129,13 +166,15 @@ public final class JobCommand {
                     "Changes the number or the set of workers while the job runs. Returns when the new workers process records.",
             mixinStandardHelpOptions = true)
     int rescale(
-            @Parameters(arity = "0..1", paramLabel = "N", description = "The number of workers, 1 or more.") @Nullable Integer workers,
+            @Parameters(arity = "0..1", paramLabel = "N", description = "The number of workers, 1 or more.") @Nullable
+                    Integer workers,
             @Option(
                             names = "--onto",
                             paramLabel = "WORKER",
                             split = ",",
                             description = "The workers, by number: --onto 0,2")
-                    @Nullable List<Integer> onto)
+                    @Nullable
+                    List<Integer> onto)
             throws NoAnswer, InterruptedException {
         if ((workers == null) == (onto == null)) {
             throw new UsageError(
@@ -183,18 +222,50 @@ public final class JobCommand {
             console.print(reply.body().stripTrailing());
             return DONE;
         }
-        return tell(client.told(reply));
+        return tell(client, reply);
     }
 
     private JobClient client() {
-        var given = at == null ? environment.orElse(DEFAULT_PLACE) : at;
-        var from = at == null && environment.isPresent() ? ENVIRONMENT : "--at";
+        var uri = uri();
+        var credentials = credentials();
+        if (credentials.sslContext().isPresent() && !"https".equalsIgnoreCase(uri.getScheme())) {
+            throw new UsageError("--tls-ca and --tls-cert need an https URL in --at, but the URL is " + uri);
+        }
+        return new JobClient(uri, credentials);
+    }
+
+    private ClientCredentials credentials() {
+        try {
+            return ClientCredentials.fromFlags(this::credentialFlag, this::variable);
+        } catch (IllegalArgumentException e) {
+            throw new UsageError(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Optional<String> credentialFlag(String name) {
+        return Optional.ofNullable(
+                switch (name) {
+                    case "--tls-ca" -> authorities;
+                    case "--tls-cert" -> certificate;
+                    case "--tls-key" -> key;
+                    case "--token-file" -> tokenFile;
+                    default -> throw new IllegalStateException("job has no flag " + name);
+                });
+    }
+
+    private Optional<String> variable(String name) {
+        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
+    }
+
+    private URI uri() {
+        var given = at == null ? variable(ENVIRONMENT).orElse(DEFAULT_PLACE) : at;
+        var from = at == null ? ENVIRONMENT : "--at";
         var place = given.endsWith("/") ? given.substring(0, given.length() - 1) : given;
         try {
             var uri = URI.create(place);
             boolean isHttp = "http".equalsIgnoreCase(uri.getScheme()) || "https".equalsIgnoreCase(uri.getScheme());
             if (isHttp && uri.getHost() != null && uri.getRawQuery() == null && uri.getRawFragment() == null) {
-                return new JobClient(uri);
+                return uri;
             }
         } catch (IllegalArgumentException e) {
             // Told below, like a URL that is none of HTTP.
@@ -218,6 +289,10 @@ public final class JobCommand {
         if (isJson) {
             console.print(reply.body().strip());
             return reply.isOk() ? DONE : FAILED;
+        }
+        if (reply.isUnauthenticated() && told instanceof Told.Troubled(var problem)) {
+            return failed(problem.reason() + " (see --token-file, " + ClientCredentials.TOKEN_VARIABLE
+                    + " and --tls-cert in job --help)");
         }
         return tell(told);
     }

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,7 +50,7 @@ class ClusterJobCommandTest {
     private int job(String words) {
         out.reset();
         var print = new PrintStream(out, true, StandardCharsets.UTF_8);
-        var at = Optional.of("http://" + NODES.get(1).httpAddress().orElseThrow());
+        var at = Map.of("GYRE_JOB", "http://" + NODES.get(1).httpAddress().orElseThrow());
         return new JobCommand(new Console(print, print, false), at).run(words.split(" "));
     }
 

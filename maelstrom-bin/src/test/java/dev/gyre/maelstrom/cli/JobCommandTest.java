@@ -18,6 +18,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -36,7 +37,7 @@ class JobCommandTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     /** Never has anything, and never ends. */
-    private record Silent() implements Source<Long> {
+    record Silent() implements Source<Long> {
         @Override
         public List<String> partitions() {
             return List.of("silent");
@@ -85,7 +86,8 @@ class JobCommandTest {
     private int run(Optional<String> environment, String words) {
         out.reset();
         err.reset();
-        return new JobCommand(new Console(print(out), print(err), false), environment).run(words.split(" +"));
+        var variables = environment.map(url -> Map.of("GYRE_JOB", url)).orElse(Map.of());
+        return new JobCommand(new Console(print(out), print(err), false), variables).run(words.split(" +"));
     }
 
     private static PrintStream print(ByteArrayOutputStream to) {
@@ -226,7 +228,7 @@ class JobCommandTest {
     void withoutACommandItSaysWhereToLook() {
         out.reset();
         err.reset();
-        assertThat(new JobCommand(new Console(print(out), print(err), false), Optional.empty()).run())
+        assertThat(new JobCommand(new Console(print(out), print(err), false), Map.of()).run())
                 .isEqualTo(2);
         assertThat(err()).contains("job --help");
     }

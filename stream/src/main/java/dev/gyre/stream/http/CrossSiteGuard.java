@@ -2,6 +2,7 @@ package dev.gyre.stream.http;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsExchange;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
@@ -10,11 +11,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Keeps pages of other sites from the job. A browser on this machine reaches the loopback address, and sends there what any page that it shows tells it to.
+ * Keeps web pages of other sites away from the job. A browser sends whatever a page tells it to, also to the loopback
+ * address, and with the user's client certificate.
  *
- * <p>It names the site of the page in {@code Origin}, with each request that may change something: another site's is refused. And a site whose name is made to lead to this machine, once its
- * page is loaded (DNS rebinding), is known by {@code Host}: that must be a loopback address, the address that was connected to, or the name that the server was given. A number needs no
- * name server, so it cannot be turned.
+ * <p>A request that may change something is refused if its {@code Origin} is another site. A site whose name is made to
+ * resolve to this machine after its page has loaded (DNS rebinding) is recognized by {@code Host}, which must be a
+ * loopback address, the address that was connected to, or the name that the server was given. Such a site can neither
+ * pass the browser's check of the server's certificate nor know a token, so any name will do with either of those.
  */
 final class CrossSiteGuard {
     private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
@@ -35,11 +38,12 @@ final class CrossSiteGuard {
         this.name = name.toLowerCase(Locale.ROOT);
     }
 
-    /** Why a request is not to be served, if it is not. */
-    Optional<HttpReply> refusal(HttpExchange exchange) {
+    /** Returns the reply that refuses a request, or nothing if it may be served. */
+    Optional<HttpReply> refusal(HttpExchange exchange, boolean isAuthenticated) {
+        boolean isTls = exchange instanceof HttpsExchange;
         var hosts = all(exchange.getRequestHeaders(), "Host");
         var local = exchange.getLocalAddress();
-        if (hosts.size() != 1 || !isOwn(hosts.getFirst(), local.getAddress())) {
+        if (hosts.size() != 1 || !(isTls || isAuthenticated || isOwn(hosts.getFirst(), local.getAddress()))) {
             return Optional.of(HttpReply.problem(
                     HttpReply.FORBIDDEN,
                     "the request is for the host " + hosts + ", and this is "
@@ -49,7 +53,7 @@ final class CrossSiteGuard {
         if (exchange.getRequestMethod().equals("GET")) {
             return Optional.empty(); // changes nothing, and a page of another site cannot read it
         }
-        var own = "http://" + hosts.getFirst();
+        var own = (isTls ? "https://" : "http://") + hosts.getFirst();
         for (var origin : all(exchange.getRequestHeaders(), "Origin")) {
             if (!origin.equalsIgnoreCase(own)) {
                 return Optional.of(HttpReply.problem(

@@ -20,6 +20,7 @@ import java.util.Objects;
 record HttpReply(int status, String type, String body, Map<String, String> more) {
     static final int OK = 200;
     static final int BAD_REQUEST = 400;
+    static final int UNAUTHORIZED = 401;
     static final int FORBIDDEN = 403;
     static final int NOT_FOUND = 404;
     static final int WRONG_METHOD = 405;

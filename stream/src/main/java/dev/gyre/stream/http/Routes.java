@@ -2,6 +2,11 @@ package dev.gyre.stream.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import dev.gyre.core.Principal;
+import dev.gyre.core.Role;
+import dev.gyre.core.loop.LogLimiter;
+import dev.gyre.core.loop.LogText;
+import dev.gyre.core.security.Authentication;
 import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
@@ -14,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -23,7 +29,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What may be asked, and what is done about it. For any thread, several at a time. */
+/** The endpoints of a {@link JobServer}, with the role that each requires. Thread-safe. */
 final class Routes implements HttpHandler {
     /** Requests that may wait for the job to be changed: half of the threads, so that others can ask meanwhile how it stands. It does one at a time anyway. */
     static final int MAX_WAITING = ServerThreads.MAX_REQUESTS / 2;
@@ -43,6 +49,8 @@ final class Routes implements HttpHandler {
 
     private final LocalJob running;
     private final CrossSiteGuard guard;
+    private final AccessGuard access;
+    private final LogLimiter logLimiter;
     private final Duration patience;
     private final Semaphore places = new Semaphore(MAX_WAITING);
     private final Map<String, Route> routes = new LinkedHashMap<>();
@@ -53,16 +61,20 @@ final class Routes implements HttpHandler {
         HttpReply reply(QueryParameters query) throws BadRequest, InterruptedException;
     }
 
-    private record Route(String method, List<String> parameters, Action action) {}
+    /** An endpoint. One without a role is open to everybody. */
+    private record Route(String method, Optional<Role> role, List<String> parameters, Action action) {}
 
     /**
      * The routes to a job.
      *
      * @param patience how long it may take to do what is asked
      */
-    Routes(LocalJob running, CrossSiteGuard guard, Duration patience) {
+    Routes(LocalJob running, CrossSiteGuard guard, AccessGuard access, Duration patience) {
         this.running = running;
         this.guard = guard;
+        this.access = access;
+        this.logLimiter =
+                new LogLimiter(log, "job \"" + running.job().name() + "\"", "HTTP requests", System::nanoTime);
         this.patience = patience;
         get("/status", query -> status());
         post("/snapshot", query -> change(running::snapshot));
@@ -72,15 +84,16 @@ final class Routes implements HttpHandler {
         post("/savepoint", this::savepoint, FOLDER);
         get("/graph", query -> HttpReply.text(running.job().describe()));
         get("/graph.svg", query -> HttpReply.drawing(running.job().toSvg()));
-        get("/", query -> HttpReply.page());
+        // The page contains nothing about the job, and has to load before it can ask for a token.
+        routes.put("/", new Route("GET", Optional.empty(), List.of(), query -> HttpReply.page()));
     }
 
     private void get(String path, Action action) {
-        routes.put(path, new Route("GET", List.of(), action));
+        routes.put(path, new Route("GET", Optional.of(Role.READ), List.of(), action));
     }
 
     private void post(String path, Action action, String... parameters) {
-        routes.put(path, new Route("POST", List.of(parameters), action));
+        routes.put(path, new Route("POST", Optional.of(Role.ADMIN), List.of(parameters), action));
     }
 
     @Override
@@ -94,26 +107,45 @@ final class Routes implements HttpHandler {
 
     private HttpReply reply(HttpExchange exchange) throws IOException {
         try {
-            var refusal = guard.refusal(exchange);
-            return refusal.isPresent() ? refusal.get() : routed(exchange);
+            var sender = access.authenticate(exchange);
+            var refusal = guard.refusal(exchange, sender instanceof Authentication.Accepted(Principal.Client client));
+            return refusal.isPresent() ? refusal.get() : routed(exchange, sender);
         } catch (BadRequest e) {
             return HttpReply.problem(HttpReply.BAD_REQUEST, String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the server is being closed");
         } catch (RuntimeException e) {
-            log.error("{} {} has failed", exchange.getRequestMethod(), exchange.getRequestURI(), e);
+            if (logLimiter.tryAcquire()) {
+                log.error("{} failed", describe(exchange), e);
+            }
             return HttpReply.problem(HttpReply.FAILED, "the server has failed, and its log says where: " + e);
         }
     }
 
-    private HttpReply routed(HttpExchange exchange) throws BadRequest, InterruptedException {
+    /** Describes a request for the log. The query is left out, because a client may have put a token into it. */
+    private static String describe(HttpExchange exchange) {
+        return LogText.of(exchange.getRequestMethod() + " "
+                        + exchange.getRequestURI().getRawPath()) + " from " + exchange.getRemoteAddress();
+    }
+
+    private HttpReply routed(HttpExchange exchange, Authentication sender) throws BadRequest, InterruptedException {
         var path = exchange.getRequestURI().getPath();
         var route = routes.get(path);
         if (route == null) {
             return HttpReply.problem(
                     HttpReply.NOT_FOUND,
                     "there is nothing at " + QueryParameters.shown(path) + "; there are " + list());
+        }
+        var refusal = route.role.flatMap(role -> access.refusal(exchange, sender, role));
+        if (refusal.isPresent()) {
+            if (logLimiter.tryAcquire()) {
+                log.warn(
+                        "refused {}: {}",
+                        describe(exchange),
+                        LogText.of(refusal.get().body().strip()));
+            }
+            return refusal.get();
         }
         var where = route.method + " " + path;
         var method = exchange.getRequestMethod();

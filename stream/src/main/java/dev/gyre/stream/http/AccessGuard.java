@@ -1,0 +1,53 @@
+package dev.gyre.stream.http;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpsExchange;
+import dev.gyre.core.Authorizer;
+import dev.gyre.core.Principal;
+import dev.gyre.core.Role;
+import dev.gyre.core.security.Authentication;
+import dev.gyre.core.security.Authenticator;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** Authenticates each request, and checks that its sender has the role that it requires. Thread-safe. */
+record AccessGuard(Authenticator authenticator, Authorizer authorizer) {
+    /** Identifies the sender from the {@code Authorization} header or the client certificate. */
+    Authentication authenticate(HttpExchange exchange) {
+        var token = Optional.ofNullable(exchange.getRequestHeaders().getFirst("Authorization"))
+                .flatMap(Authenticator::bearerToken);
+        return authenticator.authenticate(
+                token, exchange instanceof HttpsExchange tls ? Optional.of(tls.getSSLSession()) : Optional.empty());
+    }
+
+    /** Returns the reply that refuses the request, or nothing if the sender may make it. */
+    Optional<HttpReply> refusal(HttpExchange exchange, Authentication sender, Role required) {
+        return switch (sender) {
+            case Authentication.Rejected(var reason) -> Optional.of(unauthenticated(reason));
+            case Authentication.Accepted(var principal) ->
+                authorizer.allows(principal, required, exchange.getRequestURI())
+                        ? Optional.empty()
+                        : Optional.of(denial(exchange.getRequestURI().getPath(), principal, required));
+        };
+    }
+
+    private static HttpReply denial(String path, Principal principal, Role required) {
+        if (principal.equals(new Principal.Anonymous(false))) {
+            return unauthenticated(path + " requires authentication: present a token or a client certificate");
+        }
+        var reason = principal instanceof Principal.Client(var name, var role) && role.compareTo(required) < 0
+                ? path + " requires the " + nameOf(required) + " role, but client \"" + name + "\" has the "
+                        + nameOf(role) + " role"
+                : "the server's authorizer does not allow \"" + principal.name() + "\" this request to " + path;
+        return HttpReply.problem(HttpReply.FORBIDDEN, reason);
+    }
+
+    private static HttpReply unauthenticated(String reason) {
+        return HttpReply.problem(HttpReply.UNAUTHORIZED, reason, Map.of("WWW-Authenticate", "Bearer"));
+    }
+
+    private static String nameOf(Role role) {
+        return role.name().toLowerCase(Locale.ROOT);
+    }
+}
