@@ -171,7 +171,7 @@ public final class TrustedJson {
         return switch (failure) {
             case JsonMappingException mapping -> JacksonErrorExplainer.explain(mapping);
             case JsonProcessingException syntax -> JacksonErrorExplainer.explain(syntax);
-            default -> failure.toString();
+            default -> String.valueOf(failure.getMessage());
         };
     }
 

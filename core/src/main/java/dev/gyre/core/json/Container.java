@@ -250,6 +250,16 @@ record Container(
         };
     }
 
+    boolean isMap() {
+        return Map.class.isAssignableFrom(type) || type == ObjectNode.class;
+    }
+
+    /** Returns whether a container may change. One of an unknown class is assumed to. */
+    static boolean canChange(Object container) {
+        var known = BY_CLASS.get(container.getClass());
+        return known == null || known.isMutable;
+    }
+
     static boolean isMap(Object value) {
         return value instanceof Map || value instanceof ObjectNode;
     }

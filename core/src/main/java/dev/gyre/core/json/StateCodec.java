@@ -1,56 +1,166 @@
 package dev.gyre.core.json;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.databind.JavaType;
+import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.PayloadType;
+import dev.gyre.core.codec.TrustedJson;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
- * A codec for snapshots of a state, which only returns bytes that it has read back. Thread-safe.
+ * A codec for snapshots of a state that restores the state exactly, or refuses to write it.
+ *
+ * <pre>{@code
+ * var codec = StateCodec.of(Jobs.class, new Jobs(new PriorityQueue<>(Comparator.reverseOrder())));
+ * byte[] snapshot = codec.encode(state);   // throws if decode would return anything else
+ * Jobs restored = codec.decode(snapshot);  // has the comparator
+ * }</pre>
+ *
+ * <p>A snapshot is the JSON that {@link JsonRecords} writes. That JSON does not say which class a collection had, how
+ * it was ordered, that an {@code Object} was a {@code Long}, what a private field held, or that two references led to
+ * one object. If any of this matters, it is recorded in one more field, {@code "@shape"}, which other readers ignore.
+ * The classes and comparators that it names come from a closed set: the JDK's common ones, those of the declared types
+ * and their nest mates, and those of the initial state. A snapshot without that field takes the classes and comparators
+ * of the record's components from the initial state.
+ *
+ * <p>No list of rules can be complete, so {@link #encode} decodes each snapshot again and compares the result with the
+ * state, as {@link StateImage} does. This takes time linear in the size of the state, and memory for one more copy of it.
+ * {@code docs/state.md} lists what a state may contain. Thread-safe; a state must not change while it is being encoded.
  *
  * @param <S> the state: a record, or a sealed interface of records
  */
 public final class StateCodec<S> {
+    private final Class<S> type;
+    private final JavaType declared;
     private final JsonRecords<S> records;
+    private final Catalog catalog;
 
-    private StateCodec(Class<S> type) {
+    /** The shape of a snapshot that has none of its own. */
+    private final Shape template;
+
+    private StateCodec(Class<S> type, S initial, List<Class<?>> roots) {
+        this.type = type;
+        declared = Json.MAPPER.constructType(type);
         records = JsonRecords.of(type);
+        catalog = new Catalog(roots, initial);
+        template = type.isRecord()
+                ? ShapeFinder.find(initial, declared, catalog).shape().invariant()
+                : Shape.PLAIN;
     }
 
-    /** Returns the codec for a type of state. */
+    /**
+     * Returns the codec for a type of state.
+     *
+     * @param initial the state before the first change, which is the same in every process. It is examined now and not
+     *     retained, so it may change afterwards
+     * @param related further types whose values may end up in the state, such as the requests
+     * @throws IllegalArgumentException if the declared types or the initial state cannot be restored from a snapshot;
+     *     the message says where and why
+     */
     public static <S> StateCodec<S> of(Class<S> type, S initial, Class<?>... related) {
-        return new StateCodec<>(type);
-    }
-
-    /** Returns a snapshot of a state, after checking that it can be decoded. */
-    public byte[] encode(S state) throws UnrestorableStateException {
+        List<Class<?>> roots = new ArrayList<>(List.of(related));
+        roots.addFirst(type);
+        var codec = new StateCodec<>(type, initial, roots);
         try {
-            var bytes = records.encode(state);
-            var unused = decode(bytes);
-            return bytes;
-        } catch (IllegalArgumentException e) {
-            throw new UnrestorableStateException("the state cannot be restored: " + e.getMessage(), e);
+            var unused = codec.encode(initial);
+        } catch (UnrestorableStateException e) {
+            throw new IllegalArgumentException("the initial state is refused: " + e.getMessage(), e);
         }
+        return codec;
     }
 
-    /** Returns the state in a snapshot. */
+    /**
+     * Returns a snapshot from which {@link #decode} has restored an identical state.
+     *
+     * @throws UnrestorableStateException if the state cannot be written, cannot be read back, or comes back changed
+     */
+    public byte[] encode(S state) throws UnrestorableStateException {
+        Optional<String> obstacle = Optional.empty();
+        Optional<Comparison.Difference> difference;
+        byte[] snapshot;
+        try {
+            var found = ShapeFinder.find(state, declared, catalog);
+            obstacle = found.obstacle();
+            snapshot = write(state, found.shape());
+            difference = Comparison.between(state, decode(snapshot));
+        } catch (RuntimeException e) { // accessors, constructors and comparators of the application run here
+            var reason = e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : e.toString();
+            throw new UnrestorableStateException(refusal(obstacle.orElse(reason)), e);
+        }
+        if (difference.isPresent()) {
+            var found = difference.get();
+            var change = found.path() + " is " + found.expected() + ", but would be restored as " + found.actual();
+            throw new UnrestorableStateException(
+                    refusal(obstacle.map(cause -> cause + " (" + change + ")").orElse(change)), null);
+        }
+        return snapshot;
+    }
+
+    private String refusal(String reason) {
+        return "a snapshot cannot restore this " + type.getName() + ": " + reason + ". See docs/state.md";
+    }
+
+    private byte[] write(S state, Shape shape) {
+        return records.write(state, ByteArrayBuilder::new, out -> {
+                    if (!shape.isPlain() || !template.isPlain()) {
+                        out.writeObjectField(Shape.FIELD, shape);
+                    }
+                })
+                .toByteArray();
+    }
+
+    /**
+     * Writes the JSON of a state to a stream without its shape and without verifying it, for example to measure it.
+     *
+     * @param streams supplies an empty stream; it is called again if a deeply nested state needs a second attempt
+     * @return the stream that holds the JSON, closed
+     * @throws IllegalArgumentException if the state cannot be written
+     */
+    public <O extends OutputStream> O write(S state, Supplier<O> streams) {
+        return records.write(state, streams, out -> {});
+    }
+
+    /**
+     * Returns the state in a snapshot, or in the JSON that {@link JsonRecords} has written of it.
+     *
+     * @throws IllegalArgumentException if the bytes are not a snapshot of this type of state
+     */
     public S decode(byte[] snapshot) {
-        return records.decode(snapshot);
+        try {
+            var record = records.typeOf(snapshot, 0, snapshot.length);
+            var shape = TrustedJson.read(snapshot, 0, snapshot.length, this::readShape);
+            if (shape.isPlain()) {
+                return TrustedJson.read(record, snapshot, 0, snapshot.length);
+            }
+            var recordType = Json.MAPPER.constructType(record.payloadClass());
+            return TrustedJson.read(snapshot, 0, snapshot.length, in -> {
+                in.nextToken();
+                return type.cast(java.util.Objects.requireNonNull(new ShapeReader(in, catalog).read(recordType, shape)));
+            });
+        } catch (IOException e) {
+            throw records.unreadable(e);
+        } catch (ClassCastException | NullPointerException | UnsupportedOperationException e) {
+            throw records.unreadable(new IOException("a collection does not accept its items: " + e, e));
+        }
     }
 
-    /** Returns the length of a state's JSON without keeping it in memory. */
-    public long sizeBytes(S state) {
-        return records.write(state, Counter::new, out -> {}).bytes;
-    }
-
-    private static final class Counter extends OutputStream {
-        private long bytes;
-
-        @Override
-        public void write(int b) {
-            bytes++;
+    /** Returns the shape, which precedes the components. */
+    private Shape readShape(JsonParser in) throws IOException {
+        in.nextToken();
+        var field = in.nextFieldName();
+        if (PayloadType.FIELD.equals(field)) {
+            in.nextToken();
+            field = in.nextFieldName();
         }
-
-        @Override
-        public void write(byte[] source, int from, int length) {
-            bytes += length;
-        }
+        return Shape.FIELD.equals(field) && in.nextToken() == JsonToken.START_OBJECT
+                ? Json.MAPPER.readValue(in, Shape.class)
+                : template;
     }
 }

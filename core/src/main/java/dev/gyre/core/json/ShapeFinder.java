@@ -1,0 +1,321 @@
+package dev.gyre.core.json;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.node.DoubleNode;
+import com.fasterxml.jackson.databind.node.LongNode;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.TrustedJson;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A walk over a state and its declared types that returns the state's {@link Shape}.
+ *
+ * <p>It never refuses a value. Where it cannot describe one it leaves the value to Jackson, because a constructor or a
+ * custom deserializer may still restore it. Only the {@link Comparison} afterwards decides; the first such obstacle is
+ * kept to explain a failure.
+ */
+final class ShapeFinder {
+    /** The shape of a state, and the first value in it that could not be described. */
+    record Found(Shape shape, Optional<String> obstacle) {}
+
+    /** Marks an object whose walk has begun, so that a reference back to it is recognized. */
+    private static final Shape IN_PROGRESS = Shape.ofKind("in progress");
+
+    private static final List<Class<?>> NEVER_NULL =
+            List.of(Optional.class, OptionalInt.class, OptionalLong.class, OptionalDouble.class);
+
+    private static final ClassValue<Boolean> IS_READABLE = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                var deserializer =
+                        ShapeReader.newContext(null).findNonContextualValueDeserializer(Json.MAPPER.constructType(type));
+                return deserializer instanceof BeanDeserializerBase bean
+                        ? !Members.isJdk(type) && bean.getValueInstantiator().canInstantiate()
+                        : type != Object.class;
+            } catch (JsonMappingException | IllegalArgumentException e) {
+                return false;
+            }
+        }
+    };
+
+    private final Catalog catalog;
+    private final Trail trail;
+    private final IdentityHashMap<Object, Integer> ids;
+    private final IdentityHashMap<Object, Shape> seen = new IdentityHashMap<>();
+    private final IdentityHashMap<Comparator<?>, Optional<String>> comparatorNames = new IdentityHashMap<>();
+    private @Nullable String obstacle;
+
+    private ShapeFinder(Catalog catalog, Trail trail, IdentityHashMap<Object, Integer> ids) {
+        this.catalog = catalog;
+        this.trail = trail;
+        this.ids = ids;
+    }
+
+    static Found find(Object state, JavaType declared, Catalog catalog) {
+        return Trail.walk(trail -> {
+            var ids = new IdentityHashMap<Object, Integer>();
+            var finder = new ShapeFinder(catalog, trail, ids);
+            var shape = finder.of(state, declared);
+            if (!ids.isEmpty()) { // an object turns out to be shared only at its second reference
+                finder = new ShapeFinder(catalog, trail, ids);
+                shape = finder.of(state, declared);
+            }
+            return new Found(shape, Optional.ofNullable(finder.obstacle));
+        });
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a marker
+    private Shape of(@Nullable Object value, JavaType declared) {
+        var raw = declared.getRawClass();
+        if (value == null) {
+            boolean isReplaced = declared.isReferenceType() || NEVER_NULL.contains(raw) || raw == JsonNode.class;
+            return isReplaced ? Shape.NULL : Shape.PLAIN;
+        }
+        if (raw.isPrimitive() || (Part.isSimple(value) && value.getClass() == raw)) {
+            return Shape.PLAIN;
+        }
+        if (!hasIdentity(value)) {
+            return describe(value, declared);
+        }
+        var shape = seen.putIfAbsent(value, IN_PROGRESS);
+        if (shape == IN_PROGRESS) {
+            return blocked("refers to an object that contains it. Keep a key instead of the reference");
+        }
+        if (shape == null) {
+            shape = describe(value, declared);
+            seen.put(value, shape);
+        } else {
+            ids.putIfAbsent(value, ids.size());
+        }
+        var id = ids.get(value);
+        return id == null ? shape : shape.withId(id);
+    }
+
+    private static boolean hasIdentity(Object value) {
+        var wrapper = Wrapper.of(value);
+        if (wrapper != null && wrapper.isView()) {
+            return false;
+        }
+        if (value instanceof Collection || value instanceof Map || value instanceof JsonNode node && node.isContainerNode()) {
+            return Container.canChange(value);
+        }
+        return Part.identityOf(value) != null;
+    }
+
+    private Shape describe(Object value, JavaType declared) {
+        var wrapper = Wrapper.of(value);
+        if (wrapper != null) {
+            return ofWrapper(wrapper, Wrapper.contentOf(value), declared);
+        }
+        if (!(value instanceof JsonNode) && (isCustom(declared.getRawClass()) || isCustom(value.getClass()))) {
+            return Shape.PLAIN;
+        }
+        var items = Container.itemsOf(value);
+        if (items != null) {
+            return ofContainer(value, items, declared);
+        }
+        var type = Part.classOf(value);
+        if (type.isHidden() || !IS_READABLE.get(type)) {
+            return blocked("is a " + (type.isHidden() ? "lambda" : type.getName())
+                    + ", which cannot be created from JSON. Keep its data in a record instead");
+        }
+        String kind = null;
+        if (!isImplied(value, type, declared.getRawClass())) {
+            if (!catalog.has(type)) {
+                return blocked("is a " + type.getName() + ", but is declared as "
+                        + declared.getRawClass().getName() + ". Declare its class, or a sealed interface of records");
+            }
+            kind = type.getName();
+        }
+        return Part.isComposite(value) && !Members.of(type).hasOwnForm()
+                ? ofMembers(value, kind, ShapeReader.narrow(declared, type))
+                : Shape.ofKind(kind);
+    }
+
+    private static boolean isCustom(Class<?> type) {
+        return !Members.isJdk(type) && Members.of(type).isCustom();
+    }
+
+    /** Returns whether Jackson by itself reads a value of the declared type as the class that it has. */
+    private static boolean isImplied(Object value, Class<?> type, Class<?> declared) {
+        if (type == declared || (declared.isInterface() && declared.isSealed() && type.isRecord())) {
+            return true;
+        }
+        if (declared == JsonNode.class && value instanceof JsonNode node) {
+            return node.isTextual()
+                    || node.isInt()
+                    || node.isBoolean()
+                    || node.isNull()
+                    || (node instanceof LongNode && !node.canConvertToInt())
+                    || (node instanceof DoubleNode number && !number.isNaN());
+        }
+        if (declared == Object.class) {
+            return value instanceof String || value instanceof Boolean || value instanceof Integer;
+        }
+        // Such as ZoneId or Path: the JDK hides the class, and Jackson reads the declared type.
+        return Members.isJdk(type) && !java.lang.reflect.Modifier.isPublic(type.getModifiers());
+    }
+
+    private Shape ofWrapper(Wrapper wrapper, @Nullable Object content, JavaType declared) {
+        if (wrapper.isView()) {
+            return Shape.ofWrapper(wrapper.name(), of(content, declared));
+        }
+        trail.enterField("get()");
+        var inner = content == null ? Shape.PLAIN : of(content, ShapeReader.contentOf(declared));
+        trail.leave();
+        // JSON has one null for an empty wrapper, a missing one, and one that holds an empty one.
+        boolean isAmbiguous = content == null
+                ? !wrapper.equals(Wrapper.OPTIONAL)
+                : Wrapper.of(content) != null || (content instanceof JsonNode node && node.isNull());
+        return inner.isPlain() && !isAmbiguous && declared.hasRawClass(wrapper.type())
+                ? Shape.PLAIN
+                : Shape.ofWrapper(wrapper.name(), inner);
+    }
+
+    private Shape ofContainer(Object value, Collection<?> items, JavaType declared) {
+        var known = Container.of(value);
+        var kind = known != null ? Optional.of(known.name()) : kindOfOther(value);
+        if (kind.isEmpty()) {
+            return blocked("is a " + value.getClass().getName()
+                    + ", which a snapshot cannot recreate. Copy it into a standard collection");
+        }
+        String comparatorName = null;
+        var comparator = Container.comparatorOf(value);
+        if (comparator != null) {
+            comparatorName = comparatorNames.computeIfAbsent(comparator, catalog::nameOf).orElse(null);
+            if (comparatorName == null) {
+                return blocked("has a comparator that a snapshot cannot name. Use one that is a static final field of"
+                        + " the state's record or of the elements' class, and that refers to nothing in the state");
+            }
+        }
+        var runs = runsOf(items, Container.isMap(value), ShapeReader.itemOf(declared, value instanceof JsonNode));
+        var capacity = Container.unusualCapacity(value, items.size());
+        boolean isDefault =
+                known != null ? known.isDefaultFor(declared.getRawClass()) : declared.hasRawClass(value.getClass())
+                        && kind.get().equals(value.getClass().getName());
+        return isDefault && comparatorName == null && capacity == null && runs.isEmpty()
+                ? Shape.PLAIN
+                : Shape.ofContainer(kind.get(), comparatorName, capacity, runs);
+    }
+
+    private Optional<String> kindOfOther(Object container) {
+        var type = container.getClass();
+        boolean isCreatable = catalog.has(type)
+                && !Members.isJdk(type)
+                && ClassUtil.isLocalType(type, true) == null
+                && java.util.Arrays.stream(type.getDeclaredConstructors())
+                        .anyMatch(constructor -> constructor.getParameterCount() == 0);
+        return catalog.prototypeOf(container).or(() -> isCreatable ? Optional.of(type.getName()) : Optional.empty());
+    }
+
+    /** Returns the shapes of the items up to the last one that is not plain. */
+    private List<Shape.Run> runsOf(Collection<?> items, boolean isMap, JavaType itemType) {
+        List<Shape.Run> runs = new ArrayList<>();
+        var current = Shape.PLAIN;
+        int count = 0;
+        int index = 0;
+        for (var item : items) {
+            Shape shape;
+            if (isMap && item instanceof Map.Entry<?, ?> entry) {
+                trail.enter(entry.getKey());
+                shape = of(entry.getValue(), itemType);
+            } else {
+                trail.enter(index++);
+                shape = of(item, itemType);
+            }
+            trail.leave();
+            if (!shape.equals(current)) {
+                if (count > 0) {
+                    runs.add(new Shape.Run(count, current));
+                }
+                current = shape;
+                count = 0;
+            }
+            count++;
+        }
+        if (!current.isPlain()) {
+            runs.add(new Shape.Run(count, current));
+        }
+        return runs;
+    }
+
+    private Shape ofMembers(Object value, @Nullable String kind, JavaType type) {
+        var shapes = new TreeMap<String, Shape>();
+        for (var member : Members.of(value.getClass()).all()) {
+            if (member.isCustom()) {
+                continue;
+            }
+            trail.enterField(member.name());
+            var content = member.get(value);
+            Shape shape;
+            if (value instanceof Record) {
+                shape = of(content, member.typeIn(type));
+            } else if (content == null) {
+                shape = Shape.NULL;
+            } else {
+                shape = member.jsonName() == null
+                        ? ofHidden(content, member.typeIn(type))
+                        : of(content, member.typeIn(type));
+            }
+            trail.leave();
+            if (!shape.isPlain()) {
+                shapes.put(member.key(), shape);
+            }
+        }
+        if (kind == null && shapes.isEmpty()) {
+            return Shape.PLAIN;
+        }
+        return value instanceof Record ? Shape.ofRecord(kind, shapes) : Shape.ofObject(kind, shapes);
+    }
+
+    /**
+     * Returns a shape that carries the value of a field that the JSON lacks. A helper that cannot be carried, such as a
+     * lock, is left to the constructor of its owner.
+     */
+    private Shape ofHidden(Object value, JavaType declared) {
+        var earlier = obstacle;
+        obstacle = null;
+        var shape = of(value, declared);
+        boolean isCarried = obstacle == null;
+        obstacle = earlier;
+        if (!isCarried) {
+            return Shape.PLAIN;
+        }
+        try {
+            var json = TrustedJson.write(ByteArrayOutputStream::new, out -> Json.MAPPER
+                    .writerFor(declared.isContainerType() || declared.isReferenceType() || declared.isInterface()
+                            ? declared
+                            : null)
+                    .writeValue(out, value));
+            return shape.withJson(json.toString(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            return blocked("cannot be written as JSON: " + TrustedJson.explain(e));
+        }
+    }
+
+    private Shape blocked(String reason) {
+        if (obstacle == null) {
+            obstacle = trail + " " + reason;
+        }
+        return Shape.PLAIN;
+    }
+}

@@ -1,0 +1,359 @@
+package dev.gyre.core.json;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.deser.BeanDeserializer;
+import com.fasterxml.jackson.databind.deser.CreatorProperty;
+import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.node.BigIntegerNode;
+import com.fasterxml.jackson.databind.node.BinaryNode;
+import com.fasterxml.jackson.databind.node.DecimalNode;
+import com.fasterxml.jackson.databind.node.DoubleNode;
+import com.fasterxml.jackson.databind.node.FloatNode;
+import com.fasterxml.jackson.databind.node.LongNode;
+import com.fasterxml.jackson.databind.node.ShortNode;
+import com.fasterxml.jackson.databind.node.ValueNode;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.PayloadType;
+import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.codec.TrustedJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.AbstractMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads JSON as its {@link Shape} says. It descends only as far as the shape does, and hands every plain value to
+ * Jackson. Where a shape no longer fits the declared type, because the program has changed, the declared type wins.
+ *
+ * <p>Each method starts on the first token of a value and ends on its last.
+ */
+final class ShapeReader {
+    private static final JavaType ANY = TypeFactory.unknownType();
+    private static final JavaType NODE = Json.MAPPER.constructType(JsonNode.class);
+
+    private final JsonParser in;
+    private final DeserializationContext context;
+    private final Catalog catalog;
+    private final Map<Integer, @Nullable Object> shared;
+
+    ShapeReader(JsonParser in, Catalog catalog) {
+        this(in, catalog, new LinkedHashMap<>());
+    }
+
+    private ShapeReader(JsonParser in, Catalog catalog, Map<Integer, @Nullable Object> shared) {
+        this.in = in;
+        this.context = newContext(in);
+        this.catalog = catalog;
+        this.shared = shared;
+    }
+
+    static DeserializationContext newContext(@Nullable JsonParser in) {
+        return ((DefaultDeserializationContext) Json.MAPPER.getDeserializationContext())
+                .createInstance(Json.MAPPER.getDeserializationConfig(), in, null);
+    }
+
+    /** Returns the type of a value of a known class, with the type arguments that its declaration gives it. */
+    static JavaType narrow(JavaType declared, Class<?> type) {
+        return Json.MAPPER.getTypeFactory().constructSpecializedType(declared, type, true);
+    }
+
+    static JavaType contentOf(JavaType declared) {
+        return Objects.requireNonNullElse(declared.getContentType(), ANY);
+    }
+
+    /** Returns the declared type of the elements of a collection or the values of a map. */
+    static JavaType itemOf(JavaType declared, boolean isNode) {
+        if (isNode) {
+            return NODE;
+        }
+        return declared.hasRawClass(Iterable.class) ? declared.containedTypeOrUnknown(0) : contentOf(declared);
+    }
+
+    @Nullable Object read(JavaType declared, Shape shape) throws IOException {
+        if (shape.id() == null) {
+            return readOwn(declared, shape);
+        }
+        var value = shared.get(shape.id());
+        if (value != null && declared.getRawClass().isInstance(value)) {
+            in.skipChildren();
+            return value;
+        }
+        value = readOwn(declared, shape);
+        shared.put(shape.id(), value);
+        return value;
+    }
+
+    private @Nullable Object readOwn(JavaType declared, Shape shape) throws IOException {
+        var kind = shape.kind();
+        if (kind == null) {
+            return readObject(declared, shape);
+        }
+        if (shape.isNull()) {
+            return in.hasToken(JsonToken.VALUE_NULL) ? null : readPlain(declared);
+        }
+        var wrapper = Wrapper.named(kind);
+        if (wrapper != null) {
+            return declared.isTypeOrSuperTypeOf(wrapper.type())
+                    ? readWrapper(wrapper, declared, shape)
+                    : readPlain(declared);
+        }
+        var container = Container.named(kind);
+        if (container != null) {
+            boolean fits = declared.isTypeOrSuperTypeOf(container.type())
+                    || (declared.isArrayType() && container.type().isArray());
+            return fits ? readContainer(container, declared, shape) : readPlain(declared);
+        }
+        var empty = catalog.newMap(kind);
+        var type = empty != null ? empty.getClass() : catalog.classNamed(kind);
+        if (type == null) {
+            throw unknown("the class", kind);
+        }
+        if (!declared.isTypeOrSuperTypeOf(type)) {
+            return readPlain(declared);
+        }
+        if (Map.class.isAssignableFrom(type) || java.util.Collection.class.isAssignableFrom(type)) {
+            var items = readItems(declared, Map.class.isAssignableFrom(type), false, shape);
+            return Container.fill(empty != null ? empty : ClassUtil.createInstance(type, true), items);
+        }
+        return ValueNode.class.isAssignableFrom(type) ? readNode(type) : readObject(narrow(declared, type), shape);
+    }
+
+    private @Nullable Object readPlain(JavaType declared) throws IOException {
+        var deserializer = context.findRootValueDeserializer(declared);
+        return in.hasToken(JsonToken.VALUE_NULL)
+                ? deserializer.getNullValue(context)
+                : deserializer.deserialize(in, context);
+    }
+
+    private @Nullable Object readNode(Class<?> type) throws IOException {
+        if (type == LongNode.class) {
+            return LongNode.valueOf(in.getLongValue());
+        } else if (type == ShortNode.class) {
+            return ShortNode.valueOf(in.getShortValue());
+        } else if (type == BigIntegerNode.class) {
+            return BigIntegerNode.valueOf(in.getBigIntegerValue());
+        } else if (type == DecimalNode.class) {
+            return DecimalNode.valueOf(in.getDecimalValue());
+        } else if (type == DoubleNode.class) {
+            return DoubleNode.valueOf(context.readValue(in, double.class));
+        } else if (type == FloatNode.class) {
+            return FloatNode.valueOf(context.readValue(in, float.class));
+        } else if (type == BinaryNode.class) {
+            return BinaryNode.valueOf(in.getBinaryValue());
+        }
+        return readPlain(NODE);
+    }
+
+    private Object readWrapper(Wrapper wrapper, JavaType declared, Shape shape) throws IOException {
+        var content = read(
+                wrapper.isView() ? declared : contentOf(declared),
+                Objects.requireNonNullElse(shape.content(), Shape.PLAIN));
+        return wrapper.wrap().apply(content);
+    }
+
+    @SuppressWarnings("unchecked") // the comparator has ordered these items before
+    private Object readContainer(Container container, JavaType declared, Shape shape) throws IOException {
+        Comparator<?> comparator = null;
+        if (shape.comparator() != null) {
+            comparator = catalog.comparatorNamed(shape.comparator());
+            if (comparator == null) {
+                throw unknown("the comparator", shape.comparator());
+            }
+        }
+        boolean isMap = container.isMap();
+        var items = readItems(declared, isMap, JsonNode.class.isAssignableFrom(container.type()), shape);
+        return container
+                .build()
+                .apply(new Container.Recipe(
+                        items,
+                        (Comparator<Object>) comparator,
+                        Objects.requireNonNullElse(shape.capacity(), Container.INITIAL_CAPACITY),
+                        (isMap ? keyOf(declared) : contentOf(declared)).getRawClass()));
+    }
+
+    private static JavaType keyOf(JavaType declared) {
+        return Objects.requireNonNullElse(declared.getKeyType(), ANY);
+    }
+
+    private List<@Nullable Object> readItems(JavaType declared, boolean isMap, boolean isNode, Shape shape)
+            throws IOException {
+        expect(isMap ? JsonToken.START_OBJECT : JsonToken.START_ARRAY, declared);
+        var itemType = itemOf(declared, isNode);
+        var keys = isMap ? context.findKeyDeserializer(keyOf(declared), null) : null;
+        var shapes = new ItemShapes(shape);
+        List<@Nullable Object> items = new ArrayList<>();
+        while (!in.nextToken().isStructEnd()) {
+            if (keys == null) {
+                items.add(read(itemType, shapes.next()));
+            } else {
+                var key = keys.deserializeKey(in.currentName(), context);
+                in.nextToken();
+                items.add(new AbstractMap.SimpleImmutableEntry<Object, @Nullable Object>(
+                        key, read(itemType, shapes.next())));
+            }
+        }
+        return items;
+    }
+
+    /** The shapes of a container's items, one by one. */
+    private static final class ItemShapes {
+        private final Iterator<Shape.Run> runs;
+        private Shape current = Shape.PLAIN;
+        private int left;
+
+        ItemShapes(Shape container) {
+            runs = container.items() == null
+                    ? Collections.emptyIterator()
+                    : container.items().iterator();
+        }
+
+        Shape next() {
+            if (left == 0 && runs.hasNext()) {
+                var run = runs.next();
+                current = run.shape();
+                left = run.count();
+            }
+            if (left <= 0) {
+                return Shape.PLAIN;
+            }
+            left--;
+            return current;
+        }
+    }
+
+    private @Nullable Object readObject(JavaType declared, Shape shape) throws IOException {
+        if ((shape.components() == null && shape.fields() == null) || !in.hasToken(JsonToken.START_OBJECT)) {
+            return readPlain(declared);
+        }
+        var raw = declared.getRawClass();
+        var type = raw.isInterface() && raw.isSealed() ? narrow(declared, readTypeName(raw)) : declared;
+        return context.findContextualValueDeserializer(type, null) instanceof BeanDeserializer bean
+                ? readMembers(bean, type, shape)
+                : readPlain(type);
+    }
+
+    private Class<?> readTypeName(Class<?> sealed) throws IOException {
+        var name = PayloadType.FIELD.equals(in.nextFieldName()) ? in.nextTextValue() : null;
+        var type = name == null ? null : PayloadTypes.ofParts(sealed).named(name);
+        if (type == null) {
+            throw JsonMappingException.from(
+                    in, "expected the name of a " + sealed.getName() + " in the first field, \"type\"");
+        }
+        return type.payloadClass();
+    }
+
+    /** Creates the object as Jackson would, and then sets the fields that have a shape. */
+    private Object readMembers(BeanDeserializer bean, JavaType type, Shape shape) throws IOException {
+        var members = Members.of(type.getRawClass()).all();
+        var instantiator = bean.getValueInstantiator();
+        var object = instantiator.canCreateFromObjectWith() ? null : instantiator.createUsingDefault(context);
+        var values = new LinkedHashMap<String, @Nullable Object>();
+        for (var name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            in.nextToken();
+            var property = bean.findProperty(name);
+            var own = shape.member(name);
+            try {
+                if (property == null) {
+                    in.skipChildren();
+                } else if (!own.isPlain() && own.json() == null) {
+                    values.put(property.getName(), read(typeOf(property, members, type), own));
+                } else if (object == null) {
+                    values.put(property.getName(), property.deserialize(in, context));
+                } else {
+                    property.deserializeAndSet(in, context, object);
+                }
+            } catch (JsonMappingException e) {
+                throw JsonMappingException.wrapWithPath(e, type.getRawClass(), name);
+            }
+        }
+        if (object == null) {
+            object = construct(bean, shape, values);
+        }
+        if (!type.isRecordType()) {
+            setFields(object, type, shape, values);
+        }
+        return object;
+    }
+
+    /** Returns the type of the field behind a property: the shape was found for it, not for a setter's parameter. */
+    private static JavaType typeOf(SettableBeanProperty property, List<Members.Member> members, JavaType owner) {
+        for (var member : members) {
+            if (property.getName().equals(member.jsonName())) {
+                return member.typeIn(owner);
+            }
+        }
+        return property.getType();
+    }
+
+    private Object construct(BeanDeserializer bean, Shape shape, Map<String, @Nullable Object> values)
+            throws IOException {
+        var parameters = bean.getValueInstantiator().getFromObjectArguments(context.getConfig());
+        var arguments = new @Nullable Object[parameters.length];
+        for (var properties = bean.creatorProperties(); properties.hasNext(); ) {
+            var property = properties.next();
+            var name = property.getName();
+            if (values.containsKey(name) || shape.member(name).isNull()) {
+                arguments[property.getCreatorIndex()] = values.get(name);
+            } else if (property.isRequired() && !property.isIgnorable()) {
+                throw JsonMappingException.from(in, "\"" + name + "\" is missing");
+            } else {
+                arguments[property.getCreatorIndex()] =
+                        property.getNullValueProvider().getAbsentValue(context);
+            }
+        }
+        var object = bean.getValueInstantiator().createFromObjectWith(context, arguments);
+        for (var value : values.entrySet()) {
+            var property = bean.findProperty(value.getKey());
+            if (!(property instanceof CreatorProperty) && shape.member(value.getKey()).isPlain()) {
+                property.set(object, value.getValue());
+            }
+        }
+        return object;
+    }
+
+    private void setFields(Object object, JavaType type, Shape shape, Map<String, @Nullable Object> values)
+            throws IOException {
+        for (var member : Members.of(type.getRawClass()).all()) {
+            var own = shape.member(member.key());
+            if (own.json() != null) {
+                var json = own.json().getBytes(StandardCharsets.UTF_8);
+                member.set(object, TrustedJson.read(json, 0, json.length, hidden -> {
+                    hidden.nextToken();
+                    return new ShapeReader(hidden, catalog, shared).read(member.typeIn(type), own);
+                }));
+            } else if (!own.isPlain() && (own.isNull() || values.containsKey(member.key()))) {
+                member.set(object, values.get(member.key()));
+            }
+        }
+    }
+
+    private void expect(JsonToken token, JavaType declared) throws IOException {
+        if (!in.hasToken(token)) {
+            throw JsonMappingException.from(
+                    in, "expected " + token.asString() + " for " + declared.toCanonical() + ", not " + in.currentToken());
+        }
+    }
+
+    private JsonMappingException unknown(String what, String name) {
+        return JsonMappingException.from(
+                in,
+                "the snapshot names " + what + " \"" + name.replaceAll("\\p{Cntrl}", "?")
+                        + "\", which this program does not have. If it was renamed or moved, restore its old name");
+    }
+}
