@@ -10,6 +10,7 @@ module dev.gyre.net {
     requires io.netty.handler;
     requires io.netty.transport;
     requires io.prometheus.metrics.model;
+    requires jdk.management;
     requires jdk.unsupported;
     requires micrometer.core;
     requires micrometer.registry.prometheus;

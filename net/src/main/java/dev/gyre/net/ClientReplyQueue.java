@@ -1,40 +1,62 @@
 package dev.gyre.net;
 
-import dev.gyre.core.ErrorCode;
-import dev.gyre.core.codec.ErrorBody;
-import dev.gyre.core.codec.LineEncoder;
-import dev.gyre.core.codec.LineWriteBuffer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import java.util.OptionalLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
 
-/** The way back to a client, on the connection that it has made. */
-final class ClientReplyQueue extends SendQueue {
-    /** Two of the longest lines: a client that is further behind does not read. */
-    static final long MAX_WAITING_BYTES = 2L * ClientLineHandler.MAX_BYTES;
+/** The queue of messages to a client of the JSON-lines port. */
+final class ClientReplyQueue extends ClientQueue {
+    /** Is informed on the channel's event loop of each batch that has been given to the channel. */
+    interface Listener {
+        /**
+         * Reports a batch.
+         *
+         * @param replies the messages with an {@code in_reply_to}
+         * @param others the messages without one
+         */
+        void sent(int replies, int others);
+    }
 
-    private static final Logger log = LoggerFactory.getLogger(ClientReplyQueue.class);
-
-    private final String node;
     private final Channel channel;
+    private final Listener listener;
+    private final Consumer<String> warnings;
+    private int repliesInBatch;
 
-    ClientReplyQueue(String node, Channel channel) {
-        super(MAX_WAITING_BYTES);
-        this.node = node;
+    ClientReplyQueue(Channel channel, Listener listener, Consumer<String> warnings) {
         this.channel = channel;
+        this.listener = listener;
+        this.warnings = warnings;
+    }
+
+    @Override
+    long maxMessageBytes() {
+        return ClientLineHandler.MAX_BYTES;
+    }
+
+    @Override
+    void append(byte[] line, boolean hasInReplyTo) {
+        super.append(line, hasInReplyTo);
+        if (hasInReplyTo) {
+            repliesInBatch++;
+        }
     }
 
     @Override
     void send(ByteBuf full, int count) {
-        write(channel, full, count);
+        int replies = repliesInBatch;
+        repliesInBatch = 0;
+        channel.eventLoop().execute(() -> {
+            write(channel, full, count);
+            listener.sent(replies, count - replies);
+        });
     }
 
     @Override
     void overflowed() {
-        log.warn("{} closes the connection of {}: it does not read its answers", node, channel.remoteAddress());
-        FireAndForgetChannelOps.close(channel);
+        if (channel.isActive()) {
+            warnings.accept("closes the connection of " + channel.remoteAddress() + ": it does not read its answers");
+            FireAndForgetChannelOps.close(channel);
+        }
     }
 
     @Override
@@ -45,13 +67,5 @@ final class ClientReplyQueue extends SendQueue {
     @Override
     void end() {
         FireAndForgetChannelOps.finish(channel);
-    }
-
-    /** Answers what does not reach the service, from any thread. */
-    void refuse(String client, OptionalLong msgId, ErrorCode code, String text) {
-        var line = new LineWriteBuffer();
-        new LineEncoder(line)
-                .encode(node, client, OptionalLong.empty(), msgId, new ErrorBody(code.value(), text), ErrorBody.TYPES);
-        FireAndForgetChannelOps.send(channel, line.drain());
     }
 }

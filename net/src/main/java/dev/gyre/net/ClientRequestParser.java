@@ -1,10 +1,13 @@
 package dev.gyre.net;
 
+import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.LineDecoder;
 import dev.gyre.core.codec.LineMessage;
 import dev.gyre.core.codec.MalformedLine;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.util.ByteProcessor;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
@@ -13,12 +16,16 @@ import java.util.regex.Pattern;
  * around the body. For one thread.
  */
 final class ClientRequestParser {
-    private static final ByteProcessor BLANK = b -> b == ' ' || b == '\t' || b == '\r';
+    private static final ByteProcessor BLANK = b -> b == ' ' || b == '\t' || b == '\r' || b == '\n';
 
     /** Where an error is in the line as it was filled in, which is not what the client has written. */
     private static final Pattern COLUMN = Pattern.compile(" \\(at column \\d+\\)$");
 
-    private final LineDecoder decoder = new LineDecoder();
+    private final LineDecoder binding = new LineDecoder();
+
+    /** Reads only the header, so that no payload of a stranger is deserialized before the node has authorized it. */
+    private final LineDecoder headerOnly = new LineDecoder();
+
     private final byte[] start;
     private final byte[] startOfBody;
     private final byte[] startOfRequest;
@@ -28,7 +35,7 @@ final class ClientRequestParser {
         start = names.getBytes(StandardCharsets.US_ASCII);
         startOfBody = (names + "\"body\":").getBytes(StandardCharsets.US_ASCII);
         startOfRequest = (names + "\"body\":{\"msg_id\":1,").getBytes(StandardCharsets.US_ASCII);
-        decoder.useRoutes(intake::protocolOf);
+        binding.useRoutes(intake::protocolOf);
     }
 
     /** Whether there is anything in a line. */
@@ -41,17 +48,19 @@ final class ClientRequestParser {
      *
      * @throws MalformedLine when it is neither a message nor the body of one
      */
-    LineMessage read(ByteBuf line, long number) throws MalformedLine {
+    LineMessage read(ByteBuf line, long number, boolean isTrusted) throws MalformedLine {
         int first = line.forEachByte(BLANK);
         if (line.getByte(first) != '{') {
             throw new MalformedLine("a message is a JSON object");
         }
+        requireMember(line, first);
+        var decoder = isTrusted ? binding : headerOnly;
         try {
             // Of two members with the same name the later one counts: what the client says itself.
-            return decode(start, line, first + 1, "", number);
+            return decode(decoder, start, line, first + 1, "", number);
         } catch (MalformedLine noMessage) {
             try {
-                return decode(startOfBody, line, first, "}", number);
+                return decode(decoder, startOfBody, line, first, "}", number);
             } catch (MalformedLine noBody) {
                 throw withoutColumn(noMessage);
             }
@@ -63,15 +72,46 @@ final class ClientRequestParser {
      *
      * @throws MalformedLine when it is none
      */
-    LineMessage readBody(ByteBuf body, long number) throws MalformedLine {
-        int first = body.forEachByte(b -> BLANK.process(b) || b == '\n');
+    LineMessage readBody(ByteBuf body, long number, boolean isTrusted) throws MalformedLine {
+        int first = body.forEachByte(BLANK);
         if (first < 0 || body.getByte(first) != '{') {
             throw new MalformedLine("the body of a message is a JSON object, such as {\"type\":\"read\",\"key\":1}");
         }
+        requireMember(body, first);
         try {
-            return decode(startOfRequest, body, first + 1, "}", number);
+            var message = decode(isTrusted ? binding : headerOnly, startOfRequest, body, first + 1, "}", number);
+            if (message.inReplyTo().isPresent()) {
+                throw new MalformedLine("a request has no \"in_reply_to\"");
+            }
+            return message;
         } catch (MalformedLine e) {
             throw withoutColumn(e);
+        }
+    }
+
+    /**
+     * Returns the token of an {@code authenticate} request, which {@link #read} has accepted.
+     *
+     * @throws MalformedLine if it has none
+     */
+    static String token(ByteBuf line) throws MalformedLine {
+        try {
+            var message = Json.MAPPER.readTree(ByteBufUtil.getBytes(line));
+            var token = (message.has("body") ? message.path("body") : message).path("token");
+            if (token.isTextual()) {
+                return token.textValue();
+            }
+        } catch (IOException e) {
+            // reported below, without quoting the line
+        }
+        throw new MalformedLine("an \"authenticate\" message must have a string \"token\"");
+    }
+
+    /** Members are filled in before the client's own, so an empty object would be reported as a misplaced comma. */
+    private static void requireMember(ByteBuf text, int brace) throws MalformedLine {
+        int next = text.forEachByte(brace + 1, text.writerIndex() - brace - 1, BLANK);
+        if (next >= 0 && text.getByte(next) == '}') {
+            throw new MalformedLine("a message must have a \"type\", such as {\"type\":\"read\",\"key\":1}");
         }
     }
 
@@ -79,7 +119,9 @@ final class ClientRequestParser {
         return new MalformedLine(COLUMN.matcher(String.valueOf(e.getMessage())).replaceFirst(""));
     }
 
-    private LineMessage decode(byte[] before, ByteBuf line, int from, String after, long number) throws MalformedLine {
+    private static LineMessage decode(
+            LineDecoder decoder, byte[] before, ByteBuf line, int from, String after, long number)
+            throws MalformedLine {
         int length = line.writerIndex() - from;
         var text = new byte[before.length + length + after.length()];
         System.arraycopy(before, 0, text, 0, before.length);

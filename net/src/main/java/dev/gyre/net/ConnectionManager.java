@@ -3,6 +3,8 @@ package dev.gyre.net;
 import dev.gyre.core.codec.IncomingMessage;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -10,13 +12,16 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpServerExpectContinueHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -24,12 +29,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * All connections of a node: its port, where peers and clients come in, and its {@link PeerLinks}. For any thread; nothing blocks but the
- * beginning and the end.
+ * All connections of a node: its listening ports, its clients and its {@link PeerLinks}. Thread-safe; only starting and
+ * closing block.
  */
 final class ConnectionManager implements AutoCloseable {
     /** For clients, and for callers until they have said who they are. On a small machine a second thread only adds wake-ups. */
@@ -43,21 +50,23 @@ final class ConnectionManager implements AutoCloseable {
 
     private final InboundSink intake;
     private final NetSettings settings;
-    private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
-            THREADS, new DefaultThreadFactory("gyre-net", true), NioIoHandler.newFactory());
-    private final Channel door;
-    private final Optional<Channel> httpDoor;
+    private final NodeSecurity security;
+    private final List<String> warnings = new ArrayList<>();
+    private final ConnectionSlots slots;
+    private final EventLoopGroup threads;
+    private final Port mainPort;
+    private final Optional<Port> httpPort;
+    private final Optional<Port> probePort;
     private final PeerLinks peers;
-    private final Map<Long, SendQueue> clients = new ConcurrentHashMap<>();
+    private final Map<Long, ClientQueue> clients = new ConcurrentHashMap<>();
 
     /** Starts far from the numbers of an earlier life: a late reply to one of its clients must not reach another. */
     private final AtomicLong lastClient = new AtomicLong(new SplittableRandom(System.nanoTime()).nextLong(1L << 52));
 
     private final LoopbackLink itself;
-    private final Optional<TlsContexts> certificates;
-    private final HttpOriginGuard guard;
     private final RateLimitedLog complaints = new RateLimitedLog(LoggerFactory.getLogger(ConnectionManager.class));
     private final AtomicLong refused = new AtomicLong();
+    private final AtomicLong failedAuthentications = new AtomicLong();
     private final FastThreadLocal<ClientRequestParser> texts = new FastThreadLocal<>() {
         @Override
         protected ClientRequestParser initialValue() {
@@ -65,45 +74,84 @@ final class ConnectionManager implements AutoCloseable {
         }
     };
 
+    /** A listening socket, and its address with the port number that the system chose. */
+    private record Port(Channel channel, Address address) {}
+
     /**
-     * Takes the port; {@link #begin} opens it, and connects to the peers.
+     * Binds the ports; {@link #begin} starts to accept connections and connects to the peers.
      *
      * @param node the thread that will serve the connections of peers, and call {@link #begin} and {@link #close}
-     * @throws IllegalStateException when the port cannot be had
+     * @throws IllegalArgumentException if the security settings or their files are unusable
+     * @throws IllegalStateException if a port cannot be bound
      */
     ConnectionManager(
-            NetSettings settings, InboundSink intake, HttpServerConnectionHandler.Operations operations, Thread node) {
+            NetSettings settings,
+            NetOptions options,
+            InboundSink intake,
+            HttpRoutes.Operations operations,
+            Thread node) {
         this.settings = settings;
         this.intake = intake;
-        this.guard =
-                new HttpOriginGuard(settings.http().map(NetSettings::isLocal).orElse(true));
-        this.certificates = settings.tls().map(TlsContexts::new);
+        this.security = NodeSecurity.of(settings, options);
+        warnings.addAll(security.warnings());
+        this.slots = new ConnectionSlots(ConnectionLimits.of(options, warnings::add), this::complain);
         this.itself = new LoopbackLink(settings.nodeId(), intake);
-        this.door = open(settings.listen(), channel -> channel.pipeline().addLast(new ProtocolDetector(this)));
-        this.httpDoor = settings.http().map(at -> open(at, channel -> openHttp(channel, operations)));
-        this.peers = new PeerLinks(settings, address(), certificates, node);
+        var httpRoutes = settings.http().map(at -> new HttpRoutes(operations, security, HttpOriginGuard.of(at), false));
+        var probeRoutes =
+                options.probes().map(at -> new HttpRoutes(operations, security, HttpOriginGuard.of(at), true));
+        this.threads = new MultiThreadIoEventLoopGroup(
+                THREADS, new DefaultThreadFactory("gyre-net", true), NioIoHandler.newFactory());
+        this.mainPort = bind(settings.listen(), this::openMain);
+        this.httpPort =
+                httpRoutes.map(routes -> bind(settings.http().orElseThrow(), channel -> openHttp(channel, routes)));
+        this.probePort =
+                probeRoutes.map(routes -> bind(options.probes().orElseThrow(), channel -> openProbes(channel, routes)));
+        this.peers = new PeerLinks(settings, options, address(), security.tls(), node);
     }
 
     PeerLinks peers() {
         return peers;
     }
 
-    private void openHttp(Channel channel, HttpServerConnectionHandler.Operations operations) {
-        certificates.ifPresent(tls -> channel.pipeline().addLast(tls.accepting(channel.alloc())));
-        channel.pipeline()
-                .addLast(new HttpServerCodec())
-                .addLast(new HttpObjectAggregator(ClientLineHandler.MAX_BYTES))
-                .addLast(HttpServerConnectionHandler.idleness())
-                .addLast(new HttpServerConnectionHandler(this, operations, guard));
+    private void openMain(Channel channel) {
+        var slot = slots.register(channel);
+        var pipeline = channel.pipeline();
+        pipeline.addLast(
+                new TlsDetector(this, true, lacksTls -> pipeline.addLast(new ProtocolDetector(this, slot, lacksTls))));
     }
 
-    private Channel open(Address at, Consumer<Channel> handlers) {
-        var opening = new ServerBootstrap()
+    /** Asks for a certificate only if it can count, since a browser would ask its user to choose one. */
+    private void openHttp(Channel channel, HttpRoutes routes) {
+        var slot = slots.register(channel);
+        boolean wantsCertificate = security.authenticator().acceptsCertificates();
+        channel.pipeline()
+                .addLast(new TlsDetector(
+                        this, wantsCertificate, lacksTls -> serveHttp(channel, slot, routes, lacksTls)));
+    }
+
+    /** Serves plain HTTP even if the node has certificates: nothing here is secret, and probes rarely know the authority. */
+    private void openProbes(Channel channel, HttpRoutes routes) {
+        var slot = slots.register(channel);
+        channel.pipeline().addLast(new TlsDetector(this, false, lacksTls -> serveHttp(channel, slot, routes, false)));
+    }
+
+    private void serveHttp(Channel channel, ConnectionSlots.Slot slot, HttpRoutes routes, boolean lacksTls) {
+        channel.pipeline()
+                .addLast(new HttpServerCodec())
+                .addLast(new HttpServerExpectContinueHandler())
+                .addLast(new HttpRequestReader(this, slot, routes, lacksTls))
+                .addLast(HttpServerConnectionHandler.idleness(slots.limits()))
+                .addLast(new HttpServerConnectionHandler(this, slot));
+    }
+
+    private Port bind(Address at, Consumer<Channel> handlers) {
+        var binding = new ServerBootstrap()
                 .group(threads)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
-                .option(ChannelOption.AUTO_READ, false) // who comes now waits for begin()
+                .option(ChannelOption.AUTO_READ, false) // connections wait in the backlog until begin()
+                .handler(new AcceptLimiter(slots))
                 .childOption(ChannelOption.ALLOCATOR, FireAndForgetChannelOps.BUFFERS)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -115,30 +163,55 @@ final class ConnectionManager implements AutoCloseable {
                 })
                 .bind(new InetSocketAddress(at.host(), at.port()))
                 .awaitUninterruptibly();
-        if (!opening.isSuccess()) {
-            var unused = threads.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS);
+        if (!binding.isSuccess()) {
+            threads.shutdownGracefully(0, END_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
             throw new IllegalStateException(
-                    at + " cannot be listened at: " + opening.cause().getMessage(), opening.cause());
+                    at + " cannot be listened at: " + binding.cause().getMessage(), binding.cause());
         }
-        return opening.channel();
+        var channel = binding.channel();
+        return new Port(channel, new Address(at.host(), ((InetSocketAddress) channel.localAddress()).getPort()));
     }
 
-    /** Lets in who waits at the port, and begins to connect to all peers. */
+    /** Closes a connection as soon as it is accepted, if connections arrive faster than displaced ones are closed. */
+    private static final class AcceptLimiter extends ChannelInboundHandlerAdapter {
+        private final ConnectionSlots slots;
+
+        AcceptLimiter(ConnectionSlots slots) {
+            this.slots = slots;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext context, Object accepted) {
+            if (slots.tryOpen()) {
+                context.fireChannelRead(accepted);
+            } else {
+                ((Channel) accepted).unsafe().closeForcibly(); // it has no event loop yet
+            }
+        }
+    }
+
+    private Stream<Channel> listeningChannels() {
+        return Stream.of(Optional.of(mainPort), httpPort, probePort)
+                .flatMap(Optional::stream)
+                .map(Port::channel);
+    }
+
+    /** Starts to accept connections, and to connect to all peers. */
     void begin() {
-        door.config().setAutoRead(true);
-        httpDoor.ifPresent(channel -> channel.config().setAutoRead(true));
+        listeningChannels().forEach(channel -> channel.config().setAutoRead(true));
         peers.start();
     }
 
-    /** Where the node listens, with the port that the system gave. */
     Address address() {
-        return new Address(settings.listen().host(), ((InetSocketAddress) door.localAddress()).getPort());
+        return mainPort.address();
     }
 
-    /** Where it answers over HTTP, if it does. */
     Optional<Address> httpAddress() {
-        return httpDoor.map(channel -> new Address(
-                settings.http().orElseThrow().host(), ((InetSocketAddress) channel.localAddress()).getPort()));
+        return httpPort.map(Port::address);
+    }
+
+    Optional<Address> probesAddress() {
+        return probePort.map(Port::address);
     }
 
     /** How this node introduces itself. */
@@ -146,21 +219,53 @@ final class ConnectionManager implements AutoCloseable {
         return peers.own();
     }
 
-    /** With which connections are made secure; without them none is. */
-    Optional<TlsContexts> certificates() {
-        return certificates;
+    NodeSecurity security() {
+        return security;
+    }
+
+    ConnectionSlots slots() {
+        return slots;
+    }
+
+    /** Returns what an operator should know about the configuration of this node. */
+    List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** Returns the reason to give a client for which there is no room. */
+    String tooManyClients() {
+        return settings.nodeId() + " has reached its limit of " + slots.limits().clients()
+                + " client connections (--max-connections)";
+    }
+
+    void countFailedAuthentication() {
+        failedAuthentications.incrementAndGet();
+    }
+
+    long failedAuthentications() {
+        return failedAuthentications.get();
+    }
+
+    /** Closes an accepted connection after an exception, which is logged unless the other side has merely gone. */
+    void failed(Channel channel, Throwable cause) {
+        if (cause.getCause() instanceof SSLException) {
+            complain("refuses a connection of " + channel.remoteAddress() + ": " + TlsContexts.explain(cause));
+        } else if (!(cause instanceof IOException)) {
+            complain("closes the connection of " + channel.remoteAddress() + ": " + cause);
+        }
+        FireAndForgetChannelOps.close(channel);
     }
 
     InboundSink intake() {
         return intake;
     }
 
-    /** The calling event loop's reader of what clients send. */
+    /** Returns the calling event loop's parser of client requests. */
     ClientRequestParser clientText() {
         return texts.get();
     }
 
-    /** Hands a message to the node; says whether there was room for it. */
+    /** Queues a message for the node, and returns whether there was room for it. */
     boolean receive(IncomingMessage message, int bytes, ReadThrottle from) {
         from.arrived(bytes);
         boolean isTaken = intake.offer(new InboundMessage(message, bytes, from));
@@ -185,13 +290,13 @@ final class ConnectionManager implements AutoCloseable {
         return refused.get();
     }
 
-    /** Lets nobody in any more; who is there already gets answers still. */
+    /** Stops accepting requests. Open ones are still answered, and so are probes. */
     void takeNoMore() {
         intake.close();
-        FireAndForgetChannelOps.close(door);
+        FireAndForgetChannelOps.close(mainPort.channel());
     }
 
-    /** Tells the log of something that this node does to a connection. */
+    /** Logs a warning about a connection; it is escaped and rate-limited. */
     void complain(String text) {
         complaints.tell(settings.nodeId() + " " + text);
     }
@@ -200,13 +305,14 @@ final class ConnectionManager implements AutoCloseable {
         return new NetStatus(settings.nodeId(), address(), peers.status(), clients.size(), refused.get());
     }
 
-    /** The way back to a client, if it is still there. */
-    @Nullable SendQueue client(long connection) {
+    /** Returns the queue to a client, or null if it has disconnected. */
+    @Nullable
+    ClientQueue client(long connection) {
         return clients.get(connection);
     }
 
-    /** Makes a client known that is to get answers; returns the number of its connection. */
-    long admit(SendQueue link) {
+    /** Registers a client that can receive messages, and returns the number of its connection. */
+    long admit(ClientQueue link) {
         long number = lastClient.incrementAndGet();
         clients.put(number, link);
         return number;
@@ -219,8 +325,7 @@ final class ConnectionManager implements AutoCloseable {
     /** Closes the port and all connections, once all that was handed over has left, or a while has passed. */
     @Override
     public void close() {
-        door.close().awaitUninterruptibly();
-        httpDoor.ifPresent(FireAndForgetChannelOps::close);
+        listeningChannels().forEach(channel -> channel.close().awaitUninterruptibly());
         var open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
         for (var link : clients.values()) {
             var connection = link.connection();

@@ -1,38 +1,52 @@
 package dev.gyre.net;
 
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.util.NetUtil;
 import java.net.URI;
-import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps web pages out: a browser lets any page send requests to any address, this machine's own included. It names the page's site in {@code Origin}, and what the page
- * takes this server for in {@code Host}.
+ * Keeps other web pages out. A browser lets any page send requests to any address, including loopback, but names the
+ * page's site in {@code Origin}. A site can also make its own name resolve to loopback (DNS rebinding), which shows in
+ * {@code Host}. An IP address cannot be rebound, and a request without {@code Host} is not a browser's.
  *
- * @param isLocal whether the node listens for this machine alone: then a name that is not this machine's is a page's trick
+ * @param ownHost the host at which the port listens
+ * @param isLocal whether that is a loopback address; otherwise the node cannot know all its names
  */
-record HttpOriginGuard(boolean isLocal) {
-    private static final List<String> LOCAL = List.of("localhost", "127.0.0.1", "[::1]");
+record HttpOriginGuard(String ownHost, boolean isLocal) {
+    static HttpOriginGuard of(Address listening) {
+        return new HttpOriginGuard(listening.host(), NetSettings.isLocal(listening));
+    }
 
-    /** Why a request is refused, if it is. */
-    Optional<String> refusal(HttpHeaders headers) {
-        var host = headers.get(HttpHeaderNames.HOST, "");
-        var origin = headers.get(HttpHeaderNames.ORIGIN);
-        if (isLocal && !LOCAL.contains(host.replaceFirst(":\\d*$", "").toLowerCase(java.util.Locale.ROOT))) {
-            return Optional.of("this is localhost, not \"" + host + "\"");
+    /**
+     * Returns why a request is refused, if it is.
+     *
+     * @param authority the host and port that the request names, or the empty string
+     */
+    Optional<String> refusal(String authority, @Nullable String origin) {
+        if (isLocal && !isOwn(authority.replaceFirst(":\\d*$", ""))) {
+            return Optional.of("this port answers to " + ownHost + ", localhost and IP addresses, but not to \""
+                    + authority + "\"");
         }
-        if (origin != null && !host.equalsIgnoreCase(authority(origin))) {
-            return Optional.of("pages of " + origin + " may not ask this node");
+        if (origin != null && !authority.equalsIgnoreCase(authorityOf(origin))) {
+            return Optional.of("pages of " + origin + " may not send requests to this node");
         }
         return Optional.empty();
     }
 
-    private static String authority(String origin) {
+    private boolean isOwn(String host) {
+        return host.isEmpty()
+                || host.equalsIgnoreCase(ownHost)
+                || host.equalsIgnoreCase("localhost")
+                || NetUtil.isValidIpV4Address(host)
+                || NetUtil.isValidIpV6Address(host);
+    }
+
+    private static @Nullable String authorityOf(String origin) {
         try {
-            return String.valueOf(URI.create(origin).getAuthority());
+            return URI.create(origin).getAuthority();
         } catch (IllegalArgumentException e) {
-            return "";
+            return null;
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.gyre.net;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Principal;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.IncomingMessage;
@@ -45,8 +46,11 @@ final class InProcessCalls<M> {
         var answer = new CompletableFuture<Outcome<M>>();
         waiting.put(number, answer);
         var message = new OwnMessage(nodeId, type, OptionalLong.of(number), payload);
-        if (waiting.size() > MAX_CALLS || !intake.offer(new InboundMessage(message, 0, unbounded))) {
-            answer.complete(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, InboundSink.refusal(nodeId))));
+        if (waiting.size() > MAX_CALLS) {
+            var text = MAX_CALLS + " calls are already waiting for " + nodeId;
+            answer.complete(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, text)));
+        } else if (!intake.offer(new InboundMessage(message, 0, unbounded))) {
+            answer.complete(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, intake.refusal(nodeId))));
         }
         var late = new RpcError(ErrorCode.TIMEOUT, nodeId + " did not reply within " + timeout.toMillis() + " ms");
         return answer.completeOnTimeout(new Outcome.Unknown<>(late), timeout.toNanos(), TimeUnit.NANOSECONDS)
@@ -83,6 +87,12 @@ final class InProcessCalls<M> {
         @Override
         public String src() {
             return CLIENT;
+        }
+
+        /** The application has the node's files and memory anyway, so it has every client role. */
+        @Override
+        public Principal principal() {
+            return Principal.Anonymous.TRUSTED;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.gyre.net;
 
+import dev.gyre.core.Principal;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.LineMessage;
@@ -11,8 +12,9 @@ import java.util.OptionalLong;
  * A message of a client, whose answer finds its connection.
  *
  * @param src a {@link QualifiedClientId}
+ * @param principal the client, as its connection has authenticated it
  */
-record InboundClientMessage(String src, LineMessage line) implements IncomingMessage {
+record InboundClientMessage(String src, Principal principal, LineMessage line) implements IncomingMessage {
     @Override
     public String dest() {
         return line.dest();

@@ -8,14 +8,13 @@ interface InboundSink {
     /** Adds a message; says whether there was room for it, and the node takes any more. */
     boolean offer(InboundMessage arrival);
 
-    /** What a client is told whose request {@link #offer} has not taken. */
-    static String refusal(String node) {
-        return node + " has more to do than it can take, or ends";
-    }
+    /** Returns the reason to give a client whose request {@link #offer} has not taken. */
+    String refusal(String node);
 
     /** Takes nothing more from now on. */
     void close();
 
     /** The protocol that messages of a type belong to, once the node knows. */
-    @Nullable PayloadTypes<?> protocolOf(String type);
+    @Nullable
+    PayloadTypes<?> protocolOf(String type);
 }

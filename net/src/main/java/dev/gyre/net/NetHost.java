@@ -28,7 +28,7 @@ public final class NetHost implements NetworkHost {
             var parser = new NetSettingsParser(NodeConfig.read(arguments.toArray(String[]::new)));
             settings = parser.settings();
             options = parser.options();
-            node = NetNode.start(settings, payloads, factory);
+            node = NetNode.start(settings, options, payloads, factory);
         } catch (IllegalArgumentException e) {
             System.err.println("error: " + e.getMessage());
             return EXIT_MISUSE;

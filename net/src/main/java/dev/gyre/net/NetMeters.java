@@ -15,6 +15,18 @@ record NetMeters(ConnectionManager wire) implements MeterBinder {
                 .tags(own)
                 .description("Clients that are connected")
                 .register(registry);
+        Gauge.builder("gyre.net.connections", wire.slots(), ConnectionSlots::openCount)
+                .tags(own)
+                .description("Open connections that the node has accepted at any of its ports")
+                .register(registry);
+        FunctionCounter.builder("gyre.net.connections.rejected", wire.slots(), ConnectionSlots::rejectedCount)
+                .tags(own)
+                .description("Connections that were refused or displaced because of a connection limit")
+                .register(registry);
+        FunctionCounter.builder("gyre.net.authentication.failures", wire, ConnectionManager::failedAuthentications)
+                .tags(own)
+                .description("Tokens and client certificates that were rejected")
+                .register(registry);
         FunctionCounter.builder("gyre.net.refused", wire, ConnectionManager::refusedMessages)
                 .tags(own)
                 .description("Messages that have come and did not fit into the node's inbox")

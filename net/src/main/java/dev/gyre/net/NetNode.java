@@ -15,6 +15,7 @@ import dev.gyre.core.host.realtime.RealTimeNode;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -66,14 +67,14 @@ public final class NetNode<M, S> implements AutoCloseable {
     private final CompletableFuture<EventSender<S>> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    private NetNode(NetSettings settings, PayloadTypes<M> types, ServiceFactory<M, S> factory) {
+    private NetNode(NetSettings settings, NetOptions options, PayloadTypes<M> types, ServiceFactory<M, S> factory) {
         this.settings = settings;
         this.types = types;
         this.factory = factory;
         this.thread =
                 new FastThreadLocalThread(this::run, "gyre-" + settings.nodeId()); // has a cache of Netty's buffers
         this.monitor = new NodeMonitor(settings.nodeId());
-        this.wire = new ConnectionManager(settings, door, new Operating(), thread);
+        this.wire = new ConnectionManager(settings, options, door, new Operating(), thread);
         this.inbox = Inbox.polling(INBOX_MESSAGES, wire.peers().loop());
         this.calls = new InProcessCalls<>(settings.nodeId(), types, door);
         thread.setDaemon(true);
@@ -88,8 +89,22 @@ public final class NetNode<M, S> implements AutoCloseable {
      * @throws IllegalStateException when the port cannot be had, or the service could not be made
      */
     public static <M, S> NetNode<M, S> start(NetSettings settings, Class<M> payloads, ServiceFactory<M, S> factory) {
+        return start(settings, NetOptions.DEFAULT, payloads, factory);
+    }
+
+    /**
+     * Starts a node with client authentication, limits or further ports, and returns when its service has been created.
+     *
+     * @param payloads the sealed interface of the service's payloads
+     * @param factory creates the service, on the node's thread
+     * @throws IllegalArgumentException if the settings, the options, the files they name or the payloads are unusable
+     * @throws IllegalStateException if a port cannot be bound, or the service could not be created
+     */
+    public static <M, S> NetNode<M, S> start(
+            NetSettings settings, NetOptions options, Class<M> payloads, ServiceFactory<M, S> factory) {
         settings.requireSafe();
-        var node = new NetNode<>(settings, PayloadTypes.of(payloads).requireWire(), factory);
+        var node = new NetNode<>(settings, options, PayloadTypes.of(payloads).requireWire(), factory);
+        node.wire.warnings().forEach(warning -> log.warn("{}: {}", settings.nodeId(), warning));
         node.thread.start();
         try {
             node.ready.join();
@@ -106,13 +121,19 @@ public final class NetNode<M, S> implements AutoCloseable {
         return start(settings, payloads, (ServiceFactory<M, S>) node -> factory.get());
     }
 
+    /** Starts a node with options, whose service needs nothing of its context. */
+    public static <M, S> NetNode<M, S> start(
+            NetSettings settings, NetOptions options, Class<M> payloads, Supplier<? extends Service<M, S>> factory) {
+        return start(settings, options, payloads, (ServiceFactory<M, S>) node -> factory.get());
+    }
+
     /** Where the node listens, with the port that the system gave. */
     public Address address() {
         return wire.address();
     }
 
     /**
-     * Asks the service, as a client does, and promises its answer. The payload is passed by reference and must not change. The future never fails; its outcome is
+     * Asks the service as a client with every role does, and promises its answer. The payload is passed by reference and must not change. The future never fails; its outcome is
      * unknown if no answer comes in time, or before the node has ended.
      *
      * @param timeout how long to wait, above zero
@@ -150,6 +171,11 @@ public final class NetNode<M, S> implements AutoCloseable {
     /** Where the node answers over HTTP, if it does. */
     public Optional<Address> httpAddress() {
         return wire.httpAddress();
+    }
+
+    /** Returns the address of the port for health probes and metrics, if the node has one. */
+    public Optional<Address> probesAddress() {
+        return wire.probesAddress();
     }
 
     /** Adds the node's meters to a registry: those that it also shows over HTTP. */
@@ -242,11 +268,16 @@ public final class NetNode<M, S> implements AutoCloseable {
         return settings.folder()
                 .<Storage>map(folder ->
                         new DirectoryStorage(folder.resolve(Storage.checkName(settings.nodeId())), syncs, loop))
-                .orElseGet(MemoryStorage::new);
+                .orElseGet(() -> {
+                    log.warn(
+                            "{} has no --data-dir: its files are kept in memory and are lost when it stops",
+                            settings.nodeId());
+                    return new MemoryStorage();
+                });
     }
 
     /** What operators are told over HTTP. */
-    private final class Operating implements HttpServerConnectionHandler.Operations {
+    private final class Operating implements HttpRoutes.Operations {
         /** What a service with Raft in it is asked for its replicas. */
         private static final String REPLICAS = "raft_replicas";
 
@@ -254,13 +285,23 @@ public final class NetNode<M, S> implements AutoCloseable {
         private static final String JOB = "job_status";
 
         @Override
-        public boolean isReady() {
-            return ready.isDone() && !inbox.isStopping() && monitor.notReadyReasons().isEmpty();
+        public List<String> notReadyReasons() {
+            if (!ready.isDone()) {
+                return List.of("the node is starting");
+            }
+            return inbox.isStopping() || door.isClosed
+                    ? List.of("the node is shutting down")
+                    : monitor.notReadyReasons();
         }
 
         @Override
         public String status() {
             ObjectNode status = Json.MAPPER.valueToTree(wire.status());
+            var reasons = notReadyReasons();
+            reasons.forEach(status.put("isReady", reasons.isEmpty()).putArray("notReady")::add);
+            wire.warnings().forEach(status.putArray("warnings")::add);
+            status.put("authenticatesClients", wire.security().authenticator().isEnabled())
+                    .put("maxConnections", wire.slots().limits().clients());
             return status.put("isReplicated", door.protocolOf(REPLICAS) != null)
                     .put("hasJob", door.protocolOf(JOB) != null)
                     .toString();
@@ -284,6 +325,14 @@ public final class NetNode<M, S> implements AutoCloseable {
             }
             inbox.wake();
             return true;
+        }
+
+        @Override
+        public String refusal(String nodeId) {
+            if (ended.isDone()) {
+                return nodeId + " has stopped";
+            }
+            return isClosed ? nodeId + " is shutting down" : nodeId + " is overloaded: its inbox is full";
         }
 
         @Override

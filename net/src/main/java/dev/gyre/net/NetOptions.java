@@ -31,7 +31,7 @@ public final class NetOptions {
         Optional<Path> authClients = Optional.empty();
         Optional<Path> tlsClientCa = Optional.empty();
         OptionalInt maxConnections = OptionalInt.empty();
-        Duration idleTimeout = Duration.ofMinutes(10);
+        Duration idleTimeout = Duration.ZERO;
         Authorizer authorizer = Authorizer.BY_ROLE;
     }
 
@@ -68,8 +68,8 @@ public final class NetOptions {
     public NetOptions withAdvertise(String address) {
         var parsed = Address.parse(address);
         if (parsed.port() == 0 || parsed.host().matches("[0.:]+")) {
-            throw new IllegalArgumentException(
-                    "other nodes cannot connect to " + parsed + ": give the host name and port by which they reach this node");
+            throw new IllegalArgumentException("other nodes cannot connect to " + parsed
+                    + ": give the host name and port by which they reach this node");
         }
         return with(next -> next.advertise = Optional.of(parsed));
     }
@@ -142,7 +142,9 @@ public final class NetOptions {
     }
 
     /**
-     * Closes client connections that have been idle for {@code timeout}. The default is ten minutes.
+     * Closes client connections that have been idle for {@code timeout}. A connection with an unanswered request is
+     * not idle. By default there is no timeout, because a client need not be able to reconnect; but while the node is at
+     * its connection limit, it closes connections that have been idle for a minute.
      *
      * @param timeout zero keeps idle connections open
      */

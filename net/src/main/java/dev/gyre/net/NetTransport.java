@@ -1,7 +1,10 @@
 package dev.gyre.net;
 
+import dev.gyre.core.Authorizer;
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Monitoring;
 import dev.gyre.core.PeerDirectory;
+import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.LineEncoder;
 import dev.gyre.core.codec.LineWriteBuffer;
@@ -54,18 +57,44 @@ final class NetTransport implements Transport {
     }
 
     @Override
+    public Authorizer authorizer() {
+        return wire.security().authorizer();
+    }
+
+    @Override
+    public boolean authenticatesClients() {
+        return wire.security().authenticator().isEnabled();
+    }
+
+    @Override
     public int maxMessageBytes() {
         return Frame.MAX_BYTES;
     }
 
     @Override
     public @Nullable IncomingMessage poll() {
-        var next = inbox.poll();
-        if (next == null) {
-            return null;
+        for (var next = inbox.poll(); next != null; next = inbox.poll()) {
+            next.from().taken(next.bytes());
+            if (next.message() instanceof InboundClientMessage request && HostRequest.PING.is(request.type())) {
+                answerPing(request);
+            } else {
+                return next.message();
+            }
         }
-        next.from().taken(next.bytes());
-        return next.message();
+        return null;
+    }
+
+    /** Answers on the node's thread, so that the answer proves that this thread is running. */
+    private void answerPing(InboundClientMessage ping) {
+        var client = QualifiedClientId.parse(ping.src()).orElseThrow();
+        var queue = wire.client(client.connection());
+        if (queue != null) {
+            queue.append(
+                    HostRequest.PING.confirmation(nodeId, client.given(), ping.msgId()),
+                    ping.msgId().isPresent());
+            written(queue);
+            queue.flush();
+        }
     }
 
     @Override
@@ -76,15 +105,7 @@ final class NetTransport implements Transport {
         }
         var client = QualifiedClientId.parse(dest);
         if (client.isPresent()) {
-            encoder.encode(nodeId, client.get().given(), msgId, inReplyTo, payload, types);
-            var line = lines.drain();
-            var link = client.get().node().equals(nodeId)
-                    ? wire.client(client.get().connection())
-                    : null;
-            if (link != null) {
-                link.batch().writeBytes(line);
-                written(link);
-            }
+            sendToClient(client.get(), msgId, inReplyTo, payload, types);
             return;
         }
         var link = dest.equals(nodeId) ? wire.itself() : wire.peers().linkTo(dest);
@@ -92,6 +113,30 @@ final class NetTransport implements Transport {
             Frame.write(link.batch(), link.protocol(), msgId, inReplyTo, payload, types);
             written(link);
         }
+    }
+
+    private <M> void sendToClient(
+            QualifiedClientId client, OptionalLong msgId, OptionalLong inReplyTo, M payload, PayloadTypes<M> types) {
+        encoder.encode(nodeId, client.given(), msgId, inReplyTo, payload, types);
+        var line = lines.drain();
+        var queue = client.node().equals(nodeId) ? wire.client(client.connection()) : null;
+        if (queue == null) {
+            return;
+        }
+        if (line.length - 1 > queue.maxMessageBytes()) {
+            var text = "a \"" + types.of(payload).name() + "\" message of " + (line.length - 1)
+                    + " bytes is too large: a client can receive at most " + queue.maxMessageBytes();
+            if (inReplyTo.isEmpty()) {
+                throw new IllegalArgumentException(text);
+            }
+            // The request has been executed, so the error must not be a definite one.
+            wire.complain("cannot answer a client: " + text);
+            var error = new ErrorBody(ErrorCode.CRASH.value(), "the reply cannot be sent: " + text);
+            encoder.encode(nodeId, client.given(), OptionalLong.empty(), inReplyTo, error, ErrorBody.TYPES);
+            line = lines.drain();
+        }
+        queue.append(line, inReplyTo.isPresent());
+        written(queue);
     }
 
     private void written(SendQueue link) {

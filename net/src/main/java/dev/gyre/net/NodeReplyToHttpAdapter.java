@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** The way back to whoever has made one request over HTTP. The first answer is the answer; it comes as a line, as to other clients. */
-final class NodeReplyToHttpAdapter extends SendQueue {
+final class NodeReplyToHttpAdapter extends ClientQueue {
     private static final String BODY = "\"body\":";
     private static final Pattern ERROR = Pattern.compile("\\{\"type\":\"error\",.*?\"code\":(\\d+)", Pattern.DOTALL);
 
@@ -16,8 +16,12 @@ final class NodeReplyToHttpAdapter extends SendQueue {
 
     /** @param reply is told the answer, maybe more than once; on the node's thread */
     NodeReplyToHttpAdapter(Consumer<HttpReply> reply) {
-        super(ClientReplyQueue.MAX_WAITING_BYTES);
         this.reply = reply;
+    }
+
+    @Override
+    long maxMessageBytes() {
+        return MAX_WAITING_BYTES - 1;
     }
 
     @Override
@@ -43,6 +47,7 @@ final class NodeReplyToHttpAdapter extends SendQueue {
             case 20 -> 404;
             case 21, 30 -> 409;
             case 22 -> 412;
+            case 401, 403 -> code.value();
             case 13 -> 500;
             default -> code.value() < ErrorCode.FIRST_CUSTOM ? 500 : 422; // the service's own
         };

@@ -102,10 +102,6 @@ final class PeerLinks implements PeerDirectory {
         this.loop = new ThreadlessPeerEventLoop(node);
     }
 
-    PeerLinks(NetSettings settings, Address listening, Optional<TlsContexts> certificates, Thread node) {
-        this(settings, NetOptions.DEFAULT, listening, certificates, node);
-    }
-
     /** A node that lists itself as localhost among peers on other machines cannot be reached there by those peers. */
     private static Optional<Address> ownEntry(NetSettings settings) {
         boolean isOneMachine = settings.peers().values().stream().allMatch(PeerAddresses::isLoopback);

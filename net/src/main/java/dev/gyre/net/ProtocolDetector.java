@@ -1,43 +1,32 @@
 package dev.gyre.net;
 
+import dev.gyre.core.ErrorCode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
-import io.netty.handler.codec.LineBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
-import javax.net.ssl.SSLException;
 
-/** The first handler of a connection that somebody has made to this node: its first bytes tell whether that is a node, a client, or neither. */
+/** Decides from the first bytes at the node's main port whether a connection is a peer's, a client's, or neither. */
 final class ProtocolDetector extends ByteToMessageDecoder {
     private static final byte[] HELLO = Hello.START.getBytes(StandardCharsets.US_ASCII);
-
-    /** The first byte of a record of TLS that begins a handshake. */
-    private static final int HANDSHAKE = 0x16;
+    private static final String NO_TLS = "it does not speak TLS, and this node speaks nothing else";
 
     private final ConnectionManager wire;
-    /** The connection, once it is secure. */
-    private final Optional<SslHandler> tls;
+    private final ConnectionSlots.Slot slot;
+    private final boolean lacksTls;
 
-    ProtocolDetector(ConnectionManager wire) {
-        this(wire, Optional.empty());
-    }
-
-    private ProtocolDetector(ConnectionManager wire, Optional<SslHandler> tls) {
+    /** @param lacksTls whether the connection is plain although the node requires TLS */
+    ProtocolDetector(ConnectionManager wire, ConnectionSlots.Slot slot, boolean lacksTls) {
         this.wire = wire;
-        this.tls = tls;
+        this.slot = slot;
+        this.lacksTls = lacksTls;
     }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-        if (wire.certificates().isPresent() && tls.isEmpty()) {
-            secure(context, in, wire.certificates().get());
-            return;
-        }
         int length = Math.min(in.readableBytes(), HELLO.length);
         int same = 0;
         while (same < length && in.getByte(in.readerIndex() + same) == HELLO[same]) {
@@ -48,30 +37,25 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         } else if (same < length) {
             byte first = in.getByte(in.readerIndex());
             if (first == '{' || first == ' ' || first == '\t' || first == '\r' || first == '\n') {
-                admitClient(context);
+                serveClient(context);
             } else {
                 refuse(context, in, "its first byte, " + (first & 0xff) + ", begins neither JSON nor a hello");
             }
         }
     }
 
-    /** What has come goes through TLS, and then to another doorkeeper. */
-    private void secure(ChannelHandlerContext context, ByteBuf in, TlsContexts certificates) {
-        if (in.getByte(in.readerIndex()) != HANDSHAKE) {
-            refuse(context, in, "it does not speak TLS, and this node speaks nothing else");
-            return;
-        }
-        var secured = certificates.accepting(context.alloc());
-        context.pipeline().addLast(secured, new ProtocolDetector(wire, Optional.of(secured)));
-        context.pipeline().remove(this); // hands on what it has read
-    }
-
-    private void admitClient(ChannelHandlerContext context) {
+    private void serveClient(ChannelHandlerContext context) {
+        var client = new ClientLineHandler(wire, slot, context.channel());
         context.pipeline()
-                .addLast(new LineBasedFrameDecoder(ClientLineHandler.MAX_BYTES, true, true))
-                .addLast(ClientLineHandler.idleness())
-                .addLast(new ClientLineHandler(wire, context.channel()));
-        context.pipeline().remove(this); // hands on what it has read
+                .addLast(new ClientLineDecoder(client::maxLineBytes))
+                .addLast(ClientLineHandler.writeIdleness())
+                .addLast(client);
+        if (lacksTls) {
+            client.reject(
+                    ErrorCode.MALFORMED_REQUEST,
+                    wire.own().node() + " accepts only TLS connections: connect with TLS, for example with --tls-ca");
+        }
+        context.pipeline().remove(this); // passes on what has been read
     }
 
     private void greet(ChannelHandlerContext context, ByteBuf in) {
@@ -85,31 +69,40 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         var line = ByteBufUtil.getBytes(in.readSlice(length));
         in.skipBytes(1);
         try {
+            if (lacksTls) {
+                throw new Hello.Refused(NO_TLS);
+            }
             var hello = Hello.read(line);
-            wire.own().requireFit(hello);
-            if (hello.node().equals(wire.own().node())) {
-                throw new Hello.Refused("it has the id of this node, " + hello.node());
+            var tls = context.pipeline().get(SslHandler.class);
+            if (tls != null) {
+                TlsContexts.requireNode(tls, hello.node()); // first, since the other refusals describe this node
             }
-            if (tls.isPresent()) {
-                TlsContexts.requireNode(tls.get(), hello.node());
-            }
+            requireAcceptable(hello);
             wire.peers().accept(hello, context.channel(), wire);
-            context.pipeline().remove(this); // hands on what it has read
+            context.pipeline().remove(this); // passes on what has been read
         } catch (Hello.Refused e) {
             FireAndForgetChannelOps.send(context.channel(), Hello.refusal(String.valueOf(e.getMessage())));
             refuse(context, in, String.valueOf(e.getMessage()));
         }
     }
 
+    private void requireAcceptable(Hello hello) throws Hello.Refused {
+        wire.own().requireFit(hello);
+        if (hello.node().equals(wire.own().node())) {
+            throw new Hello.Refused("it has the id of this node, " + hello.node());
+        }
+        if (hello.node().startsWith(QualifiedClientId.DEFAULT)) {
+            throw new Hello.Refused("its id, " + hello.node() + ", begins with c, as only those of clients do");
+        }
+        if (!slot.admitPeer()) {
+            throw new Hello.Refused(
+                    "too many peers are connected to " + wire.own().node() + " for its limit of open files");
+        }
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause.getCause() instanceof SSLException) {
-            wire.complain(
-                    "refuses a connection of " + context.channel().remoteAddress() + ": " + TlsContexts.explain(cause));
-        } else if (!(cause instanceof IOException)) {
-            wire.complain("closes the connection of " + context.channel().remoteAddress() + ": " + cause);
-        }
-        FireAndForgetChannelOps.close(context.channel());
+        wire.failed(context.channel(), cause);
     }
 
     private void refuse(ChannelHandlerContext context, ByteBuf in, String reason) {

@@ -16,10 +16,16 @@ record QualifiedClientId(String given, long connection, String node) {
 
     /** Whether a client may call itself so. */
     static boolean isValid(String given) {
-        return given.startsWith(DEFAULT)
-                && given.length() <= MAX_LENGTH
-                && given.indexOf('#') < 0
-                && given.indexOf('@') < 0;
+        if (!given.startsWith(DEFAULT) || given.length() > MAX_LENGTH) {
+            return false;
+        }
+        for (int i = 1; i < given.length(); i++) {
+            char c = given.charAt(i);
+            if (c == '#' || c == '@' || Character.isISOControl(c)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The client with an id, if it is one of a client. */

@@ -1,35 +1,38 @@
 package dev.gyre.net;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import dev.gyre.core.loop.LogText;
 import org.slf4j.Logger;
 
-/** What the log is told of strangers and broken clients: anybody can send garbage, and must not fill a disk with it. For any thread. */
+/**
+ * A log for warnings that remote parties can cause. Anybody can send garbage, and must neither fill the disk nor forge
+ * lines with it, so warnings are escaped, truncated and limited in number. Thread-safe.
+ */
 final class RateLimitedLog {
-    /** Enough to see what goes on. */
-    private static final int MAX_A_MINUTE = 20;
-
+    private static final int MAX_PER_MINUTE = 20;
     private static final long MINUTE_NANOS = 60_000_000_000L;
 
     private final Logger log;
-    private final AtomicLong minuteNanos = new AtomicLong(System.nanoTime());
-    private final AtomicInteger told = new AtomicInteger();
+    private long minuteStartNanos = System.nanoTime();
+    private long count;
 
     RateLimitedLog(Logger log) {
         this.log = log;
     }
 
-    void tell(String text) {
-        long begun = minuteNanos.get();
+    synchronized void tell(String text) {
         long now = System.nanoTime();
-        if (now - begun > MINUTE_NANOS && minuteNanos.compareAndSet(begun, now)) {
-            told.set(0);
+        if (now - minuteStartNanos > MINUTE_NANOS) {
+            if (count > MAX_PER_MINUTE) {
+                log.warn("{} warnings were suppressed", count - MAX_PER_MINUTE);
+            }
+            minuteStartNanos = now;
+            count = 0;
         }
-        int number = told.incrementAndGet();
-        if (number < MAX_A_MINUTE) {
-            log.warn("{}", text);
-        } else if (number == MAX_A_MINUTE) {
-            log.warn("{}; what else is refused within this minute is not told", text);
+        count++;
+        if (count < MAX_PER_MINUTE) {
+            log.warn("{}", LogText.of(text));
+        } else if (count == MAX_PER_MINUTE) {
+            log.warn("{}; further warnings in this minute are suppressed", LogText.of(text));
         }
     }
 }

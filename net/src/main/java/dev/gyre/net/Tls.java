@@ -3,10 +3,11 @@ package dev.gyre.net;
 import java.nio.file.Path;
 
 /**
- * Certificates of a node, as files of PEM. They are read again when they have changed, so new ones need no restart.
+ * The PEM files with a node's certificates. They are read again when they change, so renewal needs no restart.
  *
- * @param certificate the node's own, and those up to the authority; it names the node's id, and the hosts by which clients find it, among its subject alternative names
- * @param key its private key, in PKCS#8 and without a password
- * @param authorities the certificates of those whose signature this node accepts
+ * @param certificate the node's certificate, followed by any intermediate ones; its DNS names are the node's id and the
+ *     hosts at which clients reach it
+ * @param key its private key: RSA, EC or Ed25519, in PKCS#8, PKCS#1 or SEC1, without a password
+ * @param authorities the authorities that issue the certificates of nodes
  */
 public record Tls(Path certificate, Path key, Path authorities) {}

@@ -1,171 +1,67 @@
 package dev.gyre.net;
 
-import io.netty.buffer.ByteBuf;
+import dev.gyre.core.security.Authentication;
+import dev.gyre.core.security.Authenticator;
+import dev.gyre.core.security.ServerTls;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.cert.CertificateParsingException;
-import java.security.cert.X509Certificate;
-import java.util.Collection;
-import java.util.List;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLPeerUnverifiedException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Makes connections secure with the certificates of a node, as they are in its files at the moment: TLS 1.3 alone. For any thread. */
+/** Creates the TLS handlers of a node's connections from its current certificates. Thread-safe. */
 final class TlsContexts {
-    private static final String PROTOCOL = "TLSv1.3";
+    private final ServerTls tls;
+    private final Authenticator authenticator;
 
-    /** In a certificate's subject alternative names: the name of a host, or here of a node. */
-    private static final Integer DNS_NAME = 2;
+    /** A handler that can tell which node is at its other end. */
+    private static final class NodeHandler extends SslHandler {
+        final Authenticator authenticator;
 
-    private static final Logger log = LoggerFactory.getLogger(TlsContexts.class);
+        NodeHandler(SSLEngine engine, Authenticator authenticator) {
+            super(engine);
+            this.authenticator = authenticator;
+        }
+    }
 
-    private final Tls files;
-    private volatile Loaded loaded;
-
-    /** What was made of the files, and when they were written. */
-    private record Loaded(SslContext server, SslContext client, List<Long> written) {}
+    TlsContexts(ServerTls tls, Authenticator authenticator) {
+        this.tls = tls;
+        this.authenticator = authenticator;
+    }
 
     /**
-     * Reads the files.
+     * Returns a handler for an accepted connection.
      *
-     * @throws IllegalArgumentException when they are not what they should be
+     * @param wantsCertificate whether to ask the other side for a certificate; the handshake succeeds without one
      */
-    TlsContexts(Tls files) {
-        this.files = files;
-        try {
-            this.loaded = load();
-        } catch (IOException | RuntimeException e) {
-            throw new IllegalArgumentException("the certificates " + files + " cannot be used: " + reason(e), e);
-        }
+    SslHandler accepting(boolean wantsCertificate) {
+        var engine = tls.serverContext().createSSLEngine();
+        engine.setUseClientMode(false);
+        engine.setWantClientAuth(wantsCertificate);
+        return new NodeHandler(engine, authenticator);
     }
 
-    private static String reason(Throwable error) {
-        var cause = error;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause.toString();
-    }
-
-    private Loaded load() throws IOException {
-        var written = written(); // before they are read: a change meanwhile is seen the next time
-        var certificate = files.certificate().toFile();
-        var key = files.key().toFile();
-        var authorities = files.authorities().toFile();
-        var server = SslContextBuilder.forServer(certificate, key)
-                .trustManager(authorities)
-                .clientAuth(
-                        ClientAuth.OPTIONAL) // clients need none; of nodes it is asked for once they say who they are
-                .protocols(PROTOCOL)
-                .build();
-        var client = SslContextBuilder.forClient()
-                .keyManager(certificate, key)
-                .trustManager(authorities)
-                .endpointIdentificationAlgorithm(null) // a node is known by its id, and may be at any host
-                .protocols(PROTOCOL)
-                .build();
-        rehearse(server.newHandler(ByteBufAllocator.DEFAULT), client.newHandler(ByteBufAllocator.DEFAULT));
-        return new Loaded(server, client, written);
-    }
-
-    /**
-     * Has the node shake hands with itself: a key of another certificate, one that has expired or that the own authorities have not signed shows here, and not when a
-     * peer calls.
-     */
-    private static void rehearse(SslHandler accepting, SslHandler calling) throws SSLException {
-        var server = new EmbeddedChannel(accepting);
-        var client = new EmbeddedChannel(calling);
-        boolean isMoving = true;
-        while (isMoving) {
-            isMoving = move(client, server) || move(server, client);
-        }
-        if (!accepting.handshakeFuture().isSuccess()
-                || !calling.handshakeFuture().isSuccess()) {
-            throw new SSLException("the key does not belong to the certificate, or that is none of the authorities'");
-        }
-        client.finishAndReleaseAll();
-        server.finishAndReleaseAll();
-    }
-
-    private static boolean move(EmbeddedChannel from, EmbeddedChannel to) {
-        boolean hasMoved = false;
-        for (ByteBuf next = from.readOutbound(); next != null; next = from.readOutbound()) {
-            to.writeInbound(next);
-            hasMoved = true;
-        }
-        return hasMoved;
-    }
-
-    private List<Long> written() throws IOException {
-        return List.of(written(files.certificate()), written(files.key()), written(files.authorities()));
-    }
-
-    private static long written(Path file) throws IOException {
-        return Files.getLastModifiedTime(file).toMillis();
-    }
-
-    /** The files as they are now; as they were, if they cannot be used now. */
-    private Loaded current() {
-        var before = loaded;
-        try {
-            if (!written().equals(before.written())) {
-                loaded = load();
-                log.info("new certificates are in use: {}", files);
-            }
-        } catch (IOException | RuntimeException e) {
-            log.warn("new certificates cannot be used, and the ones before stay: {}", reason(e));
-            try {
-                loaded = new Loaded(before.server(), before.client(), written()); // told once
-            } catch (IOException missing) {
-                // told again at the next connection: files that are not there do not come back unseen
-            }
-        }
-        return loaded;
-    }
-
-    /** For a connection that somebody has made to this node. */
-    SslHandler accepting(ByteBufAllocator allocator) {
-        return current().server().newHandler(allocator);
-    }
-
-    /** For a connection that this node makes. */
+    /** Returns a handler for a connection to a peer. It checks no host name, since a node is known by its id. */
     SslHandler calling(ByteBufAllocator allocator) {
-        return current().client().newHandler(allocator);
+        var engine = tls.peerContext().createSSLEngine();
+        engine.setUseClientMode(true);
+        return new NodeHandler(engine, authenticator);
     }
 
     /**
-     * Checks that the other side's certificate is that of a node. Its signature was checked before.
+     * Checks that the other side of a connection has the certificate of this node id.
      *
-     * @throws Hello.Refused when it has none, or that of another
+     * @param connection a handler from {@link #accepting} or {@link #calling}, after its handshake
+     * @throws Hello.Refused if it has no certificate, that of another node, or that of a client
      */
     static void requireNode(SslHandler connection, String node) throws Hello.Refused {
-        try {
-            var certificate = connection.engine().getSession().getPeerCertificates()[0];
-            Collection<List<?>> names =
-                    certificate instanceof X509Certificate x509 ? x509.getSubjectAlternativeNames() : List.of();
-            if (names == null || !names.contains(List.of(DNS_NAME, node))) {
-                throw new Hello.Refused("it says that it is " + node + ", and its certificate is for "
-                        + (names == null
-                                ? "nobody"
-                                : names.stream().map(name -> name.get(1)).toList()));
-            }
-        } catch (SSLPeerUnverifiedException e) {
-            throw new Hello.Refused("it says that it is " + node + ", and has no certificate");
-        } catch (CertificateParsingException e) {
-            throw new Hello.Refused("its certificate is damaged: " + e.getMessage());
+        var outcome = ((NodeHandler) connection)
+                .authenticator.authenticatePeer(node, connection.engine().getSession());
+        if (outcome instanceof Authentication.Rejected(var reason)) {
+            throw new Hello.Refused(reason);
         }
     }
 
-    /** Why a secure connection did not come about, in a line. */
+    /** Returns a one-line reason for a failed connection. */
     static String explain(Throwable cause) {
         return cause.getCause() instanceof SSLException tls
                 ? "TLS: " + tls.getMessage()

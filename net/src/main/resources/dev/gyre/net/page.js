@@ -19,11 +19,26 @@ function bytes(count) {
   return `${number(Math.round(count * 10) / 10)} ${units[unit]}`;
 }
 
+/** The node wants a token, or another one. */
+class Unauthenticated extends Error {}
+
+/** The token lasts as long as the tab. It is sent in a header, never in a cookie that other pages could make use of. */
 async function ask(path, message) {
-  const answer = await fetch(path, message && { method: "POST", body: JSON.stringify(message) });
+  const token = sessionStorage.getItem("token");
+  const headers = token ? { Authorization: `Bearer ${token}` } : {};
+  const answer = await fetch(path, message ? { method: "POST", headers, body: JSON.stringify(message) } : { headers });
   const body = await answer.json();
+  if (answer.status === 401) throw new Unauthenticated(token ? body.text : "sign in with a token to see this node");
   if (!answer.ok) throw new Error(body.text);
   return body;
+}
+
+function items(texts) {
+  return texts.map((text) => {
+    const made = document.createElement("li");
+    made.textContent = text;
+    return made;
+  });
 }
 
 /** What there is to show of each node, by its id: of its replica, and of the connection that the asked node has to it. */
@@ -102,13 +117,7 @@ async function showJob(node) {
   const snapshot = job.snapshot == null ? "no snapshot yet" : `snapshot ${number(job.snapshot)}`;
   const at = job.workers.length ? ` on ${job.workers.join(" ")}` : "";
   text.textContent = `job ${job.phase}${at}: ${decides}, ${snapshot}, ${number(job.records)} records read at ${node}`;
-  notices.replaceChildren(
-    ...(job.notices ?? []).map((notice) => {
-      const made = document.createElement("li");
-      made.textContent = notice;
-      return made;
-    }),
-  );
+  notices.replaceChildren(...items(job.notices ?? []));
   if (!graph.src) {
     const { svg } = await ask("/", { type: "job_graph" });
     graph.src = `data:image/svg+xml,${encodeURIComponent(svg)}`;
@@ -134,6 +143,8 @@ async function look() {
   try {
     const status = await ask("status");
     const group = status.isReplicated ? await ask("/", { type: "raft_replicas" }) : null;
+    element("login").hidden = true;
+    element("warnings").replaceChildren(...items([...status.notReady.map((reason) => `not ready: ${reason}`), ...status.warnings]));
     document.title = `${status.node} – Gyre`;
     element("node").textContent = status.node;
     showTable(status, group);
@@ -147,9 +158,23 @@ async function look() {
   } catch (failure) {
     document.body.className = "old";
     const seconds = Math.round((Date.now() - lastAnswer) / 1000);
-    tell(`no answer for ${seconds} s: ${failure.message}`, true);
+    const isLocked = failure instanceof Unauthenticated;
+    if (isLocked) element("login").hidden = false;
+    tell(isLocked ? failure.message : `no answer for ${seconds} s: ${failure.message}`, true);
   }
+  element("logout").hidden = !sessionStorage.getItem("token");
   setTimeout(look, PAUSE_MILLIS);
 }
+
+element("login").addEventListener("submit", (event) => {
+  event.preventDefault();
+  sessionStorage.setItem("token", element("token").value.trim());
+  location.reload();
+});
+
+element("logout").addEventListener("click", () => {
+  sessionStorage.removeItem("token");
+  location.reload();
+});
 
 look();

@@ -90,6 +90,13 @@ class HostileConnectionsTest {
     }
 
     @Test
+    void nodeWithTheIdOfAClientIsRefused() throws Exception {
+        try (var stranger = new LineClient(node.address())) {
+            assertThat(stranger.ask(HELLO.strip().replace("n9", "c0"))).contains("refused", "begins with c");
+        }
+    }
+
+    @Test
     void nodeOfALaterProtocolIsRefusedUnlessItStillSpeaksThisOne() throws Exception {
         try (var later = new LineClient(node.address());
                 var tooLate = new LineClient(node.address())) {

@@ -1,10 +1,7 @@
 package dev.gyre.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.mock;
 
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.timeout.IdleStateEvent;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -18,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class HttpTest {
@@ -70,6 +68,8 @@ class HttpTest {
         "20, 404",
         "21, 409",
         "22, 412",
+        "401, 401",
+        "403, 403",
         "1000, 422",
         "999, 500"
     })
@@ -85,6 +85,7 @@ class HttpTest {
         assertThat(post("hello").statusCode()).isEqualTo(400);
         assertThat(post("{\"type\":\"echo\"").statusCode()).isEqualTo(400);
         assertThat(post("{\"type\":\"echo\"}").body()).contains("\\\"echo\\\" is missing");
+        assertThat(post("{ }").body()).contains("must have a \\\"type\\\"");
         assertThat(get("/nowhere").statusCode()).isEqualTo(404);
     }
 
@@ -93,13 +94,75 @@ class HttpTest {
         var answer = post("{\"type\":\"echo\",\"echo\":\"a\"}", "Origin", "http://example.com");
 
         assertThat(answer.statusCode()).isEqualTo(403);
-        assertThat(new HttpOriginGuard(true).refusal(hostOf("example.com"))).isPresent();
-        assertThat(new HttpOriginGuard(false).refusal(hostOf("example.com"))).isEmpty();
-        assertThat(new HttpOriginGuard(true).refusal(hostOf("[::1]:80"))).isEmpty();
+        assertThat(raw("GET /status", "Host: example.com\r\n")).startsWith("HTTP/1.1 403");
+        assertThat(raw("GET http://example.com/status", "Host: localhost\r\n")).startsWith("HTTP/1.1 403");
+        assertThat(new HttpOriginGuard("0.0.0.0", false).refusal("example.com", null))
+                .isEmpty();
     }
 
-    private static io.netty.handler.codec.http.HttpHeaders hostOf(String name) {
-        return new io.netty.handler.codec.http.DefaultHttpHeaders().add("Host", name);
+    @ParameterizedTest
+    @ValueSource(strings = {"", "LOCALHOST:80", "127.0.0.2:80", "[::1]:80", "[::1]", "own-name:80"})
+    void aLoopbackPortAnswersToItsOwnNameAndToAddresses(String authority) {
+        assertThat(new HttpOriginGuard("own-name", true).refusal(authority, null))
+                .isEmpty();
+    }
+
+    private String raw(String request, String headers) throws Exception {
+        try (var client = new LineClient(node.httpAddress().orElseThrow())) {
+            return client.http(request, headers, "");
+        }
+    }
+
+    @Test
+    void targetsAndMethodsFollowTheStandard() throws Exception {
+        assertThat(raw("GET http://localhost/health/live?x=1", "")).startsWith("HTTP/1.1 200");
+        assertThat(raw("PUT /", "")).startsWith("HTTP/1.1 405").contains("Allow: GET, HEAD, POST\r");
+        assertThat(raw("POST /status", "")).startsWith("HTTP/1.1 405").contains("Allow: GET, HEAD\r");
+        assertThat(raw("POST /nowhere", "")).startsWith("HTTP/1.1 404");
+    }
+
+    @Test
+    void aLongPipelineIsAnsweredInOrder() throws Exception {
+        var body = "{\"type\":\"echo\",\"echo\":\"first\"}";
+        try (var client = new LineClient(node.httpAddress().orElseThrow())) {
+            client.send("POST / HTTP/1.1\r\nContent-Length: " + body.length() + "\r\n\r\n" + body
+                    + "GET /health/live HTTP/1.1\r\n\r\n".repeat(100));
+
+            assertThat(client.http("GET /nowhere", "", "").lines().filter(line -> line.startsWith("{")))
+                    .hasSize(102)
+                    .satisfies(all -> assertThat(all.getFirst()).contains("first"))
+                    .last()
+                    .asString()
+                    .contains("nothing at /nowhere");
+        }
+    }
+
+    @Test
+    void theProbePortServesOnlyHealthAndMetricsAndBothPortsExplainReadiness() throws Exception {
+        var settings = NetSettings.of("n1").httpAt("localhost:0");
+        try (NetNode<Msg, String> other =
+                NetNode.start(settings, NetOptions.DEFAULT.withProbes("localhost:0"), Msg.class, context -> {
+                    context.monitoring().notReady("raft", "no leader is known");
+                    return new Msg.Node(context);
+                })) {
+            var probes = other.probesAddress().orElseThrow();
+            for (var port : List.of(probes, other.httpAddress().orElseThrow())) {
+                assertThat(raw(port, "GET /health/ready"))
+                        .startsWith("HTTP/1.1 503")
+                        .contains("raft: no leader");
+                assertThat(raw(port, "GET /health/live")).startsWith("HTTP/1.1 200");
+                assertThat(raw(port, "GET /metrics")).contains("gyre_net_clients");
+            }
+            for (var request : List.of("POST /", "GET /", "GET /status", "GET /page.js")) {
+                assertThat(raw(probes, request)).startsWith("HTTP/1.1 404");
+            }
+        }
+    }
+
+    private static String raw(Address port, String request) throws Exception {
+        try (var client = new LineClient(port)) {
+            return client.http(request, "", "");
+        }
     }
 
     @Test
@@ -108,13 +171,6 @@ class HttpTest {
             assertThat(stranger.ask("\u0001\u0002 hello\r\n\r")).isEqualTo("HTTP/1.1 400 Bad Request\r");
             assertThat(stranger.isClosedByNode()).isTrue();
         }
-    }
-
-    @Test
-    void connectionWithoutAWholeRequestIsClosedInTime() {
-        var half = new EmbeddedChannel(new HttpServerConnectionHandler(mock(), mock(), new HttpOriginGuard(true)));
-        half.pipeline().fireUserEventTriggered(IdleStateEvent.FIRST_READER_IDLE_STATE_EVENT);
-        assertThat(half.isOpen()).isFalse();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.gyre.net;
 
+import dev.gyre.core.security.ClientCredentials;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -16,6 +17,31 @@ final class LineClient implements AutoCloseable {
     LineClient(Address node) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), node.port());
         socket.setSoTimeout(PATIENCE_MILLIS);
+    }
+
+    /** Connects with TLS. */
+    LineClient(Address node, ClientCredentials credentials) throws IOException {
+        socket = credentials
+                .sslContext()
+                .orElseThrow()
+                .getSocketFactory()
+                .createSocket(InetAddress.getLoopbackAddress(), node.port());
+        socket.setSoTimeout(PATIENCE_MILLIS);
+    }
+
+    void shutdownOutput() throws IOException {
+        socket.shutdownOutput();
+    }
+
+    /**
+     * Makes the last HTTP request of this connection, without a {@code Host}, and returns the whole response.
+     *
+     * @param request the method and the target
+     * @param headers further header lines, each with its line break
+     */
+    String http(String request, String headers, String body) throws IOException {
+        send(request + " HTTP/1.0\r\n" + headers + "Content-Length: " + body.length() + "\r\n\r\n" + body);
+        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     void send(String text) throws IOException {

@@ -187,7 +187,8 @@ class NetNodeTest {
         var arrivals = new LinkedBlockingQueue<InboundMessage>();
         InboundSink intake = mock();
         when(intake.offer(any())).thenAnswer(call -> arrivals.add(call.getArgument(0)));
-        try (var wire = new ConnectionManager(NetSettings.of("n0"), intake, mock(), Thread.currentThread());
+        try (var wire = new ConnectionManager(
+                        NetSettings.of("n0"), NetOptions.DEFAULT, intake, mock(), Thread.currentThread());
                 var client = new LineClient(wire.address())) {
             client.send("{\"type\":\"echo\",\"echo\":\"early\"}\n");
             assertThat(arrivals.poll(200, TimeUnit.MILLISECONDS)).isNull();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.security.ClientCredentials;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class TlsTest {
@@ -25,6 +29,7 @@ class TlsTest {
     private static final Path FOLDER = Path.of("src/test/resources/tls");
     private static final Path AUTHORITY = FOLDER.resolve("ca.pem");
     private static final Path OTHER_AUTHORITY = FOLDER.resolve("other-ca.pem");
+    private static final ClientCredentials TRUSTING = ClientCredentials.NONE.trusting(AUTHORITY);
 
     @TempDir
     private Path folder;
@@ -76,9 +81,10 @@ class TlsTest {
         return node.status().peers().stream().anyMatch(one -> one.node().equals(peer) && one.isConnected());
     }
 
-    @Test
-    void nodesWithCertificatesOfTheAuthorityReachEachOther() {
-        var settings = NetSettings.of("n1").withPeers("n0=" + node.address()).securedBy(files("n1", AUTHORITY));
+    @ParameterizedTest
+    @ValueSource(strings = {"n1", "pkcs1", "sec1", "ed25519", "pkcs8-rsa"})
+    void nodesWithCertificatesOfTheAuthorityReachEachOther(String keyKind) {
+        var settings = NetSettings.of("n1").withPeers("n0=" + node.address()).securedBy(files(keyKind, AUTHORITY));
         try (var peer = start(settings)) {
             Awaitility.await().atMost(PATIENCE).until(() -> isReached("n1"));
 
@@ -93,10 +99,13 @@ class TlsTest {
         var log = new ByteArrayOutputStream();
         var err = System.err;
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
-        try (var thief = start(NetSettings.of("n2").withPeers(seed).securedBy(files("n1", AUTHORITY)));
+        try (var thief = new LineClient(
+                        node.address(), TRUSTING.withCertificate(FOLDER.resolve("n1.pem"), FOLDER.resolve("n1.key")));
                 var stranger = start(NetSettings.of("n1").withPeers(seed).securedBy(files("stranger", both())));
                 var plain = start(NetSettings.of("n3").withPeers(seed))) {
-            for (var one : java.util.List.of(thief, stranger, plain)) {
+            assertThat(thief.ask("{\"gyre\":1,\"cluster\":\"gyre\",\"node\":\"n2\"}"))
+                    .contains("refused");
+            for (var one : java.util.List.of(stranger, plain)) {
                 assertThat(one.call(new Msg.Ask("n0", "hello"), Duration.ofSeconds(1))
                                 .join())
                         .isInstanceOf(Outcome.Unknown.class);
@@ -119,7 +128,8 @@ class TlsTest {
         assertThat(ask(AUTHORITY)).isEqualTo(new Outcome.Ok<>(new Msg.EchoOk("a", "n0")));
         assertThat(ask(OTHER_AUTHORITY)).isNotInstanceOf(Outcome.Ok.class);
         try (var plain = new LineClient(node.address())) {
-            plain.send("{\"type\":\"echo\",\"echo\":\"a\",\"msg_id\":1}\n");
+            assertThat(plain.ask("{\"type\":\"echo\",\"echo\":\"a\",\"msg_id\":1}"))
+                    .contains("\"in_reply_to\":1", "accepts only TLS");
             assertThat(plain.isClosedByNode()).isTrue();
         }
     }
@@ -135,12 +145,75 @@ class TlsTest {
         assertThat(ask(OTHER_AUTHORITY)).isInstanceOf(Outcome.Ok.class); // the ones before stay
     }
 
-    @Test
-    void badCertificateFailsTheStart() {
-        var bad = new Tls(AUTHORITY, FOLDER.resolve("n1.key"), AUTHORITY);
+    @ParameterizedTest
+    @CsvSource({
+        "n1.pem, n0.key, does not belong to the first certificate",
+        "pkcs1.pem, pkcs8-rsa.key, does not belong to the first certificate",
+        "ed25519.pem, n1.key, does not belong to the first certificate",
+        "n1.pem, sec1.key, does not belong to",
+        "n1.pem, encrypted.key, is encrypted with a password",
+        "pkcs1.pem, encrypted-pkcs1.key, is encrypted with a password",
+        "n1.key, n1.pem, it has only [PRIVATE KEY]",
+        "n1.pem, make.sh, it is not a PEM file",
+        "n1.pem, missing.key, missing.key does not exist",
+        "stranger.pem, stranger.key, peers would refuse the certificate",
+        "alice.pem, alice.key, for both serverAuth and clientAuth",
+        "n0.pem, n0.key, issue one with DNS:n1"
+    })
+    void unusableFilesFailTheStartWithTheReason(String certificate, String key, String reason) {
+        var files = new Tls(FOLDER.resolve(certificate), FOLDER.resolve(key), AUTHORITY);
 
-        assertThatThrownBy(() -> start(NetSettings.of("n1").securedBy(bad)))
+        assertThatThrownBy(() -> start(
+                        NetSettings.of("n1").withPeers("n0=" + node.address()).securedBy(files)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("cannot be used");
+                .hasMessageContaining(reason);
+    }
+
+    @Test
+    void aNodeWithoutPeersIsOnlyWarnedOfACertificateWithoutItsId() {
+        var settings = NetSettings.of("n2").securedBy(files("n1", AUTHORITY));
+
+        assertThat(NodeSecurity.of(settings, NetOptions.DEFAULT).warnings())
+                .singleElement()
+                .asString()
+                .contains("DNS:n2");
+    }
+
+    @Test
+    void certificateAndKeyMayShareAFileThatWasWrittenOnWindows() throws Exception {
+        var text = Files.readString(FOLDER.resolve("sec1.key")) + Files.readString(FOLDER.resolve("sec1.pem"));
+        var both = Files.writeString(folder.resolve("both.pem"), "\uFEFF" + text.replace("\n", " \r\n"));
+
+        try (var other = start(NetSettings.of("n1").securedBy(new Tls(both, both, AUTHORITY)));
+                var client = new LineClient(other.address(), TRUSTING)) {
+            assertThat(client.ask("{\"type\":\"echo\",\"echo\":\"a\"}")).contains("echo_ok");
+        }
+    }
+
+    @Test
+    void aClientThatClosesItsSideOfTlsStillGetsItsAnswer() throws Exception {
+        try (var client = new LineClient(node.address(), TRUSTING)) {
+            client.send("{\"type\":\"echo\",\"echo\":\"a\",\"msg_id\":1}\n");
+            client.shutdownOutput();
+
+            assertThat(client.next().orElseThrow()).contains("echo_ok");
+            assertThat(client.next()).isEmpty();
+        }
+    }
+
+    @Test
+    void onlyTheProbePortAlsoSpeaksPlainHttp() throws Exception {
+        var settings = NetSettings.of("n1").httpAt("localhost:0").securedBy(files("n1", AUTHORITY));
+        try (var other = NetNode.start(
+                        settings, NetOptions.DEFAULT.withProbes("localhost:0"), Msg.class, Msg.Node::new);
+                var plainProbe = new LineClient(other.probesAddress().orElseThrow());
+                var secureProbe = new LineClient(other.probesAddress().orElseThrow(), TRUSTING);
+                var plain = new LineClient(other.httpAddress().orElseThrow())) {
+            assertThat(plainProbe.http("GET /health/ready", "", "")).startsWith("HTTP/1.1 200");
+            assertThat(secureProbe.http("GET /health/ready", "", "")).startsWith("HTTP/1.1 200");
+            assertThat(plain.http("GET /status", "", ""))
+                    .startsWith("HTTP/1.1 400")
+                    .contains("use https://");
+        }
     }
 }

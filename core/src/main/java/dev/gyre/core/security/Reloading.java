@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,6 +22,7 @@ final class Reloading<T> {
 
     private final List<Path> files;
     private final Supplier<T> loader;
+    private final LongSupplier clockNanos;
     private T value;
     private List<String> versions;
     private @Nullable String failure;
@@ -32,6 +34,11 @@ final class Reloading<T> {
      * @param loader throws {@link IllegalArgumentException} if the files are unusable, as this constructor then does
      */
     Reloading(List<Path> files, Supplier<T> loader) {
+        this(files, loader, System::nanoTime);
+    }
+
+    Reloading(List<Path> files, Supplier<T> loader, LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
         this.files = List.copyOf(files);
         this.loader = loader;
         this.versions = versions(files); // before loading, so that a concurrent change is noticed the next time
@@ -41,7 +48,7 @@ final class Reloading<T> {
     /** Returns the value of the files as they are now, or the last usable one. */
     synchronized T get() {
         var current = versions(files);
-        if (!current.equals(versions) || (failure != null && System.nanoTime() - attemptNanos >= RETRY_NANOS)) {
+        if (!current.equals(versions) || (failure != null && clockNanos.getAsLong() - attemptNanos >= RETRY_NANOS)) {
             versions = current;
             reload();
         }
@@ -49,7 +56,7 @@ final class Reloading<T> {
     }
 
     private void reload() {
-        attemptNanos = System.nanoTime();
+        attemptNanos = clockNanos.getAsLong();
         try {
             value = loader.get();
             failure = null;

@@ -1,0 +1,58 @@
+package dev.gyre.net;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+
+/**
+ * The numbers of accepted connections that a node allows, and for how long.
+ *
+ * @param clients the maximum number of client connections
+ * @param reserve the connections that clients cannot use: this many of peers, and as many that are not yet identified
+ * @param idleTimeout how long a client may be idle; zero means for ever
+ */
+record ConnectionLimits(int clients, int reserve, Duration idleTimeout) {
+    /** Bounds memory where descriptors are plentiful: a TLS connection holds tens of kilobytes. */
+    private static final int DEFAULT_CLIENTS = 10_000;
+
+    private static final int MIN_RESERVE = 8;
+    private static final int MAX_RESERVE = 1024;
+
+    /** Enough for a TLS handshake and a first line on a slow network. */
+    private static final Duration IDENTIFICATION_TIMEOUT = Duration.ofSeconds(15);
+
+    /** Returns the limits for this process, and reports it if the configured one had to be lowered. */
+    static ConnectionLimits of(NetOptions options, Consumer<String> warnings) {
+        long free = Integer.MAX_VALUE;
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                && unix.getMaxFileDescriptorCount() > 0) {
+            free = unix.getMaxFileDescriptorCount() - unix.getOpenFileDescriptorCount();
+        }
+        return of(options.maxConnections(), options.idleTimeout(), free, warnings);
+    }
+
+    /** Leaves half of the free descriptors to the node's files and to the connections that it makes itself. */
+    static ConnectionLimits of(
+            OptionalInt configured, Duration idleTimeout, long freeDescriptors, Consumer<String> warnings) {
+        long budget = freeDescriptors / 2;
+        int reserve = Math.clamp(budget / 6, MIN_RESERVE, MAX_RESERVE);
+        int affordable = Math.clamp(budget - 2L * reserve, 1, Integer.MAX_VALUE / 2);
+        if (configured.isPresent() && configured.getAsInt() > affordable) {
+            warnings.accept("--max-connections is lowered from " + configured.getAsInt() + " to " + affordable
+                    + ", because the process can open only " + freeDescriptors + " more files: raise \"ulimit -n\"");
+        }
+        return new ConnectionLimits(Math.min(configured.orElse(DEFAULT_CLIENTS), affordable), reserve, idleTimeout);
+    }
+
+    /** Returns how long a connection may take to identify itself as a peer or client. */
+    Duration identificationTimeout() {
+        return idleTimeoutOfAtMost(IDENTIFICATION_TIMEOUT);
+    }
+
+    /** Returns the shorter of the idle timeout and {@code longest}. */
+    Duration idleTimeoutOfAtMost(Duration longest) {
+        return idleTimeout.isZero() || idleTimeout.compareTo(longest) > 0 ? longest : idleTimeout;
+    }
+}
