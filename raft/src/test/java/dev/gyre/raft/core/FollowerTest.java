@@ -194,4 +194,20 @@ class FollowerTest {
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("two leaders in term 1");
     }
+
+    @Test
+    void jumpOverSeveralTermsDoesNotLengthenTheElectionTimeout() {
+        var bench = Bench.withLog(1);
+        bench.receive(new Message.HeartbeatAck<>("n3", "n1", 20, 0));
+        assertThat(bench.term()).isEqualTo(20);
+        assertThat(bench.core().nextDeadlineNanos() - bench.now()).isLessThan(Bench.TIMING.electionTimeoutMaxNanos());
+    }
+
+    @Test
+    void nodeThatLacksEntriesAndKnowsNoMembersGivesNoneUp() {
+        var bench = new Bench(Bench.settings(), PersistedState.bootstrap(Membership.NONE));
+        bench.core().lacksUpTo(new Position(9, 1));
+        bench.receive(new Message.RequestVote<>("n2", "n1", 2, new Position(5, 1), false));
+        assertThat(bench.core().lacksUpTo()).isEqualTo(new Position(9, 1));
+    }
 }
