@@ -16,6 +16,9 @@ final class ClientActivity {
     /** A half-close looks the same as a client that has gone, so its answers are not awaited for long. */
     private static final Duration UNANSWERED_AFTER_INPUT = Duration.ofSeconds(30);
 
+    /** The same, if the client may want no answer at all, or if its place is needed. */
+    private static final Duration BRIEFLY_AFTER_INPUT = Duration.ofSeconds(3);
+
     private final Duration idleTimeout;
     private long openWithId;
     private long openWithoutId;
@@ -67,7 +70,7 @@ final class ClientActivity {
     boolean tick(boolean isFull) {
         var silence = TICK.multipliedBy(silentTicks++); // the first tick may follow the last activity at once
         if (isInputClosed) {
-            return silence.compareTo(UNANSWERED_AFTER_INPUT) >= 0;
+            return silence.compareTo(hasOpenRequests() && !isFull ? UNANSWERED_AFTER_INPUT : BRIEFLY_AFTER_INPUT) >= 0;
         }
         if (hasOpenRequests() && silence.compareTo(UNANSWERED) < 0) {
             return false;

@@ -72,14 +72,14 @@ final class ClientRequestParser {
      *
      * @throws MalformedLine when it is none
      */
-    LineMessage readBody(ByteBuf body, long number, boolean isTrusted) throws MalformedLine {
+    LineMessage readBody(ByteBuf body, boolean isTrusted) throws MalformedLine {
         int first = body.forEachByte(BLANK);
         if (first < 0 || body.getByte(first) != '{') {
             throw new MalformedLine("the body of a message is a JSON object, such as {\"type\":\"read\",\"key\":1}");
         }
         requireMember(body, first);
         try {
-            var message = decode(isTrusted ? binding : headerOnly, startOfRequest, body, first + 1, "}", number);
+            var message = decode(isTrusted ? binding : headerOnly, startOfRequest, body, first + 1, "}", 1);
             if (message.inReplyTo().isPresent()) {
                 throw new MalformedLine("a request has no \"in_reply_to\"");
             }

@@ -80,7 +80,7 @@ final class HttpServerConnectionHandler extends SimpleChannelInboundHandler<Requ
                         REPLY_TIMEOUT_SECONDS,
                         TimeUnit.SECONDS);
         try {
-            var message = wire.clientText().readBody(body, client, NodeSecurity.isTrusted(principal));
+            var message = wire.clientText().readBody(body, NodeSecurity.isTrusted(principal));
             var id = new QualifiedClientId(QualifiedClientId.DEFAULT, client, node).id();
             var request = new InboundClientMessage(id, principal, message);
             if (!wire.receive(request, body.readableBytes(), new ReadThrottle(null))) {

@@ -165,9 +165,11 @@ class ClientAuthenticationTest {
 
     @Test
     void anAuthorizerMayAdmitAnonymousReaders() throws Exception {
+        var tokens = withTokens().authTokens().orElseThrow();
         Authorizer publicReads = (principal, required, request) ->
                 required == Role.READ || Authorizer.BY_ROLE.allows(principal, required, request);
-        start(PLAIN, withTokens().withAuthorizer(publicReads));
+        var options = NetOptions.DEFAULT.withAuthTokens(tokens).withAuthorizer(publicReads);
+        node = NetNode.start(PLAIN, options, Guarded.class, Guarded.Node::new);
 
         try (var client = new LineClient(node.address())) {
             assertThat(client.ask(READ)).contains(DONE);

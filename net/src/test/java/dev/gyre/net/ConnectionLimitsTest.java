@@ -100,6 +100,16 @@ class ConnectionLimitsTest {
     }
 
     @Test
+    void aClientThatLeavesAfterAOneWayMessageSoonFreesItsPlace() {
+        var activity = new ClientActivity(Duration.ZERO);
+        activity.requested(false);
+        activity.inputClosed();
+
+        assertThat(IntStream.range(0, 4).mapToObj(second -> activity.tick(false)))
+                .containsExactly(false, false, false, true);
+    }
+
+    @Test
     void aHalfClosedConnectionGetsItsAnswersAndIsThenClosed() throws Exception {
         try (var node = start(NetOptions.DEFAULT);
                 var client = new LineClient(node.address())) {
