@@ -5,6 +5,7 @@ import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
@@ -14,9 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Locale;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Serves the {@link Admin} protocol. Its signals are the actions of its timers. */
 final class AdminService<M, S extends StateMachine<M>> implements Service<Admin, Runnable> {
+    private static final Logger log = LoggerFactory.getLogger(AdminService.class);
+
     private final NodeContext<Admin, Runnable> node;
     private final RaftService<Command<M>> raft;
     private final Replica<M, S> replica;
@@ -35,7 +40,7 @@ final class AdminService<M, S extends StateMachine<M>> implements Service<Admin,
         var settings = options.settings();
         leaderRequests = new LeaderRequests(
                 node, raft, Duration.ofNanos(settings.timing().catchUpTimeoutNanos()));
-        backups = new Backups(node, this::restorableState);
+        backups = new Backups(node, () -> raft.read().map(index -> replica.encode()));
         int maxEntryBytes =
                 Math.min(options.codec().maxBytes(), settings.limits().maxEntryBytes());
         restores = new Restores<>(node, raft, replica, maxEntryBytes);
@@ -54,7 +59,7 @@ final class AdminService<M, S extends StateMachine<M>> implements Service<Admin,
         switch (event) {
             case Event.Received(var message) -> {
                 // Only a client's request is forwarded, so that nodes that disagree on the leader do not loop.
-                boolean isFromClient = message.src().startsWith("c");
+                boolean isFromClient = !(network.principal().orElse(null) instanceof Principal.Peer);
                 serve(message.payload(), isFromClient).whenDone(reply -> network.reply(message, reply.orThrow()));
             }
             case Event.Signal(var action) -> action.run();
@@ -69,6 +74,32 @@ final class AdminService<M, S extends StateMachine<M>> implements Service<Admin,
             text.addFirst("this node is still reading its log");
             throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, String.join("; ", text));
         }
+        if (request instanceof Admin.AddMember
+                || request instanceof Admin.RemoveMember
+                || request instanceof Admin.Transfer
+                || request instanceof Admin.RestoreCommit) {
+            return logged(request, dispatch(request, mayForward));
+        }
+        return dispatch(request, mayForward);
+    }
+
+    /** Records who made a change. Only completed changes are logged, so a client cannot fill the log with refusals. */
+    private Promise<Admin> logged(Admin request, Promise<Admin> reply) {
+        var client = node.principal().filter(principal -> !(principal instanceof Principal.Peer));
+        reply.whenDone(outcome -> {
+            if (client.isPresent() && outcome instanceof Outcome.Ok<Admin>(var done)) {
+                log.info(
+                        "{}: {} by {}: {}",
+                        node.nodeId(),
+                        request.getClass().getSimpleName(),
+                        client.get().name(),
+                        done);
+            }
+        });
+        return reply;
+    }
+
+    private Promise<Admin> dispatch(Admin request, boolean mayForward) {
         return node.guarded(
                 switch (request) {
                     case Admin.Status() -> Promise.of(new Outcome.Ok<>(status()));
@@ -94,9 +125,7 @@ final class AdminService<M, S extends StateMachine<M>> implements Service<Admin,
         var quota = replica.quota();
         long stateBytes = quota.sizeBytes();
         var problems = new ArrayList<>(raft.problems());
-        if (quota.isExceeded()) {
-            problems.add(quota.problem());
-        }
+        problems.addAll(replica.problems());
         problems.addAll(restores.problems());
         return new Admin.StatusOk(
                 core.id(),
@@ -111,21 +140,5 @@ final class AdminService<M, S extends StateMachine<M>> implements Service<Admin,
                 stateBytes,
                 quota.limitBytes(),
                 problems);
-    }
-
-    /** Reads the state linearizably, and makes sure that a restore would accept it. */
-    private Promise<byte[]> restorableState() {
-        return Promises.andThen(raft.read(), index -> {
-            var json = replica.encode();
-            return node.background(() -> {
-                try {
-                    var unused = replica.decode(json);
-                    return json;
-                } catch (IllegalArgumentException e) {
-                    throw new RpcError(
-                            ErrorCode.ABORT, "a backup of this state could not be restored: " + e.getMessage());
-                }
-            });
-        });
     }
 }

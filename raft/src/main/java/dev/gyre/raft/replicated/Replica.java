@@ -1,7 +1,14 @@
 package dev.gyre.raft.replicated;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.json.JsonRecords;
+import dev.gyre.core.json.StateCodec;
+import dev.gyre.core.json.UnrestorableStateException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /** The service's state at one node, together with its encoding and its quota. */
 final class Replica<M, S extends StateMachine<M>> {
@@ -9,10 +16,15 @@ final class Replica<M, S extends StateMachine<M>> {
     record Decoded<S>(S state, long sizeBytes) {}
 
     private final JsonRecords<S> records;
+    private final StateCodec<S> codec;
     private final StateQuota quota;
     private S state;
 
-    Replica(NodeContext<?, ?> node, String group, Class<S> states, S first, long quotaBytes) {
+    /** Why the last attempt to encode the state has failed. */
+    private Optional<String> defect = Optional.empty();
+
+    Replica(NodeContext<?, ?> node, String group, Class<M> messages, Class<S> states, S first, long quotaBytes) {
+        codec = StateCodec.of(states, first, messages);
         records = JsonRecords.of(states);
         state = first;
         quota = new StateQuota(quotaBytes, this::measure, node::nowNanos, node.monitoring(), group);
@@ -29,7 +41,7 @@ final class Replica<M, S extends StateMachine<M>> {
     /**
      * Checks a write before it is proposed.
      *
-     * @throws dev.gyre.core.RpcError if the quota does not allow it
+     * @throws RpcError if the quota does not allow it
      */
     void admit(M request) {
         if (quota.isExceeded()) {
@@ -51,11 +63,31 @@ final class Replica<M, S extends StateMachine<M>> {
         }
     }
 
-    /** Returns the current state as JSON. */
+    /**
+     * Returns the current state as JSON that is known to be restorable.
+     *
+     * @throws RpcError if the state could not be restored from its JSON
+     */
     byte[] encode() {
-        var json = records.encode(state);
-        quota.measured(StateSize.of(json));
-        return json;
+        try {
+            var json = codec.encode(state);
+            quota.measured(StateSize.of(json));
+            defect = Optional.empty();
+            return json;
+        } catch (UnrestorableStateException e) {
+            defect = Optional.of("no snapshot or backup can be taken, so the log keeps growing: " + e.getMessage());
+            throw new RpcError(ErrorCode.ABORT, defect.get());
+        }
+    }
+
+    /** Returns what needs an operator's attention. */
+    List<String> problems() {
+        var problems = new ArrayList<String>();
+        defect.ifPresent(problems::add);
+        if (quota.isExceeded()) {
+            problems.add(quota.problem());
+        }
+        return problems;
     }
 
     /**
@@ -64,15 +96,22 @@ final class Replica<M, S extends StateMachine<M>> {
      * @throws IllegalArgumentException if the JSON is not a state of this service
      */
     Decoded<S> decode(byte[] json) {
-        return new Decoded<>(records.decode(json), StateSize.of(json));
+        return new Decoded<>(codec.decode(json), StateSize.of(json));
     }
 
     void replace(Decoded<S> other) {
         state = other.state();
+        defect = Optional.empty();
         quota.measured(other.sizeBytes());
     }
 
     private long measure() {
-        return StateSize.of(records.encode(state));
+        try {
+            return StateSize.of(records.encode(state));
+        } catch (IllegalArgumentException e) {
+            // This must not stop the node while it applies an entry. The next snapshot reports the same defect.
+            defect = Optional.of("the state cannot be measured, so its quota is not enforced: " + e.getMessage());
+            return 0;
+        }
     }
 }

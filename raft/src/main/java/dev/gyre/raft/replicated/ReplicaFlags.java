@@ -1,5 +1,6 @@
 package dev.gyre.raft.replicated;
 
+import dev.gyre.core.host.Flags;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -36,6 +37,16 @@ public final class ReplicaFlags {
         this.quotaBytes = quotaBytes;
     }
 
+    /**
+     * Reads and checks the flags, which makes them known to {@code flags}.
+     *
+     * @throws IllegalArgumentException if a value is malformed
+     */
+    public static ReplicaFlags read(Flags flags) {
+        long quota = flags.size(STATE_QUOTA, -1);
+        return new ReplicaFlags(flags.isOn(JOIN), quota < 0 ? OptionalLong.empty() : OptionalLong.of(quota));
+    }
+
     /** Finds the flags among the arguments of a node, and ignores all others, which belong to the service. */
     static ReplicaFlags in(List<String> arguments) {
         var quota = OptionalLong.empty();
@@ -43,9 +54,9 @@ public final class ReplicaFlags {
             var word = arguments.get(i);
             if (word.equals(STATE_QUOTA)) {
                 var value = i + 1 < arguments.size() ? arguments.get(i + 1) : "";
-                quota = OptionalLong.of(Long.parseLong(value));
+                quota = OptionalLong.of(Flags.parseSize(STATE_QUOTA, value));
             } else if (word.startsWith(STATE_QUOTA + "=")) {
-                quota = OptionalLong.of(Long.parseLong(word.substring(STATE_QUOTA.length() + 1)));
+                quota = OptionalLong.of(Flags.parseSize(STATE_QUOTA, word.substring(STATE_QUOTA.length() + 1)));
             }
         }
         return new ReplicaFlags(arguments.contains(JOIN) || arguments.contains(JOIN + "=true"), quota);

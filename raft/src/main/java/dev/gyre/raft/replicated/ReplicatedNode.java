@@ -26,6 +26,8 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RaftSettings;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A replica of a {@link StateMachine}. Every member serves clients: a write goes through the log, and a read only
@@ -45,6 +47,9 @@ import java.util.function.UnaryOperator;
  * @param <S> the state
  */
 public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, RaftEvent<Command<M>>> {
+    private static final Logger log = LoggerFactory.getLogger(ReplicatedNode.class);
+
+    private final String nodeId;
     private final String group;
     private final ControlCodec<M> codec;
     private final Replica<M, S> replica;
@@ -87,12 +92,13 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             UnaryOperator<RaftOptions<Command<M>>> change) {
         var flags = ReplicaFlags.in(node.arguments());
         var chosen = change.apply(RaftOptions.of(new CommandCodec<>(messages)));
+        nodeId = node.nodeId();
         group = chosen.group();
         codec = new ControlCodec<>(chosen.codec());
         var options = withCodec(flags.isJoining() ? chosen.members(Membership.NONE) : chosen, codec);
         // A group in memory may start again from index 1, so its states cannot be compared by index.
         hooks = options.durability().isDurable() ? SimulationHooks.of(node) : SimulationHooks.NONE;
-        replica = new Replica<>(node, group, states, first, flags.quotaBytes(node.memoryBytes()));
+        replica = new Replica<>(node, group, messages, states, first, flags.quotaBytes(node.memoryBytes()));
         node.requireRoles(request -> replica.state().isRead(request) ? Role.READ : Role.WRITE);
         raft = RaftService.embed(node, options, Function.identity());
         admin = node.<Admin, Runnable, AdminService<M, S>>embed(
@@ -168,8 +174,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             case ProposalFailed<Command<M>> failed ->
                 refuse(failed.entry(), raft.code(failed), failed.reason(), network);
             case ProposalUnknown(var command, var why) -> refuse(command, ErrorCode.TIMEOUT, why, network);
-            case SnapshotRequested(var index) ->
-                raft.snapshot(index, admin.restores().snapshotOf(replica.encode()));
+            case SnapshotRequested(var index) -> snapshot(index);
             case RestoreSnapshot(var index, var term, var bytes) -> {
                 replica.replace(replica.decode(admin.restores().restoreFrom(bytes)));
                 hooks.restored(group, index, replica.state());
@@ -180,6 +185,15 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
                     admin.leaderRequests().membershipSettled(changed.members());
                 }
             }
+        }
+    }
+
+    private void snapshot(long index) {
+        try {
+            raft.snapshot(index, admin.restores().snapshotOf(replica.encode()));
+        } catch (RpcError unrestorable) {
+            // The node keeps its log and goes on serving. Raft asks again when the log has grown further.
+            log.error("{} at index {}: {}", nodeId, index, unrestorable.text());
         }
     }
 

@@ -2,7 +2,7 @@ package dev.gyre.raft.replicated;
 
 /**
  * The state that a {@link ReplicatedNode} replicates. It is a record whose components, as JSON, are its snapshot. The
- * components may be mutable collections.
+ * components may be mutable collections; docs/state.md lists the types that a state may have.
  *
  * @param <M> the messages of the node
  */
