@@ -33,6 +33,7 @@
     <module>raft</module>
     <module>stream</module>
     <module>net</module>
+    <module>admin</module>
     <module>junit</module>
     <module>connectors/kafka</module>
     <module>connectors/jdbc</module>
@@ -105,6 +106,11 @@
       <dependency>
         <groupId>dev.gyre</groupId>
         <artifactId>gyre-net</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
+        <artifactId>gyre-admin</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

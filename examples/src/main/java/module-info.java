@@ -4,6 +4,7 @@ open module dev.gyre.examples {
     requires transitive dev.gyre.core;
     requires transitive dev.gyre.raft;
     requires transitive dev.gyre.stream;
+    requires dev.gyre.admin;
     requires dev.gyre.net;
 
     exports dev.gyre.examples;

@@ -15,6 +15,7 @@ final class Project {
             "core",
             "raft",
             "stream",
+            "admin",
             "net",
             "junit",
             "connectors/kafka",

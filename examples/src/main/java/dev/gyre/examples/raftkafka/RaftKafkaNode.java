@@ -8,6 +8,7 @@ import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.replicated.Command;
+import dev.gyre.raft.replicated.ReplicaFlags;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import dev.gyre.raft.replicated.StateMachine;
 import java.util.ArrayList;
@@ -110,6 +111,7 @@ public final class RaftKafkaNode extends ReplicatedNode<RaftKafkaNode.Msg, RaftK
 
     /** Runs the node under Maelstrom. */
     public static void main(String[] args) {
-        Node.run(Msg.class, RaftKafkaNode::new, Flags.none(args));
+        Flags.orExit(args, ReplicaFlags::read);
+        Node.run(Msg.class, RaftKafkaNode::new, args);
     }
 }

@@ -12,6 +12,7 @@ import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.replicated.Command;
+import dev.gyre.raft.replicated.ReplicaFlags;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import dev.gyre.raft.replicated.StateMachine;
 import java.util.SortedMap;
@@ -89,6 +90,7 @@ public final class RaftKvNode extends ReplicatedNode<KvMessage, RaftKvNode.Store
 
     /** Reads the flag {@code --snapshot-kib}: the size of the log at which a snapshot replaces it. */
     private static RaftSettings settings(Flags flags) {
+        ReplicaFlags.read(flags);
         var defaults = RaftSettings.defaults();
         var usual = defaults.compaction();
         long bytes = KIB * flags.integer("--snapshot-kib", (int) (usual.snapshotAfterBytes() / KIB), 1, MAX_KIB);

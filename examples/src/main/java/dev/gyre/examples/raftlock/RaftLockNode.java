@@ -8,6 +8,7 @@ import dev.gyre.core.host.Node;
 import dev.gyre.examples.lock.LockNode.Msg;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.replicated.Command;
+import dev.gyre.raft.replicated.ReplicaFlags;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import dev.gyre.raft.replicated.StateMachine;
 import java.util.SortedSet;
@@ -53,6 +54,7 @@ public final class RaftLockNode extends ReplicatedNode<Msg, RaftLockNode.Lock> {
 
     /** Runs the node under Maelstrom. */
     public static void main(String[] args) {
-        Node.run(Msg.class, RaftLockNode::new, Flags.none(args));
+        Flags.orExit(args, ReplicaFlags::read);
+        Node.run(Msg.class, RaftLockNode::new, args);
     }
 }

@@ -7,6 +7,7 @@ import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.replicated.Command;
+import dev.gyre.raft.replicated.ReplicaFlags;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import dev.gyre.raft.replicated.StateMachine;
 import java.util.SortedMap;
@@ -65,6 +66,7 @@ public final class RaftTotalsNode extends ReplicatedNode<RaftTotalsNode.Msg, Raf
 
     /** Runs the node under Maelstrom. */
     public static void main(String[] args) {
-        Node.run(Msg.class, RaftTotalsNode::new, Flags.none(args));
+        Flags.orExit(args, ReplicaFlags::read);
+        Node.run(Msg.class, RaftTotalsNode::new, args);
     }
 }

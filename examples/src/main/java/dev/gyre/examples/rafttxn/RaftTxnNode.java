@@ -11,6 +11,7 @@ import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.replicated.Command;
+import dev.gyre.raft.replicated.ReplicaFlags;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import dev.gyre.raft.replicated.StateMachine;
 import java.util.ArrayList;
@@ -90,6 +91,7 @@ public final class RaftTxnNode extends ReplicatedNode<RaftTxnNode.Msg, RaftTxnNo
 
     /** Runs the node under Maelstrom. */
     public static void main(String[] args) {
-        Node.run(Msg.class, RaftTxnNode::new, Flags.none(args));
+        Flags.orExit(args, ReplicaFlags::read);
+        Node.run(Msg.class, RaftTxnNode::new, args);
     }
 }

@@ -1,22 +1,29 @@
 package dev.gyre.examples.kv;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.json.JsonRecords;
 import dev.gyre.net.NetClient;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.raft.replicated.Replicas;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -47,7 +54,7 @@ class KvNodeTest {
         peers = freePeers();
         for (var id : List.of("n0", "n1", "n2")) {
             var settings = NetSettings.of(id).withPeers(peers);
-            start(settings.listeningAt(settings.peers().get(id).toString()));
+            start(settings.listeningAt(Objects.toString(settings.peers().get(id))));
         }
     }
 
@@ -120,27 +127,49 @@ class KvNodeTest {
                 operator.ask(new Replicas.RaftReplicas(), PATIENCE).join().orThrow();
     }
 
-    @Test
-    void backupHasAllOfOneMomentAndIsPutBack(@TempDir Path folder) throws Exception {
-        var backup = folder.resolve("all.json");
-        var large = "x".repeat(900_000); // so the copy has several parts
-        try (var client = NetClient.to(addresses(), KvMsg.class);
-                var node = NetClient.to(nodes.getLast().address().toString(), Copying.class)) {
-            for (var key : List.of("a", "b", "c")) {
-                client.ask(new KvMsg.Put(key, large + key), PATIENCE).join().orThrow();
-            }
-            Kv.download(node, backup);
-            client.ask(new KvMsg.Delete("a"), PATIENCE).join().orThrow();
-            client.ask(new KvMsg.Put("b", "changed"), PATIENCE).join().orThrow();
-            client.ask(new KvMsg.Put("d", "later"), PATIENCE).join().orThrow();
+    /** Runs a command that must succeed, and returns its output. */
+    static String kv(String at, String... words) {
+        var out = new ByteArrayOutputStream();
+        var err = new ByteArrayOutputStream();
+        int code = Kv.CLI.run(
+                List.of(words),
+                Map.of("GYRE_AT", at),
+                new PrintStream(out, true, UTF_8),
+                new PrintStream(err, true, UTF_8));
+        assertThat(code).as(() -> err.toString(UTF_8)).isZero();
+        return out.toString(UTF_8).strip();
+    }
 
-            Kv.upload(backup, client);
-            for (var key : List.of("a", "b", "c")) {
-                assertThat(client.ask(new KvMsg.Get(key), PATIENCE).join())
-                        .isEqualTo(new Outcome.Ok<>(new KvMsg.Value(large + key)));
-            }
-            assertThat(client.ask(new KvMsg.Get("d"), PATIENCE).join()).isInstanceOf(Outcome.Ok.class);
-            assertThat(folder).isDirectoryContaining("glob:**all.json").isDirectoryNotContaining("glob:**.part");
+    @Test
+    void recoverMergesABackupAndRestoreReplacesTheStore(@TempDir Path folder) throws IOException {
+        var backup = folder.resolve("all.json").toString();
+        var halfAnEmoji = "title \ud83d";
+        kv(addresses(), "put", "a", "-1");
+        kv(addresses(), "put", halfAnEmoji, "2");
+        assertThat(kv(addresses(), "backup", backup)).isEmpty();
+        kv(addresses(), "delete", "a");
+        kv(addresses(), "cas", halfAnEmoji, "2", "changed");
+        kv(addresses(), "put", "later", "3");
+
+        assertThat(kv(addresses(), "recover", backup)).isEqualTo("2 keys");
+        assertThat(kv(addresses(), "get", "a")).isEqualTo("-1");
+        assertThat(kv(addresses(), "get", halfAnEmoji)).isEqualTo("2");
+        assertThat(kv(addresses(), "get", "later")).isEqualTo("3");
+
+        var withoutChecksum = Files.writeString(
+                folder.resolve("old.json"), "{\"type\":\"kv_store\",\"values\":{\"title \\uD83D\":\"4\"}}");
+        kv(addresses(), "restore", withoutChecksum.toString());
+        assertThat(kv(addresses(), "get", halfAnEmoji)).isEqualTo("4");
+        assertThat(refusal(nodes.getFirst()
+                                .call(new KvMsg.Get("later"), PATIENCE)
+                                .join())
+                        .code())
+                .isEqualTo(ErrorCode.KEY_DOES_NOT_EXIST);
+        try (var client = NetClient.to(addresses(), Copying.class)) {
+            var copy = (Copying.CopyOk)
+                    client.call(new Copying.Copy(0, 0), PATIENCE).join().orThrow();
+            assertThat(JsonRecords.of(KvStore.class).decode(copy.bytes()).values())
+                    .containsOnlyKeys(halfAnEmoji);
         }
     }
 

@@ -1,0 +1,273 @@
+package dev.gyre.admin;
+
+import dev.gyre.core.RpcError;
+import dev.gyre.core.host.Flags;
+import dev.gyre.core.security.ClientCredentials;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The command line that administers any {@link dev.gyre.raft.replicated.ReplicatedNode}. Run it as it is, with {@code
+ * java dev.gyre.admin.AdminCli status --at HOST:PORT}, or add the commands of your service:
+ *
+ * <pre>{@code
+ * System.exit(AdminCli.named("counter")
+ *         .withCommand("read", "print the sum", run -> {
+ *             try (var client = run.cluster().connect(Msg.class)) {
+ *                 run.out().println(client.ask(new Msg.Read(), run.cluster().timeout()).join().orThrow());
+ *             }
+ *         })
+ *         .run(args));
+ * }</pre>
+ *
+ * <p>Instances are immutable.
+ */
+public final class AdminCli {
+    /** The exit code of a command that failed. */
+    public static final int EXIT_FAILED = 1;
+
+    /** The exit code of a wrong command line. */
+    public static final int EXIT_MISUSE = 2;
+
+    /** The exit code of a change whose outcome is unknown. */
+    public static final int EXIT_UNKNOWN = 3;
+
+    private static final String AT_VARIABLE = "GYRE_AT";
+
+    private static final String FLAGS_HELP = """
+              --tls-ca FILE               use TLS, and trust the authorities in this PEM file
+              --tls-cert FILE             authenticate with this client certificate,
+              --tls-key FILE              and this key
+              --token-file FILE           authenticate with the token in this file (default: $GYRE_TOKEN)
+              --timeout DURATION          how long to wait for each request (default: 10s; 4s for status and members)
+              --json                      print status or members as JSON
+              --                          treat the remaining words as operands, even if they begin with --
+
+            Exit codes: 0 done, 1 failed, 2 wrong command line, 3 unknown whether the change has happened.
+            """;
+
+    /** The work of a command. */
+    @FunctionalInterface
+    public interface Action {
+        /**
+         * Runs the command. An exception is printed without a stack trace, and determines the exit code.
+         *
+         * @throws RpcError for {@link #EXIT_FAILED}, or {@link #EXIT_UNKNOWN} if its code is not definite
+         * @throws IOException for {@link #EXIT_FAILED}
+         * @throws IllegalArgumentException for {@link #EXIT_MISUSE}
+         */
+        void run(Invocation run) throws IOException;
+    }
+
+    /** A command; a report is one that prints the status of nodes, also as JSON. */
+    private record Command(String usage, String help, Action action, boolean isReport) {
+        String name() {
+            return usage.split(" ", -1)[0];
+        }
+
+        boolean takes(int operands) {
+            var words = Arrays.stream(usage.split(" ", -1)).skip(1).toList();
+            long required = words.stream().filter(word -> !word.startsWith("[")).count();
+            return operands >= required && operands <= words.size();
+        }
+    }
+
+    private static final List<Command> STANDARD = List.of(
+            new Command(
+                    "status", "print a line for each node of --at; fails if none answers", AdminCommands::status, true),
+            new Command("members", "print a table of all members, with their addresses", AdminCommands::members, true),
+            new Command(
+                    "add-node ID [HOST:PORT]",
+                    "add a node that was started with --join",
+                    AdminCommands::addNode,
+                    false),
+            new Command("remove-node ID", "remove a member", AdminCommands::removeNode, false),
+            new Command("transfer ID", "make another member the leader", AdminCommands::transfer, false),
+            new Command("backup FILE", "write the state to a file", AdminCommands::backup, false),
+            new Command(
+                    "restore FILE",
+                    "replace the whole state on all members with a backup",
+                    AdminCommands::restore,
+                    false));
+
+    private final String name;
+    private final List<Command> commands;
+    private final Optional<String> defaultAddresses;
+    private final AdminClient.Fallback fallback;
+    private final String footer;
+
+    private AdminCli(
+            String name,
+            List<Command> commands,
+            Optional<String> defaultAddresses,
+            AdminClient.Fallback fallback,
+            String footer) {
+        this.name = name;
+        this.commands = List.copyOf(commands);
+        this.defaultAddresses = defaultAddresses;
+        this.fallback = fallback;
+        this.footer = footer;
+    }
+
+    /** Runs one of the standard commands, and exits. */
+    public static void main(String[] args) {
+        System.exit(named("raft-admin").run(args));
+    }
+
+    /** Returns a command line with the standard commands, which calls itself {@code name} in its help. */
+    public static AdminCli named(String name) {
+        return new AdminCli(name, STANDARD, Optional.empty(), AdminClient.Fallback.NONE, "");
+    }
+
+    /**
+     * Returns this command line with one more command.
+     *
+     * @param usage the name and the operands, with optional ones in brackets, such as {@code put KEY [VALUE]}
+     * @param help what the command does, in a few words
+     * @throws IllegalArgumentException if a command has this name already
+     */
+    public AdminCli withCommand(String usage, String help, Action action) {
+        var command = new Command(usage, help, action, false);
+        if (find(command.name()).isPresent()) {
+            throw new IllegalArgumentException(name + " already has a command \"" + command.name() + "\"");
+        }
+        var all = new ArrayList<>(commands);
+        all.add(all.size() - STANDARD.size(), command);
+        return new AdminCli(name, all, defaultAddresses, fallback, footer);
+    }
+
+    /** Returns this command line with the addresses to call if neither {@code --at} nor {@code GYRE_AT} is set. */
+    public AdminCli withDefaultAddresses(String addresses) {
+        return new AdminCli(name, commands, Optional.of(addresses), fallback, footer);
+    }
+
+    /** Returns this command line with a fallback for nodes of earlier releases. */
+    public AdminCli withFallback(AdminClient.Fallback other) {
+        return new AdminCli(name, commands, defaultAddresses, other, footer);
+    }
+
+    /** Returns this command line with a paragraph at the end of its help. */
+    public AdminCli withFooter(String text) {
+        return new AdminCli(name, commands, defaultAddresses, fallback, "\n" + text);
+    }
+
+    /** Runs a command with the environment and the standard streams of this process, and returns its exit code. */
+    public int run(String... args) {
+        return run(List.of(args), System.getenv(), System.out, System.err);
+    }
+
+    /** Runs a command, and returns its exit code. */
+    public int run(List<String> args, Map<String, String> environment, PrintStream out, PrintStream err) {
+        if (args.isEmpty()) {
+            err.print(help());
+            return EXIT_MISUSE;
+        }
+        if (List.of("help", "-h").contains(args.getFirst())
+                || args.stream().takeWhile(word -> !word.equals("--")).anyMatch("--help"::equals)) {
+            out.print(help());
+            return 0;
+        }
+        try {
+            var call = Flags.ofCommand(flags -> parse(flags, environment, out, err), args.toArray(String[]::new));
+            call.command().action().run(call.invocation());
+            return 0;
+        } catch (IllegalArgumentException e) {
+            err.println("error: " + e.getMessage());
+            return EXIT_MISUSE;
+        } catch (IOException e) {
+            err.println("error: " + describe(e));
+            return EXIT_FAILED;
+        } catch (RpcError e) {
+            err.println((e.code().definite() ? "error: " : "nobody knows whether it has happened: ") + e.text());
+            return e.code().definite() ? EXIT_FAILED : EXIT_UNKNOWN;
+        }
+    }
+
+    private record Call(Command command, Invocation invocation) {}
+
+    private Call parse(Flags flags, Map<String, String> environment, PrintStream out, PrintStream err) {
+        var at = flags.text("--at");
+        var credentials =
+                ClientCredentials.fromFlags(flags::text, variable -> Optional.ofNullable(environment.get(variable)));
+        var timeout = flags.isGiven("--timeout")
+                ? Optional.of(flags.duration("--timeout", Duration.ZERO))
+                : Optional.<Duration>empty();
+        boolean isJson = flags.isOn("--json");
+        var words = flags.operands();
+
+        var command = commandOf(words);
+        if (isJson && !command.isReport()) {
+            throw new IllegalArgumentException("--json is only for status and members");
+        }
+        var cluster = clusterAt(at, environment).withCredentials(credentials);
+        var usual = command.isReport() ? AdminCommands.STATUS_TIMEOUT : cluster.timeout();
+        return new Call(
+                command,
+                new Invocation(
+                        words.subList(1, words.size()),
+                        cluster.withTimeout(timeout.orElse(usual)),
+                        fallback,
+                        isJson,
+                        out,
+                        err));
+    }
+
+    private Command commandOf(List<String> words) {
+        var names = commands.stream().map(Command::name).toList();
+        if (words.isEmpty()) {
+            throw new IllegalArgumentException("the command is missing: use one of " + String.join(", ", names));
+        }
+        var command = find(words.getFirst())
+                .orElseThrow(() -> new IllegalArgumentException("unknown command \"" + words.getFirst()
+                        + "\": use one of " + String.join(", ", names) + ", or help"));
+        if (!command.takes(words.size() - 1)) {
+            throw new IllegalArgumentException("wrong number of operands. Usage: " + name + " " + command.usage());
+        }
+        return command;
+    }
+
+    private Optional<Command> find(String commandName) {
+        return commands.stream()
+                .filter(command -> command.name().equals(commandName))
+                .findFirst();
+    }
+
+    private Cluster clusterAt(Optional<String> flag, Map<String, String> environment) {
+        var addresses = flag.or(() -> Optional.ofNullable(environment.get(AT_VARIABLE)))
+                .or(() -> defaultAddresses)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "--at is missing: it takes the addresses of one or more nodes, as HOST:PORT,HOST:PORT"));
+        try {
+            return Cluster.at(addresses);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException((flag.isPresent() ? "--at" : AT_VARIABLE) + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static String describe(IOException failure) {
+        return switch (failure) {
+            case NoSuchFileException e -> e.getFile() + " does not exist";
+            case AccessDeniedException e -> e.getFile() + ": permission denied";
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+
+    private String help() {
+        var text = new StringBuilder("Usage: " + name + " COMMAND [FLAGS]\n\nCommands:\n");
+        commands.forEach(command -> text.append("  %-27s %s\n".formatted(command.usage(), command.help())));
+        var addresses = "$" + AT_VARIABLE
+                + defaultAddresses
+                        .map(usual -> ",\n" + " ".repeat(30) + "or " + usual)
+                        .orElse("");
+        return text + "\nFlags:\n  --at HOST:PORT,...          the nodes to call; any member will do (default: "
+                + addresses + ")\n" + FLAGS_HELP + footer;
+    }
+}

@@ -1,0 +1,227 @@
+package dev.gyre.admin;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
+import dev.gyre.net.NetClient;
+import dev.gyre.raft.core.Timing;
+import dev.gyre.raft.replicated.Admin;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Administers a group of {@link dev.gyre.raft.replicated.ReplicatedNode}s through any of its members.
+ *
+ * <pre>{@code
+ * try (var admin = AdminClient.of(Cluster.at("localhost:7000,localhost:7001"))) {
+ *     admin.addMember("n3", Optional.of("localhost:7003"));
+ *     admin.backup(Path.of("state.json"), AdminClient.Progress.NONE);
+ * }
+ * }</pre>
+ *
+ * <p>Every method blocks, and throws {@link RpcError} if the request does not succeed. If the error's code is {@linkplain
+ * ErrorCode#definite definite}, nothing has changed; otherwise the outcome is unknown. Instances are thread-safe.
+ */
+public final class AdminClient implements AutoCloseable {
+    /** The number of times that a step of a backup or restore is tried, so that it survives the loss of a node or two. */
+    private static final int ATTEMPTS = 3;
+
+    /** The additional time for steps that copy or verify the whole state: a new member's default time to catch up. */
+    private static final Duration WHOLE_STATE_TIME =
+            Duration.ofNanos(Timing.defaults().catchUpTimeoutNanos());
+
+    /** Receives the progress of a backup or restore. */
+    @FunctionalInterface
+    public interface Progress {
+        /** Ignores the progress. */
+        Progress NONE = (bytes, totalBytes) -> {};
+
+        /** Reports that {@code bytes} of {@code totalBytes} have been transferred. */
+        void transferred(long bytes, long totalBytes);
+    }
+
+    /** Serves requests in another way for nodes that run a release without the {@link Admin} protocol. */
+    @FunctionalInterface
+    public interface Fallback {
+        /** Has no other way. */
+        Fallback NONE = (cluster, request) -> Optional.empty();
+
+        /** Sends the equivalent of {@code request} and returns its outcome, or returns nothing if there is none. */
+        Optional<Outcome<Admin>> call(Cluster cluster, Admin request);
+    }
+
+    private final Cluster cluster;
+    private final Fallback fallback;
+    private final NetClient<Admin> client;
+
+    private AdminClient(Cluster cluster, Fallback fallback) {
+        this.cluster = cluster;
+        this.fallback = fallback;
+        this.client = cluster.connect(Admin.class);
+    }
+
+    /** Returns a client, which connects at its first request. */
+    public static AdminClient of(Cluster cluster) {
+        return of(cluster, Fallback.NONE);
+    }
+
+    /** Returns a client that uses {@code fallback} when a node does not know a request. */
+    public static AdminClient of(Cluster cluster, Fallback fallback) {
+        return new AdminClient(cluster, fallback);
+    }
+
+    /** Returns the status of the first node that answers. */
+    public Admin.StatusOk status() {
+        var request = new Admin.Status();
+        try {
+            return (Admin.StatusOk)
+                    orFallback(client.ask(request, cluster.timeout()).join(), request, cluster.timeout());
+        } catch (RpcError e) {
+            throw withoutEffect(e);
+        }
+    }
+
+    /**
+     * Adds a node that was started with {@code --join}, and waits until it has caught up and votes.
+     *
+     * @param address where the node listens, as {@code host:port}; if empty, the address that the node advertises
+     * @return the voters after the change
+     */
+    public List<String> addMember(String node, Optional<String> address) {
+        return ((Admin.MembersOk) callPatiently(new Admin.AddMember(node, address))).voters();
+    }
+
+    /**
+     * Removes a member.
+     *
+     * @return the voters after the change
+     */
+    public List<String> removeMember(String node) {
+        return ((Admin.MembersOk) call(new Admin.RemoveMember(node), cluster.timeout())).voters();
+    }
+
+    /** Makes another voter the leader, and returns its id. */
+    public String transferLeadership(String node) {
+        return ((Admin.TransferOk) call(new Admin.Transfer(node), cluster.timeout())).leader();
+    }
+
+    /**
+     * Writes a {@linkplain BackupFile backup} that includes every write acknowledged before this call. If the node that
+     * sends it fails, the backup starts again at another.
+     *
+     * @throws IOException if the file cannot be written, in which case an existing file is unchanged
+     */
+    public void backup(Path file, Progress progress) throws IOException {
+        var unused = BackupFile.folderOf(file);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                BackupFile.write(file, download(progress));
+                return;
+            } catch (RpcError e) {
+                boolean isNodeLost = !e.code().definite() || e.code().equals(ErrorCode.PRECONDITION_FAILED);
+                if (!isNodeLost || attempt == ATTEMPTS) {
+                    throw withoutEffect(e);
+                }
+            }
+        }
+    }
+
+    private byte[] download(Progress progress) {
+        var part = (Admin.BackupOk) callPatiently(new Admin.Backup(0, 0));
+        var state = new byte[part.size()];
+        int offset = 0;
+        while (true) {
+            System.arraycopy(part.bytes(), 0, state, offset, part.bytes().length);
+            offset += part.bytes().length;
+            progress.transferred(offset, state.length);
+            if (offset == state.length) {
+                return state;
+            }
+            part = (Admin.BackupOk) call(new Admin.Backup(part.backup(), offset), cluster.timeout());
+        }
+    }
+
+    /**
+     * Replaces the state on all replicas with a backup, in one step. The membership does not change. Every member must be
+     * running when the restore begins.
+     *
+     * @return the index of the log entry at which the state was replaced
+     * @throws IOException if the file cannot be read, is damaged, or is not a backup
+     */
+    public long restore(Path file, Progress progress) throws IOException {
+        long id = upload(BackupFile.read(file), progress);
+        var commit = new Admin.RestoreCommit(id);
+        return ((Admin.RestoreOk) repeat(commit, cluster.timeout().plus(WHOLE_STATE_TIME))).index();
+    }
+
+    private long upload(byte[] state, Progress progress) {
+        try {
+            var upload = (Admin.RestoreProgress)
+                    repeat(new Admin.RestoreBegin(state.length, BackupFile.sha256(state)), cluster.timeout());
+            while (upload.received() < state.length) {
+                int from = upload.received();
+                var bytes =
+                        Arrays.copyOfRange(state, from, from + Math.min(state.length - from, upload.maxPartBytes()));
+                upload = (Admin.RestoreProgress)
+                        repeat(new Admin.RestorePart(upload.restore(), from, bytes), cluster.timeout());
+                progress.transferred(upload.received(), state.length);
+            }
+            return upload.restore();
+        } catch (RpcError e) {
+            // Whatever became of the last part, only a commit changes the state.
+            throw withoutEffect(e);
+        }
+    }
+
+    /** Returns a definite error for a request that changes nothing, even if it was served. */
+    private static RpcError withoutEffect(RpcError error) {
+        return error.code().definite() ? error : new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, error.text());
+    }
+
+    /** Sends a request that takes effect at most once, again while its outcome is unknown. */
+    private Admin repeat(Admin request, Duration timeout) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return call(request, timeout);
+            } catch (RpcError e) {
+                if (e.code().definite() && attempt > 1) {
+                    throw new RpcError(ErrorCode.TIMEOUT, "an attempt got no reply, and the next failed: " + e.text());
+                }
+                if (e.code().definite() || attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** Sends a request that may take long, but does not wait that long for a cluster that cannot be reached. */
+    private Admin callPatiently(Admin request) {
+        var unused = status();
+        return call(request, cluster.timeout().plus(WHOLE_STATE_TIME));
+    }
+
+    private Admin call(Admin request, Duration timeout) {
+        return orFallback(client.call(request, timeout).join(), request, timeout);
+    }
+
+    private Admin orFallback(Outcome<Admin> outcome, Admin request, Duration timeout) {
+        if (outcome instanceof Outcome.Failed<Admin>(var error) && error.code().equals(ErrorCode.NOT_SUPPORTED)) {
+            return fallback.call(cluster.withTimeout(timeout), request)
+                    .orElseThrow(() -> new RpcError(
+                            ErrorCode.NOT_SUPPORTED,
+                            "the node does not support this request: it runs an earlier release, or its service is"
+                                    + " not a ReplicatedNode"))
+                    .orThrow();
+        }
+        return outcome.orThrow();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,119 @@
+package dev.gyre.admin;
+
+import dev.gyre.admin.StatusReport.Answer;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
+import dev.gyre.raft.replicated.Admin;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** The commands that every {@link AdminCli} has. */
+final class AdminCommands {
+    /** A node answers a status request from memory, so one that takes longer than this is reported as down. */
+    static final Duration STATUS_TIMEOUT = Duration.ofSeconds(4);
+
+    private AdminCommands() {}
+
+    static void status(Invocation run) {
+        var answers = inParallel(run.cluster().nodes(), node -> statusOf(node, run));
+        if (run.isJson()) {
+            StatusReport.printJson(answers, run.out());
+        } else {
+            StatusReport.printLines(answers, run.out());
+        }
+        if (answers.stream().allMatch(answer -> answer.ok().isEmpty())) {
+            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "no node has reported its status");
+        }
+    }
+
+    static void members(Invocation run) {
+        var answers = inParallel(run.cluster().nodes(), node -> statusOf(node, run));
+        // A node that has been removed or cut off has an outdated list.
+        var members = answers.stream()
+                .flatMap(answer -> answer.ok().stream())
+                .max(Comparator.comparingLong(Admin.StatusOk::commitIndex))
+                .orElseThrow(() -> new RpcError(
+                        ErrorCode.TEMPORARILY_UNAVAILABLE, answers.getFirst().error()))
+                .members();
+        var details = inParallel(members, member -> {
+            var known = answers.stream()
+                    .filter(answer -> answer.ok()
+                                    .map(status -> status.node().equals(member.node()))
+                                    .orElse(false)
+                            || member.address().stream().anyMatch(answer.address()::equals))
+                    .findFirst();
+            return known.or(() -> member.address()
+                            .map(address -> statusOf(run.cluster().movedTo(address), run)))
+                    .orElseGet(() -> new Answer(
+                            "", Outcome.of(new RpcError(ErrorCode.NODE_NOT_FOUND, "its address is not known"))));
+        });
+        if (run.isJson()) {
+            StatusReport.printJson(details, run.out());
+        } else {
+            StatusReport.printMembers(members, details, run.out());
+        }
+    }
+
+    private static Answer statusOf(Cluster node, Invocation run) {
+        try (var admin = run.admin(node)) {
+            return new Answer(node.addresses(), new Outcome.Ok<>(admin.status()));
+        } catch (RpcError e) {
+            return new Answer(node.addresses(), Outcome.of(e));
+        }
+    }
+
+    /** Asks all nodes at once, so that those that are down do not add up their timeouts. */
+    private static <T> List<Answer> inParallel(List<T> nodes, Function<T, Answer> ask) {
+        var answers = nodes.stream()
+                .map(node -> CompletableFuture.supplyAsync(() -> ask.apply(node), Thread::startVirtualThread))
+                .toList();
+        return answers.stream().map(CompletableFuture::join).toList();
+    }
+
+    static void addNode(Invocation run) {
+        var node = run.operands().getFirst();
+        var address = run.operands().stream()
+                .skip(1)
+                .map(text -> Cluster.parse(text).toString())
+                .findFirst();
+        var progress = new ProgressLines(run.err(), "waiting for " + node + " to catch up");
+        try (var admin = run.admin(run.cluster())) {
+            run.out().println(String.join(" ", admin.addMember(node, address)));
+        } finally {
+            progress.close();
+        }
+    }
+
+    static void removeNode(Invocation run) {
+        try (var admin = run.admin(run.cluster())) {
+            run.out().println(String.join(" ", admin.removeMember(run.operands().getFirst())));
+        }
+    }
+
+    static void transfer(Invocation run) {
+        try (var admin = run.admin(run.cluster())) {
+            run.out().println(admin.transferLeadership(run.operands().getFirst()));
+        }
+    }
+
+    static void backup(Invocation run) throws IOException {
+        try (var admin = run.admin(run.cluster());
+                var progress = new ProgressLines(run.err(), "taking the backup")) {
+            admin.backup(Path.of(run.operands().getFirst()), progress);
+        }
+    }
+
+    static void restore(Invocation run) throws IOException {
+        try (var admin = run.admin(run.cluster());
+                var progress = new ProgressLines(run.err(), "restoring")) {
+            long index = admin.restore(Path.of(run.operands().getFirst()), progress);
+            run.out().println("restored at index " + index);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package dev.gyre.admin;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.json.JsonRecords;
+import dev.gyre.raft.replicated.Admin;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Formats the status of nodes for people and for programs. */
+final class StatusReport {
+    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
+
+    /** The answer of the node at one address. */
+    record Answer(String address, Outcome<Admin.StatusOk> status) {
+        Optional<Admin.StatusOk> ok() {
+            return status instanceof Outcome.Ok<Admin.StatusOk>(var ok) ? Optional.of(ok) : Optional.empty();
+        }
+
+        String error() {
+            return switch (status) {
+                case Outcome.Ok<Admin.StatusOk> ok -> "";
+                case Outcome.Failed<Admin.StatusOk>(var error) -> error.text();
+                case Outcome.Unknown<Admin.StatusOk>(var error) -> error.text();
+            };
+        }
+    }
+
+    private StatusReport() {}
+
+    /** Prints a line for each node, followed by its problems. */
+    static void printLines(List<Answer> answers, PrintStream out) {
+        for (var answer : answers) {
+            out.println(answer.address() + "  "
+                    + answer.ok().map(StatusReport::summary).orElseGet(answer::error));
+            answer.ok().ifPresent(status -> status.problems().forEach(problem -> out.println("  problem: " + problem)));
+        }
+    }
+
+    private static String summary(Admin.StatusOk status) {
+        return "%s %s in term %s, leader %s, members %s, %s entries behind"
+                .formatted(
+                        status.node(),
+                        status.role(),
+                        status.term(),
+                        status.leader().orElse("unknown"),
+                        String.join(" ", status.voters()),
+                        status.commitIndex() - status.appliedIndex());
+    }
+
+    /** Prints an array with an object for each node: its {@code address}, and its status or an {@code error}. */
+    static void printJson(List<Answer> answers, PrintStream out) {
+        var records = JsonRecords.of(Admin.class);
+        var all = JsonNodeFactory.instance.arrayNode();
+        for (var answer : answers) {
+            var one = all.addObject().put("address", answer.address());
+            answer.ok()
+                    .ifPresentOrElse(
+                            status -> one.setAll(records.toTree(status)), () -> one.put("error", answer.error()));
+            one.remove("type");
+        }
+        out.println(all.toPrettyString());
+    }
+
+    /** Prints a table of the members, with the answer of each. */
+    static void printMembers(List<Admin.Member> members, List<Answer> answers, PrintStream out) {
+        var rows = new ArrayList<List<String>>();
+        rows.add(List.of("NODE", "ADDRESS", "VOTES", "ROLE", "TERM", "APPLIED", "STATE", "QUOTA"));
+        var notes = new ArrayList<String>();
+        for (int i = 0; i < members.size(); i++) {
+            var member = members.get(i);
+            var answer = answers.get(i);
+            var row = new ArrayList<>(
+                    List.of(member.node(), member.address().orElse("-"), member.voter() ? "yes" : "no"));
+            row.addAll(answer.ok().map(StatusReport::cells).orElse(List.of("unknown", "-", "-", "-", "-")));
+            rows.add(row);
+            answer.ok()
+                    .map(Admin.StatusOk::problems)
+                    .orElse(List.of(answer.error()))
+                    .forEach(problem -> notes.add(member.node() + ": " + problem));
+        }
+        rows.forEach(row -> out.println(padded(row, rows)));
+        notes.forEach(out::println);
+    }
+
+    private static List<String> cells(Admin.StatusOk status) {
+        return List.of(
+                status.role(),
+                Long.toString(status.term()),
+                Long.toString(status.appliedIndex()),
+                size(status.stateBytes()),
+                status.quotaBytes().map(StatusReport::size).orElse("none"));
+    }
+
+    private static String padded(List<String> row, List<List<String>> rows) {
+        return IntStream.range(0, row.size())
+                .mapToObj(column -> {
+                    int width = rows.stream()
+                            .mapToInt(other -> other.get(column).length())
+                            .max()
+                            .orElseThrow();
+                    return row.get(column) + " ".repeat(width - row.get(column).length());
+                })
+                .collect(Collectors.joining("  "))
+                .stripTrailing();
+    }
+
+    static String size(long bytes) {
+        int power = Math.min(UNITS.size(), (Long.SIZE - 1 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / 10);
+        return power == 0
+                ? bytes + " B"
+                : String.format(Locale.ROOT, "%.1f %s", bytes / Math.pow(1024, power), UNITS.get(power - 1));
+    }
+}

@@ -1,0 +1,8 @@
+/** The client and the command line that administer any {@code ReplicatedNode} on a real network. */
+@org.jspecify.annotations.NullMarked
+module dev.gyre.admin {
+    requires transitive dev.gyre.net;
+    requires transitive dev.gyre.raft;
+
+    exports dev.gyre.admin;
+}
