@@ -1,30 +1,115 @@
 package dev.gyre.examples.kv;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.host.NetworkHost;
+import dev.gyre.core.host.Flags;
+import dev.gyre.core.host.NodeConfig;
+import dev.gyre.raft.replicated.ReplicaFlags;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.TreeSet;
-import java.util.regex.MatchResult;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the deployment files start is there. */
+/** The deployment files start a node that is secure, and their settings agree with each other. */
 class DeployTest {
-    private static final Pattern FLAG = Pattern.compile("(?<=[ \"])--[a-z-]+(?=[ \"\\n])");
+    private static final String MANIFEST = "kubernetes.yaml";
+
+    /** Returns a file without its comments and line continuations. */
+    private static String read(String file) throws IOException {
+        return Files.readString(Path.of("deploy", file))
+                .replaceAll("(?m)^ *#.*\n", "")
+                .replace("\\\n", " ");
+    }
+
+    private static String find(String file, String pattern) throws IOException {
+        var matcher = Pattern.compile(pattern).matcher(read(file));
+        assertThat(matcher.find()).as("%s in %s", pattern, file).isTrue();
+        return matcher.group(1);
+    }
+
+    /** Returns the arguments after {@code start}. */
+    private static List<String> arguments(String file) throws IOException {
+        var words = switch (file) {
+            case "kv.service" -> find(file, "Kv start (.*) \\$KV_FLAGS");
+            case "Containerfile" -> find(file, "CMD \\[\"start\",(.*)]").replaceAll("[\",]", "");
+            default -> find(file, "- start\n((?: +- --.*\n)+)").replace("- --", "--");
+        };
+        return List.of(words.strip().split("\\s+"));
+    }
+
+    private static long size(String file, String pattern) throws IOException {
+        return Flags.parseSize(pattern, find(file, pattern));
+    }
 
     @ParameterizedTest
-    @ValueSource(strings = {"kv.service", "Containerfile", "kubernetes.yaml"})
-    void flagsAreThoseOfANode(String file) throws Exception {
-        var commands = Files.readString(Path.of("deploy", file)).replaceAll("(?m)^ *#.*", "");
-        var flags = FLAG.matcher(commands).results().map(MatchResult::group).collect(Collectors.toSet());
-        assertThat(flags).contains("--listen", "--data-dir");
-        assertThat(new TreeSet<>(NetworkHost.FLAGS)).containsAll(flags);
-        if (!file.endsWith("yaml")) {
-            assertThat(commands).contains("/opt/kv/*", Kv.class.getName());
-        }
+    @ValueSource(strings = {"kv.service", "Containerfile", MANIFEST})
+    void nodeKnowsEveryFlagAndHasTlsAuthenticationProbesAndADisk(String file) throws IOException {
+        Flags.read(ReplicaFlags::read, arguments(file).toArray(String[]::new));
+        var config = NodeConfig.read(arguments(file), Map.of());
+        assertThat(List.of("--tls-cert", "--tls-key", "--tls-ca", "--auth-tokens", "--probes", "--data-dir"))
+                .allMatch(config::isSet);
+        assertThat(config.value("--listen")).contains("0.0.0.0:7000");
+        assertThat(config.isSet("--http")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kv.service", "kv"})
+    void programIsTheStore(String file) throws IOException {
+        assertThat(read(file)).contains("/opt/kv/*", Kv.class.getName());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kv.service", MANIFEST})
+    void heapHasRoomForTheQuota(String file) throws IOException {
+        assertThat(size(file, "-Xmx(\\w+)")).isGreaterThanOrEqualTo(8 * size(file, "--state-quota[ =](\\w+)"));
+    }
+
+    @Test
+    void podHasRoomForTheHeapAndItsVolumeForTheState() throws IOException {
+        assertThat(size(MANIFEST, "limits:\\s+memory: (\\w+)"))
+                .isGreaterThanOrEqualTo(size(MANIFEST, "-Xmx(\\w+)") + (512 << 20));
+        assertThat(size(MANIFEST, "storage: (\\w+)"))
+                .isGreaterThanOrEqualTo(16 * size(MANIFEST, "--state-quota=(\\w+)"));
+    }
+
+    @Test
+    void imageHasTheVersionOfTheProject() throws IOException {
+        var image = find(MANIFEST, "image: (\\S+)");
+        assertThat(Files.readString(Path.of("pom.xml")))
+                .contains("<version>" + image.substring(image.indexOf(':') + 1) + "</version>");
+        assertThat(Files.readString(Path.of("deploy", "Containerfile"))).contains("-t " + image);
+    }
+
+    @Test
+    void certificateNamesTheNodeAndItsAddressesWithoutAWildcard() throws IOException {
+        var advertised = find(MANIFEST, "--advertise=(.*):7000").replace("$(GYRE_NODE)", "${POD_NAME}");
+        assertThat(find(MANIFEST, "dns-names: (.*)").split(",", -1))
+                .contains("${POD_NAME}", advertised, find(MANIFEST, "serviceName: (.*)"))
+                .noneMatch(name -> name.contains("*"));
+    }
+
+    @ParameterizedTest
+    @DisabledOnOs(OS.WINDOWS)
+    @CsvSource({"kv-0,start", "kv-2,start", "kv-3,start --join", "kv-10,start --join"})
+    void podsBeyondTheFoundersJoin(String pod, String expected, @TempDir Path bin) throws Exception {
+        assertThat(Files.writeString(bin.resolve("kv"), "#!/bin/sh\necho \"$@\"\n")
+                        .toFile()
+                        .setExecutable(true))
+                .isTrue();
+        var command = new ProcessBuilder("sh", "-c", find(MANIFEST, "- -c\n +- (.*)\n +- kv\n"), "kv", "start");
+        command.environment().putAll(Map.of("GYRE_NODE", pod, "PATH", bin + ":" + System.getenv("PATH")));
+        assertThat(new String(command.start().getInputStream().readAllBytes(), UTF_8))
+                .isEqualTo(expected + "\n");
+        assertThat(find(MANIFEST, "--peers=(.*)").contains(pod + "=")).isEqualTo(!expected.contains("--join"));
     }
 }
