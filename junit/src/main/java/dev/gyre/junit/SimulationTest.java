@@ -14,6 +14,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * A test of a simulated cluster. Its method takes a {@code Simulation<?, ?>}, says with {@link Simulation#running} what the nodes run, and calls
  * {@link Simulation#test(Scenario)}, which runs all seeds.
  *
+ * <p>For a replicated service, {@link Simulation#administration(java.util.Set)} adds an operator who grows, shrinks,
+ * replaces and wipes its members.
+ *
  * <p>If a seed fails, the failure tells the smallest run that fails by the same check. The seed is kept in the folder {@value SimulationExtension#FOLDER}
  * of the working directory, and is the first one of the next runs until it passes.
  */

@@ -47,7 +47,7 @@ public final class Simulation<M, S> {
     private Duration settle = Duration.ofSeconds(10);
     private FaultPlan plan = FaultPlan.NONE;
     private boolean isPlanned;
-    private Set<AdminKind> adminKinds = Set.of();
+    private final Set<AdminKind> adminKinds = EnumSet.noneOf(AdminKind.class);
     private Optional<AdminPlan> adminPlan = Optional.empty();
     private boolean takesEarlySnapshots = true;
     private boolean checksReplicas = true;
@@ -132,7 +132,8 @@ public final class Simulation<M, S> {
      * }</pre>
      */
     public Simulation<M, S> administration(Set<AdminKind> allowed) {
-        adminKinds = Set.copyOf(allowed);
+        adminKinds.clear();
+        adminKinds.addAll(allowed);
         adminPlan = Optional.empty();
         return this;
     }
@@ -197,7 +198,7 @@ public final class Simulation<M, S> {
         other.settle = settle;
         other.plan = plan;
         other.isPlanned = isPlanned;
-        other.adminKinds = adminKinds;
+        other.adminKinds.addAll(adminKinds);
         other.adminPlan = adminPlan;
         other.takesEarlySnapshots = takesEarlySnapshots;
         other.checksReplicas = checksReplicas;

@@ -50,6 +50,9 @@
  * cluster.faults(plan).run(1, nothingAcknowledgedIsLost);
  * }</pre>
  *
+ * <p><b>Administration</b> is optional: a simulated operator adds, removes, replaces and wipes the members of a replicated
+ * service while the other faults strike. See {@link dev.gyre.core.simulation.Simulation#administration(AdminPlan)}.
+ *
  * <p><b>A failure</b> names its seed, the moment and the faults. The seed replays it; what chance decided can be recorded, changed
  * and replayed too, which is how a failing run is made smaller.
  *
