@@ -1,7 +1,6 @@
 package dev.gyre.core.simulation;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.gyre.core.codec.Json;
+import dev.gyre.core.json.StateImage;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -15,15 +14,16 @@ import java.util.function.Supplier;
  */
 public final class ReplicaComparison {
     /**
-     * Every index below this one is compared, and ever fewer above it. States tend to grow with the log, so comparing all
-     * would take quadratic time, and a difference usually lasts until the next comparison.
+     * The number of values of a state that are copied per entry, on average. A smaller state is compared after every
+     * entry and a larger one at intervals, which keeps time and memory linear in the length of the log. A difference
+     * usually lasts until the next comparison.
      */
-    private static final int DENSE_INDICES = 128;
+    private static final int VALUES_PER_ENTRY = 64;
 
     private final Consumer<Supplier<String>> transcript;
     private final Map<String, Group> groups = new TreeMap<>();
 
-    private record Sample(String node, JsonNode state) {}
+    private record Sample(String node, StateImage state) {}
 
     private static final class Group {
         /** The indices that were reported; a sample is present for those that are compared. */
@@ -44,16 +44,21 @@ public final class ReplicaComparison {
 
     /** Returns the description of a difference from the state that another replica had at this index, if there is one. */
     Optional<String> applied(String node, String group, long index, Object state) {
-        transcript.accept(() -> node + " has at index " + index + " of " + group + " the state " + image(state));
+        transcript.accept(() -> node + " has at index " + index + " of " + group + " a state with the digest "
+                + Long.toHexString(StateImage.digestOf(state)));
         var known = groups.computeIfAbsent(group, name -> new Group());
         var sample = known.samples.get(index);
         if (sample != null) {
-            return sample.flatMap(expected -> difference(expected, node, group, index, state));
+            return sample.flatMap(expected -> difference(expected, node, group, index, state))
+                    .map(text -> text + ". A state machine must not depend on a clock, on random numbers or on the"
+                            + " node that it runs on; if this one does not, the replicas applied different entries");
         }
-        boolean isSampled = index >= known.nextSampledIndex;
-        known.samples.put(index, isSampled ? Optional.of(new Sample(node, image(state))) : Optional.empty());
-        if (isSampled) {
-            known.nextSampledIndex = index + 1 + index / DENSE_INDICES;
+        if (index < known.nextSampledIndex) {
+            known.samples.put(index, Optional.empty());
+        } else {
+            var image = StateImage.of(state);
+            known.samples.put(index, Optional.of(new Sample(node, image)));
+            known.nextSampledIndex = index + 1 + image.size() / VALUES_PER_ENTRY;
         }
         return Optional.empty();
     }
@@ -63,18 +68,14 @@ public final class ReplicaComparison {
         return Optional.ofNullable(groups.get(group))
                 .map(known -> known.samples.floorEntry(index))
                 .flatMap(Map.Entry::getValue)
-                .flatMap(expected -> difference(expected, node + ", restored from a snapshot,", group, index, state));
-    }
-
-    private static JsonNode image(Object state) {
-        return Json.MAPPER.valueToTree(state);
+                .flatMap(expected -> difference(expected, node, group, index, state))
+                .map(text -> text + ". The state of " + node + " was just restored from a snapshot");
     }
 
     private static Optional<String> difference(Sample expected, String node, String group, long index, Object state) {
-        var actual = image(state);
-        return actual.equals(expected.state)
-                ? Optional.empty()
-                : Optional.of("replicas of " + group + " differ at index " + index + ": " + expected.node + " had "
-                        + expected.state + ", and " + node + " has " + actual);
+        return expected.state
+                .difference(StateImage.of(state))
+                .map(difference -> "replicas of " + group + " differ at index " + index + ", on " + expected.node
+                        + " and " + node + ": " + difference);
     }
 }

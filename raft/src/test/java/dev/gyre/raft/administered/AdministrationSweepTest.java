@@ -45,7 +45,7 @@ class AdministrationSweepTest {
     @Test
     void noAcknowledgedWriteIsLostAndEveryMemberRecovers() {
         if (SEEDS == 1) {
-            var simulation = StoreSweep.simulation(FIRST_SEED, Store::ofRelease);
+            var simulation = StoreSweep.simulation(FIRST_SEED, Store::new);
             if (SHRINKS) {
                 simulation.test(StoreSweep::play);
             } else {
@@ -56,7 +56,7 @@ class AdministrationSweepTest {
         var failures = new ArrayList<String>();
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             try {
-                StoreSweep.simulation(seed, Store::ofRelease).run(seed, run -> {
+                StoreSweep.simulation(seed, Store::new).run(seed, run -> {
                     var founders = run.nodeIds();
                     StoreSweep.play(run);
                     run.check(() -> count(founders, run.administered()));
