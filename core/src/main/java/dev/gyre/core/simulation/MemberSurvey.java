@@ -77,11 +77,12 @@ final class MemberSurvey {
             return;
         }
         long asked = ++round;
-        machines.forEach((id, node) -> node.administer(service -> service.members().whenDone(outcome -> {
-            if (outcome instanceof Outcome.Ok<Administration.Members>(var members) && asked > answeredRound) {
-                confirmed(asked, id, members);
-            }
-        })));
+        machines.forEach((id, node) ->
+                node.administer(service -> service.members().whenDone(outcome -> {
+                    if (outcome instanceof Outcome.Ok<Administration.Members>(var members) && asked > answeredRound) {
+                        confirmed(asked, id, members);
+                    }
+                })));
     }
 
     private void confirmed(long asked, String by, Administration.Members members) {

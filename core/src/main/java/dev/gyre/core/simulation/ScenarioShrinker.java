@@ -113,7 +113,12 @@ final class ScenarioShrinker<M, S> {
     }
 
     private static String tell(
-            long seed, String before, Simulation<?, ?> smallest, Simulation.Attempt attempt, Throwable failure, MessageStory messages) {
+            long seed,
+            String before,
+            Simulation<?, ?> smallest,
+            Simulation.Attempt attempt,
+            Throwable failure,
+            MessageStory messages) {
         var lines = new ArrayList<String>();
         lines.add("seed " + seed + " fails; run(" + seed + ", …) replays it");
         lines.add(String.valueOf(failure.getMessage()));
@@ -133,7 +138,10 @@ final class ScenarioShrinker<M, S> {
     private static String size(Simulation<?, ?> simulation) {
         return count(simulation.nodeIds().size(), "node") + ", "
                 + count(simulation.plan().steps().size(), "step") + " of faults"
-                + simulation.adminPlan().map(plan -> ", " + count(plan.steps().size(), "step") + " of administration").orElse("")
+                + simulation
+                        .adminPlan()
+                        .map(plan -> ", " + count(plan.steps().size(), "step") + " of administration")
+                        .orElse("")
                 + " and "
                 + count(simulation.actions().size(), "action") + " of clients";
     }

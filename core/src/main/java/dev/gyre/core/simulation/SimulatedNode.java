@@ -282,12 +282,14 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public void applied(String group, long index, Object state) {
-            replicas.flatMap(all -> all.applied(identity.id, group, index, state)).ifPresent(this::diverged);
+            replicas.flatMap(all -> all.applied(identity.id, group, index, state))
+                    .ifPresent(this::diverged);
         }
 
         @Override
         public void restored(String group, long index, Object state) {
-            replicas.flatMap(all -> all.restored(identity.id, group, index, state)).ifPresent(this::diverged);
+            replicas.flatMap(all -> all.restored(identity.id, group, index, state))
+                    .ifPresent(this::diverged);
         }
 
         private void diverged(String difference) {

@@ -100,8 +100,9 @@ final class SimulatedOperator {
     /** Fails the run unless {@link #windUp} has succeeded. */
     void requireRecovered() {
         if (!stages.isEmpty()) {
-            throw new AssertionError("the cluster has not recovered in the time to settle: the operator still waits for "
-                    + stages.element().goal + "; " + survey.describe());
+            throw new AssertionError(
+                    "the cluster has not recovered in the time to settle: the operator still waits for "
+                            + stages.element().goal + "; " + survey.describe());
         }
     }
 
@@ -232,10 +233,13 @@ final class SimulatedOperator {
             change = remove;
         }
         journal.accept("removes " + node);
-        insist("the removal of " + node, service -> service.remove(node), () -> !survey.voters()
-                .contains(node));
+        insist(
+                "the removal of " + node,
+                service -> service.remove(node),
+                () -> !survey.voters().contains(node));
         // An empty node that kept running would stay empty, and could found a new cluster with the next wiped founder.
-        boolean keepsRunning = remove.shutdown() == Shutdown.NEVER && !survey.recovering().contains(node);
+        boolean keepsRunning =
+                remove.shutdown() == Shutdown.NEVER && !survey.recovering().contains(node);
         if (!stopsFirst && !keepsRunning) {
             then(() -> stop(List.of(node)));
         }

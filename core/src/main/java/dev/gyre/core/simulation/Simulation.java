@@ -428,7 +428,8 @@ public final class Simulation<M, S> {
         } catch (Exception | AssertionError e) {
             throw new SimulationFailure(seed, failed(seed, trace, story(struck.faults, run.journal()), e), e);
         }
-        return new Report(seed, trace.hash(), trace.events(), Duration.ofNanos(trace.timeline.nowNanos()), struck.faults);
+        return new Report(
+                seed, trace.hash(), trace.events(), Duration.ofNanos(trace.timeline.nowNanos()), struck.faults);
     }
 
     private void play(Scenario<M> scenario, SimulationRun<M> run, Plans struck) {
@@ -442,7 +443,8 @@ public final class Simulation<M, S> {
     /** Returns the faults of a run and the actions of its operator, merged by time if there are any of the latter. */
     static List<Note> story(FaultPlan faults, List<Note> journal) {
         var story = new ArrayList<Note>();
-        faults.steps().forEach(step -> story.add(new Note(step.at(), step.fault().toString())));
+        faults.steps()
+                .forEach(step -> story.add(new Note(step.at(), step.fault().toString())));
         if (!journal.isEmpty()) {
             story.addAll(journal);
             story.sort(Comparator.comparing(Note::at));

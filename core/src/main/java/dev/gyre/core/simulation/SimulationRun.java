@@ -65,7 +65,8 @@ public final class SimulationRun<M> {
         this.random = new RecordingRandom(streams.fork("clients"));
         this.founders = simulation.nodeIds();
         this.machines = simulation.machines();
-        this.replicas = simulation.checksReplicas() ? Optional.of(new ReplicaComparison(trace::content)) : Optional.empty();
+        this.replicas =
+                simulation.checksReplicas() ? Optional.of(new ReplicaComparison(trace::content)) : Optional.empty();
         this.chaosNanos = simulation.chaosNanos();
         this.network = new SimulatedNetwork(timeline, simulation.latency(), streams.fork("network"), new Messages());
     }
@@ -307,7 +308,12 @@ public final class SimulationRun<M> {
 
     private <P, S> void add(Simulation.Part<P, S> part) {
         var identity = new SimulatedNode.Identity(part.id(), founders, part.arguments());
-        var node = new SimulatedNode.Builder<>(identity, part.payloads(), part.factory(), streams, new NodeWatcher(machines.contains(part.id())))
+        var node = new SimulatedNode.Builder<>(
+                        identity,
+                        part.payloads(),
+                        part.factory(),
+                        streams,
+                        new NodeWatcher(machines.contains(part.id())))
                 .on(timeline, network::send);
         network.attach(part.id(), node);
         nodes.put(part.id(), node);

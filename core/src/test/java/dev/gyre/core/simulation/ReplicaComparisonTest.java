@@ -27,7 +27,8 @@ class ReplicaComparisonTest {
 
         assertThat(replicas.applied("n1", "g", 1, new Names(List.of("ann")))).isEmpty();
         assertThat(replicas.applied("n1", "other", 2, new Names(List.of()))).isEmpty();
-        assertThat(replicas.applied("n1", "g", 2, new Names(List.of("ann", "eve"))).orElseThrow())
+        assertThat(replicas.applied("n1", "g", 2, new Names(List.of("ann", "eve")))
+                        .orElseThrow())
                 .contains("index 2", "n0", "n1", "names[1]", "bob", "eve");
     }
 

@@ -172,7 +172,8 @@ class SimulatedOperatorTest {
 
         assertThat(starts).extracting(Start::node).containsExactly("n1", "n2", "n0");
         assertThat(starts).extracting(Start::isEmpty).containsExactly(true, false, false);
-        assertThat(starts.get(2).atNanos - starts.get(1).atNanos).isEqualTo(ofSeconds(2).toNanos());
+        assertThat(starts.get(2).atNanos - starts.get(1).atNanos)
+                .isEqualTo(ofSeconds(2).toNanos());
     }
 
     @Test

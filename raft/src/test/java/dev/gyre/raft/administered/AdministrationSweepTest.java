@@ -66,12 +66,14 @@ class AdministrationSweepTest {
             }
         }
         assertThat(failures.size())
-                .withFailMessage(() -> failures.size() + " of " + SEEDS + " seeds fail:\n" + String.join("\n", failures))
+                .withFailMessage(
+                        () -> failures.size() + " of " + SEEDS + " seeds fail:\n" + String.join("\n", failures))
                 .isZero();
         if (SEEDS >= REPRESENTATIVE_SEEDS) {
-            assertThat(exercised).containsOnlyKeys(PROCEDURES).allSatisfy((procedure, count) -> assertThat(count)
-                    .as(procedure)
-                    .isGreaterThanOrEqualTo(SEEDS / 20));
+            assertThat(exercised)
+                    .containsOnlyKeys(PROCEDURES)
+                    .allSatisfy((procedure, count) ->
+                            assertThat(count).as(procedure).isGreaterThanOrEqualTo(SEEDS / 20));
         }
     }
 
@@ -84,7 +86,8 @@ class AdministrationSweepTest {
             var procedure = switch (step.fault()) {
                 case AdminFault.Add add -> {
                     joined.add(node);
-                    yield (known.add(node) ? "add" : "rejoin") + (add.startsFirst() ? ", started first" : ", started late");
+                    yield (known.add(node) ? "add" : "rejoin")
+                            + (add.startsFirst() ? ", started first" : ", started late");
                 }
                 case AdminFault.Remove remove -> "remove, stopped " + remove.shutdown();
                 case AdminFault.Wipe wipe -> wiped;

@@ -33,13 +33,22 @@ final class ReleasedRaft extends URLClassLoader {
         var archive = folder.resolve("sources.zip").toAbsolutePath();
         var log = folder.resolve("git.log");
         int code = new ProcessBuilder(
-                        "git", "-C", "..", "archive", "--format=zip", "--output=" + archive, commit, "raft/src/main/java/dev")
+                        "git",
+                        "-C",
+                        "..",
+                        "archive",
+                        "--format=zip",
+                        "--output=" + archive,
+                        commit,
+                        "raft/src/main/java/dev")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start()
                 .waitFor();
         assertThat(code)
-                .as("commit %s is not in this clone: run \"git fetch --unshallow\". git: %s", commit, Files.readString(log))
+                .as(
+                        "commit %s is not in this clone: run \"git fetch --unshallow\". git: %s",
+                        commit, Files.readString(log))
                 .isZero();
         var classes = Files.createDirectory(folder.resolve("classes"));
         compile(archive, classes);
@@ -56,7 +65,8 @@ final class ReleasedRaft extends URLClassLoader {
                 var all = Files.walk(zip.getPath("/"))) {
             var sources = files.getJavaFileObjectsFromPaths(
                     all.filter(file -> file.toString().endsWith(".java")).toList());
-            assertThat(compiler.getTask(messages, files, null, options, null, sources).call())
+            assertThat(compiler.getTask(messages, files, null, options, null, sources)
+                            .call())
                     .as("the release compiles: %s", messages)
                     .isTrue();
         }

@@ -21,6 +21,7 @@ import dev.gyre.raft.replicated.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -62,15 +63,16 @@ class SimulatedRaftTest {
 
     private void write(SimulationRun<Msg> run) {
         var client = run.client();
-        run.every(Duration.ofMillis(50), () -> client.call("n0", new Msg.Append(1), SECOND)
-                .whenDone(outcome -> {
+        run.every(
+                Duration.ofMillis(50),
+                () -> client.call("n0", new Msg.Append(1), SECOND).whenDone(outcome -> {
                     if (outcome instanceof Outcome.Ok) {
                         acknowledgedAtNanos.add(run.nowNanos());
                     }
                 }));
     }
 
-    private TreeSet<String> messageTypes(Simulation<Msg, ?> simulation) {
+    private Set<String> messageTypes(Simulation<Msg, ?> simulation) {
         var types = new TreeSet<String>();
         simulation.run(1, run -> {
             write(run);
@@ -101,7 +103,8 @@ class SimulatedRaftTest {
 
     @Test
     void verifyFindsARandomNumberInTheStateMachineOfASingleNode() {
-        assertThatThrownBy(() -> tickets().nodes(1).verify(1, this::write)).hasMessageContaining("is not deterministic");
+        assertThatThrownBy(() -> tickets().nodes(1).verify(1, this::write))
+                .hasMessageContaining("is not deterministic");
     }
 
     @Test
