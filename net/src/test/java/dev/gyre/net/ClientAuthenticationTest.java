@@ -37,6 +37,7 @@ class ClientAuthenticationTest {
     @TempDir
     private Path folder;
 
+    @SuppressWarnings("NullAway.Init") // each test starts it with its own settings
     private NetNode<Guarded, Void> node;
 
     @AfterEach
