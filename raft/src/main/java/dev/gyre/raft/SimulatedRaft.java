@@ -17,6 +17,12 @@ record SimulatedRaft(RaftService<?> raft) implements Administration {
     /** A lower threshold was chosen for a test, and is kept. A simulated run rarely writes this much. */
     private static final long PRODUCTION_SNAPSHOT_BYTES = 1 << 20;
 
+    /**
+     * A follower that was away needs a snapshot, but not one that is a few entries behind: a snapshot makes the outcome
+     * of the follower's own proposals unknown, which a test without faults does not expect.
+     */
+    private static final long RETAINED_BYTES = 4 << 10;
+
     /** Returns the options with the snapshot threshold that the simulator asks for, if it asks for one. */
     static <E> RaftOptions<E> withEarlySnapshots(RaftOptions<E> options, SimulationHooks hooks) {
         var settings = options.settings();
@@ -24,9 +30,7 @@ record SimulatedRaft(RaftService<?> raft) implements Administration {
         if (wanted.isEmpty() || settings.compaction().snapshotAfterBytes() < PRODUCTION_SNAPSHOT_BYTES) {
             return options;
         }
-        // Little log is retained, so that a follower that lags needs a snapshot.
-        var early = new Compaction(
-                wanted.getAsInt(), wanted.getAsInt() / 4, settings.compaction().chunkBytes());
+        var early = new Compaction(wanted.getAsInt(), RETAINED_BYTES, settings.compaction().chunkBytes());
         return options.settings(new RaftSettings(settings.timing(), settings.limits(), early, settings.leaseDrift()));
     }
 

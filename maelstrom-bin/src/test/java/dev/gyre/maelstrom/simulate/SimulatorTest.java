@@ -17,6 +17,7 @@ import dev.gyre.maelstrom.workload.Topology;
 import dev.gyre.maelstrom.workload.Workload;
 import dev.gyre.maelstrom.workload.Workloads;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class SimulatorTest {
@@ -117,6 +119,35 @@ class SimulatorTest {
                 .filter(seed -> holds(workload, name, faults, seed))
                 .count();
         assertThat(judged).isGreaterThan(seeds * 9 / 10);
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "lin-kv, lin-kv, true",
+        "lin-mutex, lock-raft, true",
+        "kafka, kafka-raft, true",
+        "keyed-totals, totals-raft, true",
+        "txn-list-append, txn-list-append, true",
+        "g-set, g-set, false"
+    })
+    void disksAreWipedOnlyIfTheServiceIsReplicatedAndNothingIsLost(String workload, String name, boolean isReplicated) {
+        var program = Programs.named(name, List.of()).orElseThrow();
+        var faults = List.of(Faults.named(Faults.WIPE).orElseThrow());
+        var usual = plan(List.of(), 1);
+        var plan = new RunPlan(
+                NODES, usual.load(), usual.latency(), new RunPlan.FaultPlan(faults, SECOND), usual.random());
+        var wipes = new ArrayList<String>();
+        var run = Simulator.run(plan, workload(workload), program, new RunObserver() {
+            @Override
+            public void note(String line) {
+                if (line.matches(".*wipe \\[n\\d].*")) {
+                    wipes.add(line);
+                }
+            }
+        });
+
+        assertThat(Results.ofSweep(run.result(), Optional.empty()).validity()).isEqualTo(Validity.VALID);
+        assertThat(!wipes.isEmpty()).as("wipes: %s", wipes).isEqualTo(isReplicated);
     }
 
     /** Whether the run of a seed is valid; it may also be unknown, but not invalid. */

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.simulation.AdminFault;
 import dev.gyre.core.simulation.AdminPlan;
 import dev.gyre.core.simulation.SimulationFailure;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -53,18 +54,11 @@ class AdministrationSweepTest {
             }
             return;
         }
-        var failures = new ArrayList<String>();
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-            try {
-                StoreSweep.simulation(seed, Store::new).run(seed, run -> {
-                    var founders = run.nodeIds();
-                    StoreSweep.play(run);
-                    run.check(() -> count(founders, run.administered()));
-                });
-            } catch (SimulationFailure failure) {
-                failures.add("-Draft.admin.seed=" + seed + " -Draft.admin.seeds=1 replays: " + failure.getCause());
-            }
-        }
+        var failures = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
+                .parallel()
+                .mapToObj(this::failure)
+                .flatMap(Optional::stream)
+                .toList();
         assertThat(failures.size())
                 .withFailMessage(
                         () -> failures.size() + " of " + SEEDS + " seeds fail:\n" + String.join("\n", failures))
@@ -77,7 +71,20 @@ class AdministrationSweepTest {
         }
     }
 
-    private void count(List<String> founders, List<AdminPlan.Step> steps) {
+    private Optional<String> failure(long seed) {
+        try {
+            StoreSweep.simulation(seed, Store::new).run(seed, run -> {
+                var founders = run.nodeIds();
+                StoreSweep.play(run);
+                run.check(() -> count(founders, run.administered()));
+            });
+            return Optional.empty();
+        } catch (SimulationFailure failure) {
+            return Optional.of("-Draft.admin.seed=" + seed + " -Draft.admin.seeds=1 replays: " + failure.getCause());
+        }
+    }
+
+    private synchronized void count(List<String> founders, List<AdminPlan.Step> steps) {
         var known = new HashSet<>(founders);
         var joined = new HashSet<String>();
         for (var step : steps) {

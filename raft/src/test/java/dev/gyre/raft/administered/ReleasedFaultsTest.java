@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -24,7 +25,7 @@ class ReleasedFaultsTest {
     private static final Pattern FOUNDER = Pattern.compile("wipes (n\\d+) and restarts \\1 as a founder");
 
     @Test
-    void theSweepFindsBothLostWritesOfTheRelease(@TempDir Path folder) throws Exception {
+    void theSweepFindsBothLostWritesOfTheRelease(@TempDir Path folder, TestReporter reporter) throws Exception {
         try (var release = ReleasedRaft.of("c6f5d1cb", folder)) {
             @SuppressWarnings("unchecked") // the same class, from another loader
             var search = (Function<Pattern, Optional<String>>)
@@ -35,7 +36,8 @@ class ReleasedFaultsTest {
 
             assertThat(joined).as("a write that a joined node forgets").isPresent();
             assertThat(founder).as("a write that a founder forgets").isPresent();
-            System.out.println(joined.get() + "\n\n" + founder.get());
+            reporter.publishEntry("joined node", joined.get());
+            reporter.publishEntry("founder", founder.get());
             assertThat(joined.get()).doesNotContainPattern(FOUNDER);
             assertThat(founder.get()).doesNotContainPattern(JOINED_NODE);
         }

@@ -22,6 +22,7 @@ final class StoreSweep {
     static final String LOST_WRITE = "an acknowledged write is lost";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration TURN = Duration.ofMillis(300);
 
     /** The number of founders, by seed. */
     private static final List<Integer> FOUNDERS = List.of(3, 1, 3, 2, 3, 1, 3, 5);
@@ -87,29 +88,38 @@ final class StoreSweep {
         longestRead = numbers.size() > common ? numbers : longestRead;
     }
 
-    /** After the faults every member accepts a write, and then returns all acknowledged ones. */
+    /**
+     * After the faults every member accepts a write, and then returns all acknowledged ones. The members take turns:
+     * one that falls behind concurrent writes may get a snapshot, and then cannot know the outcome of its own.
+     */
     private void requireService() {
         var members = run.nodeIds();
         var served = new ArrayList<String>();
         for (var member : members) {
-            int number = members.indexOf(member);
-            client.call(member, new Msg.Append(number), TIMEOUT).whenDone(written -> {
-                requireOk(member, written);
-                acknowledged.add(number);
-                var expected = List.copyOf(acknowledged);
-                client.call(member, new Msg.Read(), TIMEOUT).whenDone(read -> {
-                    check(member, ((Msg.ReadOk) requireOk(member, read)).numbers(), expected);
-                    served.add(member);
-                    if (served.size() == members.size()) {
-                        run.finish();
-                    }
-                });
-            });
+            int turn = members.indexOf(member);
+            run.after(TURN.multipliedBy(turn), () -> writeAndRead(member, turn, () -> {
+                served.add(member);
+                if (served.size() == members.size()) {
+                    run.finish();
+                }
+            }));
         }
         run.check(() -> {
             if (served.size() < members.size()) {
                 throw new AssertionError("of the members " + members + " only " + served + " serve after the faults");
             }
+        });
+    }
+
+    private void writeAndRead(String member, int number, Runnable next) {
+        client.call(member, new Msg.Append(number), TIMEOUT).whenDone(written -> {
+            requireOk(member, written);
+            acknowledged.add(number);
+            var expected = List.copyOf(acknowledged);
+            client.call(member, new Msg.Read(), TIMEOUT).whenDone(read -> {
+                check(member, ((Msg.ReadOk) requireOk(member, read)).numbers(), expected);
+                next.run();
+            });
         });
     }
 
