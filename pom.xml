@@ -372,6 +372,8 @@
       <properties>
         <raft.service.seed>1</raft.service.seed>
         <raft.service.seeds>10000</raft.service.seeds>
+        <raft.admin.seed>1</raft.admin.seed>
+        <raft.admin.seeds>10000</raft.admin.seeds>
         <raft.kv.seed>1</raft.kv.seed>
         <raft.kv.seeds>10000</raft.kv.seeds>
         <rescale.seed>1</rescale.seed>
@@ -392,6 +394,8 @@
               <systemPropertyVariables>
                 <raft.service.seed>${raft.service.seed}</raft.service.seed>
                 <raft.service.seeds>${raft.service.seeds}</raft.service.seeds>
+                <raft.admin.seed>${raft.admin.seed}</raft.admin.seed>
+                <raft.admin.seeds>${raft.admin.seeds}</raft.admin.seeds>
                 <raft.kv.seed>${raft.kv.seed}</raft.kv.seed>
                 <raft.kv.seeds>${raft.kv.seeds}</raft.kv.seeds>
                 <rescale.seed>${rescale.seed}</rescale.seed>
