@@ -78,8 +78,9 @@ class QuiescenceTest {
         asleep(run -> {
             long before = elections();
             GROUPS.forEach(group -> run.client().call(run.anyNode(), new HostPropose(group, 1, 1), SECOND));
+            // Five messages of 10 ms on average, and sooner than any election could begin.
             run.after(
-                    Duration.ofMillis(100),
+                    Duration.ofMillis(149),
                     () -> probes.byNode
                             .values()
                             .forEach(probe ->

@@ -30,6 +30,9 @@ class RepairTest {
     private static final Duration FORGET = Duration.ofMillis(1);
     private static final RaftOptions<HostValue.HostPut> OPTIONS = RaftOptions.of(HostValue.BINARY);
 
+    /** The size that a log records for each value of these tests: a number and ten bytes of ballast. */
+    private static final int VALUE_BYTES = Long.BYTES + 10;
+
     /** What is done to the files of a node before it starts the next time. */
     private final TreeMap<String, Consumer<Storage>> damages = new TreeMap<>();
 
@@ -70,8 +73,24 @@ class RepairTest {
         }
     }
 
+    /** Damages the last entry of the log, and the roster that the leader has sent after it. */
     private static void rotAtTheEnd(Storage storage) {
-        rot(storage, files(storage, "raft.log-").getLast());
+        try (var file = storage.open(files(storage, "raft.log-").getLast())) {
+            var bytes = ByteBuffer.allocate((int) file.size());
+            file.read(0, bytes);
+            int end = bytes.capacity();
+            while (bytes.get(end - 1) == 0) {
+                end--;
+            }
+            int entry = end - Integer.BYTES;
+            while (bytes.getInt(entry) != VALUE_BYTES) {
+                entry--;
+            }
+            for (int at = entry; at < end; at++) {
+                bytes.put(at, (byte) ~bytes.get(at));
+            }
+            file.write(entry, bytes.slice(entry, end - entry));
+        }
     }
 
     private static void propose(SimulationRun<HostMessage> run, int atSeconds, String node, int count) {
@@ -226,6 +245,7 @@ class RepairTest {
                     return probes.start(node);
                 })
                 .faults(FaultPlan.NONE)
+                .earlySnapshots(false)
                 .chaos(Duration.ofMinutes(2))
                 .settle(Duration.ofSeconds(2))
                 .run(1, run -> {
