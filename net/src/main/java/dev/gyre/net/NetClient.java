@@ -2,7 +2,6 @@ package dev.gyre.net;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
@@ -10,6 +9,7 @@ import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetClientCall.Attempt;
 import io.netty.channel.EventLoop;
@@ -17,6 +17,8 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -78,7 +80,7 @@ public final class NetClient<M> implements AutoCloseable {
     /** The calls that wait for a responsive node. For the event loop. */
     private final SequencedSet<NetClientCall<M>> unsent = new LinkedHashSet<>();
 
-    private NetClient(List<Address> nodes, PayloadTypes<M> types, NetClientOptions options) {
+    NetClient(List<Address> nodes, HostResolver names, PayloadTypes<M> types, NetClientOptions options) {
         this.types = types;
         this.attemptTimeout = options.attemptTimeout();
         this.thread = new MultiThreadIoEventLoopGroup(
@@ -89,6 +91,7 @@ public final class NetClient<M> implements AutoCloseable {
         var events = new ConnectionEvents();
         this.router = new NetClientRouter<>(
                 nodes,
+                names,
                 loop,
                 attemptTimeout.dividedBy(2),
                 (address, ip) -> new NetClientConnection<>(address, ip, setting, events),
@@ -130,7 +133,7 @@ public final class NetClient<M> implements AutoCloseable {
         var nodes = Arrays.stream(addresses.split(",", -1))
                 .map(each -> parseAddress(each.strip()))
                 .toList();
-        return new NetClient<>(nodes, PayloadTypes.of(payloads).requireWire(), options);
+        return new NetClient<>(nodes, new HostResolver(), PayloadTypes.of(payloads).requireWire(), options);
     }
 
     private static Address parseAddress(String text) {
@@ -180,7 +183,7 @@ public final class NetClient<M> implements AutoCloseable {
             throw new IllegalArgumentException("the timeout of a call must be positive, but was " + timeout);
         }
         var type = types.of(request).name();
-        var json = serialize(type, request);
+        var json = serialize(request);
         if (json.length + NetClientConnection.MAX_ID_BYTES > ClientLineHandler.MAX_BYTES) {
             return failed(
                     ErrorCode.MALFORMED_REQUEST,
@@ -213,13 +216,19 @@ public final class NetClient<M> implements AutoCloseable {
         return TimeUnit.NANOSECONDS.convert(time); // saturates, unlike toNanos
     }
 
-    private static byte[] serialize(String type, Object request) {
-        ObjectNode body = Json.MAPPER.valueToTree(request);
-        body.put("type", type).remove("msg_id");
+    private byte[] serialize(M request) {
+        var type = types.of(request);
         try {
-            return Json.MAPPER.writeValueAsBytes(body);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("the \"" + type + "\" request cannot be serialized: " + e, e);
+            return TrustedJson.write(ByteArrayOutputStream::new, out -> {
+                        out.writeStartObject();
+                        out.writeStringField("type", type.name());
+                        TrustedJson.writeFields(type, request, out);
+                        out.writeEndObject();
+                    })
+                    .toByteArray();
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "the \"" + type.name() + "\" request cannot be serialized: " + TrustedJson.explain(e), e);
         }
     }
 

@@ -6,11 +6,12 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetClientCall.Attempt;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -23,7 +24,6 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.LineBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -118,16 +118,23 @@ final class NetClientConnection<M> {
         if (probeTimer != null) {
             return;
         }
-        var timeout = setting.probeTimeout();
-        probeTimer = setting.loop()
-                .schedule(
-                        () -> close("no answer within " + timeout.toMillis() + " ms"),
-                        timeout.toMillis(),
-                        TimeUnit.MILLISECONDS);
+        startProbeTimer();
         if (channel == null) {
             connect();
         } else {
             ping(channel);
+        }
+    }
+
+    private void startProbeTimer() {
+        probeTimer = setting.loop().schedule(this::probeTimedOut, setting.probeTimeout().toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void probeTimedOut() {
+        if (open.values().stream().allMatch(attempt -> attempt.call().isRepeatable())) {
+            close("no answer within " + setting.probeTimeout().toMillis() + " ms");
+        } else {
+            startProbeTimer(); // only this connection can bring the outcome, and its caller is still waiting
         }
     }
 
@@ -310,7 +317,7 @@ final class NetClientConnection<M> {
             }
             JsonNode message;
             try {
-                message = Json.MAPPER.readTree((InputStream) new ByteBufInputStream(line));
+                message = TrustedJson.readTree(ByteBufUtil.getBytes(line));
             } catch (IOException e) {
                 close(
                         hasAnswered

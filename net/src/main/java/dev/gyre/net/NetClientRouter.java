@@ -47,7 +47,7 @@ final class NetClientRouter<M> implements AutoCloseable {
     private final Duration patience;
     private final BiFunction<Address, InetAddress, NetClientConnection<M>> connections;
     private final Runnable onChange;
-    private final HostResolver names = new HostResolver();
+    private final HostResolver names;
 
     /** The latest failure of each address since a node last answered. */
     private final Map<String, String> failures = new LinkedHashMap<>();
@@ -70,11 +70,13 @@ final class NetClientRouter<M> implements AutoCloseable {
      */
     NetClientRouter(
             List<Address> addresses,
+            HostResolver names,
             EventLoop loop,
             Duration patience,
             BiFunction<Address, InetAddress, NetClientConnection<M>> connections,
             Runnable onChange) {
         this.targets = addresses.stream().map(Target<M>::new).toList();
+        this.names = names;
         this.loop = loop;
         this.patience = patience;
         this.connections = connections;

@@ -2,6 +2,7 @@ package dev.gyre.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Monitoring;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -134,5 +135,17 @@ class MetricsTest {
         monitor.ready("a");
         monitor.ready("b");
         assertThat(monitor.notReadyReasons()).isEmpty();
+    }
+
+    @Test
+    void exampleOfTheManualIsExportedAsItSays() {
+        Monitoring monitoring = monitor;
+        var orders = monitoring.counter("orders", "Orders that were accepted.", "shop");
+        orders.accept(1);
+        monitoring.notReady("catalog", "it is still loading");
+        assertThat(monitor.notReadyReasons()).containsExactly("catalog: it is still loading");
+        monitoring.ready("catalog");
+
+        assertThat(scrape()).contains("gyre_orders_total{node=\"n0\",of=\"shop\"} 1");
     }
 }

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.security.ClientCredentials;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,6 +19,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -122,6 +126,24 @@ class NetClientTest {
     }
 
     @Test
+    void everyAddressOfANameIsTriedAndASilentNameServerIsNotWaitedFor() throws Exception {
+        try (var follower = ScriptedNode.start("n1", request -> error(11, "n0 leads"))) {
+            int port = Address.parse(follower.address()).port();
+            var settings = NetSettings.of("n0").listeningAt("127.0.0.2:" + port);
+            var both = List.of(InetAddress.getByName("127.0.0.1"), InetAddress.getByName("127.0.0.2"));
+            HostResolver names = mock();
+            when(names.lookUp("slow")).thenReturn(new CompletableFuture<>());
+            when(names.lookUp("kv")).thenReturn(CompletableFuture.completedFuture(both));
+            var addresses = List.of(new Address("slow", port), new Address("kv", port));
+            try (var leader = NetNode.start(settings, Msg.class, Msg.Node::new);
+                    var client = new NetClient<>(addresses, names, PayloadTypes.of(Msg.class), QUICK)) {
+                assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(ECHOED);
+                assertThat(leader.status().clients()).isEqualTo(1);
+            }
+        }
+    }
+
+    @Test
     void redirectSkipsOtherNodesOnceTheLeaderIsKnown() throws Exception {
         var isLeading = new AtomicBoolean();
         try (var leader = ScriptedNode.start("n1", request -> isLeading.getAndSet(true) ? OK : error(11, "electing"));
@@ -188,6 +210,45 @@ class NetClientTest {
 
             assertThat(first.get()).isInstanceOf(Outcome.Unknown.class);
             assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(ECHOED);
+        }
+    }
+
+    @Test
+    void writeKeepsItsConnectionWhileTheNodeStalls() throws Exception {
+        var resume = new CompletableFuture<String>();
+        var options = NetClientOptions.DEFAULT.withAttemptTimeout(Duration.ofMillis(200));
+        try (var stalling = ScriptedNode.start("n1", request -> resume.join());
+                var client = NetClient.to(stalling.address(), Msg.class, options)) {
+            var write = client.call(ECHO, PATIENCE);
+            await().pollDelay(Duration.ofMillis(200)).until(() -> stalling.requests.get() == 1);
+            await().until(() -> client.call(ECHO, Duration.ofSeconds(1)).get() instanceof Outcome.Failed);
+
+            resume.complete(OK);
+
+            assertThat(write.get()).isEqualTo(SCRIPTED);
+        }
+    }
+
+    @Test
+    void textIsNotChangedOnItsWay() throws Exception {
+        var halfAnEmoji = "a" + Character.highSurrogate(0x1F600);
+        try (var client = client(node.address().toString())) {
+            assertThat(client.call(new Msg.Echo(halfAnEmoji), PATIENCE).get())
+                    .isEqualTo(new Outcome.Ok<>(new Msg.EchoOk(halfAnEmoji, "n0")));
+        }
+    }
+
+    @Test
+    void plainClientAtATlsNodeIsToldAboutTls() throws Exception {
+        var folder = Path.of(NetClientTest.class.getResource("/tls").toURI());
+        var tls = new Tls(folder.resolve("n0.pem"), folder.resolve("n0.key"), folder.resolve("ca.pem"));
+        try (var secure = NetNode.start(NetSettings.of("n0").securedBy(tls), Msg.class, Msg.Node::new);
+                var client = client(secure.address().toString())) {
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(client.call(ECHO, Duration.ofMillis(500)).get())
+                            .isInstanceOfSatisfying(
+                                    Outcome.Failed.class,
+                                    failed -> assertThat(failed.error().text()).contains("TLS")));
         }
     }
 
