@@ -133,7 +133,8 @@ public final class NetClient<M> implements AutoCloseable {
         var nodes = Arrays.stream(addresses.split(",", -1))
                 .map(each -> parseAddress(each.strip()))
                 .toList();
-        return new NetClient<>(nodes, new HostResolver(), PayloadTypes.of(payloads).requireWire(), options);
+        return new NetClient<>(
+                nodes, new HostResolver(), PayloadTypes.of(payloads).requireWire(), options);
     }
 
     private static Address parseAddress(String text) {

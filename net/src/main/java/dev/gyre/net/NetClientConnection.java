@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * client {@linkplain #probe probes} it first.
  */
 final class NetClientConnection<M> {
-    /** The type of the probe. Any answer will do, including the error of a node that does not know the type. */
+    /** The type of the probe. An older node answers it with an error, which is a sign of life too. */
     static final String PING = "gyre_ping";
 
     /** The most that {@link #send} adds to the JSON of a request. */
@@ -127,7 +127,8 @@ final class NetClientConnection<M> {
     }
 
     private void startProbeTimer() {
-        probeTimer = setting.loop().schedule(this::probeTimedOut, setting.probeTimeout().toMillis(), TimeUnit.MILLISECONDS);
+        probeTimer = setting.loop()
+                .schedule(this::probeTimedOut, setting.probeTimeout().toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void probeTimedOut() {
@@ -150,7 +151,7 @@ final class NetClientConnection<M> {
                         setting.credentials()
                                 .newEngine(address.host(), address.port())
                                 .ifPresent(engine -> made.pipeline().addLast(secure(engine)));
-                        // A node sends replies that are longer than the requests it accepts.
+                        // An older node sends replies that are longer than the requests it accepts.
                         var lines = new LineBasedFrameDecoder(Math.toIntExact(ClientReplyQueue.MAX_WAITING_BYTES));
                         made.pipeline().addLast(lines, new Replies());
                     }
@@ -278,6 +279,10 @@ final class NetClientConnection<M> {
             }
             return;
         }
+        if (id == probeId && code == ErrorCode.TEMPORARILY_UNAVAILABLE.value() && open.isEmpty()) {
+            close(body.path("text").asText()); // the node is full or stopping, and may close the connection any time
+            return;
+        }
         nodeId = message.path("src").asText(nodeId);
         isPingUnknown |= id == probeId && code == ErrorCode.NOT_SUPPORTED.value();
         hasAnswered = true;
@@ -295,7 +300,9 @@ final class NetClientConnection<M> {
     }
 
     private void connectionRefused(RpcError error) {
-        if (error.code().equals(ErrorCode.UNAUTHENTICATED) || error.code().equals(ErrorCode.PERMISSION_DENIED)) {
+        boolean isAboutCredentials =
+                error.code().equals(ErrorCode.UNAUTHENTICATED) || error.code().equals(ErrorCode.PERMISSION_DENIED);
+        if (isAboutCredentials && !hasAnswered) { // after a revocation, the next connection may have renewed ones
             listener.rejected(this, error);
         }
         close(error.text());

@@ -130,7 +130,7 @@ class NetClientTest {
         try (var follower = ScriptedNode.start("n1", request -> error(11, "n0 leads"))) {
             int port = Address.parse(follower.address()).port();
             var settings = NetSettings.of("n0").listeningAt("127.0.0.2:" + port);
-            var both = List.of(InetAddress.getByName("127.0.0.1"), InetAddress.getByName("127.0.0.2"));
+            var both = List.of(InetAddress.getLoopbackAddress(), InetAddress.getByName("127.0.0.2"));
             HostResolver names = mock();
             when(names.lookUp("slow")).thenReturn(new CompletableFuture<>());
             when(names.lookUp("kv")).thenReturn(CompletableFuture.completedFuture(both));
@@ -245,7 +245,8 @@ class NetClientTest {
         try (var secure = NetNode.start(NetSettings.of("n0").securedBy(tls), Msg.class, Msg.Node::new);
                 var client = client(secure.address().toString())) {
             await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(client.call(ECHO, Duration.ofMillis(500)).get())
+                    .untilAsserted(() -> assertThat(
+                                    client.call(ECHO, Duration.ofMillis(500)).get())
                             .isInstanceOfSatisfying(
                                     Outcome.Failed.class,
                                     failed -> assertThat(failed.error().text()).contains("TLS")));
@@ -321,6 +322,21 @@ class NetClientTest {
         try (var older = ScriptedNode.start("n1", request -> request.has("token") ? error(10, "unknown type") : OK);
                 var client = NetClient.to(older.address(), Msg.class, options)) {
             assertThat(client.call(ECHO, PATIENCE).get()).isEqualTo(SCRIPTED);
+        }
+    }
+
+    @Test
+    void nodeThatHasNoRoomForTheClientIsPassedOver() throws Exception {
+        var options = NetOptions.DEFAULT.withMaxConnections(1);
+        try (var full = NetNode.start(NetSettings.of("n1"), options, Msg.class, Msg.Node::new);
+                var first = client(full.address().toString());
+                var second = client(full.address() + "," + node.address())) {
+            assertThat(first.call(ECHO, PATIENCE).get()).isInstanceOf(Outcome.Ok.class);
+            var unanswered = first.call(new Msg.SignalsOk(1), PATIENCE); // keeps the connection from being displaced
+            assertThat(first.call(ECHO, PATIENCE).get()).isInstanceOf(Outcome.Ok.class);
+
+            assertThat(second.call(ECHO, PATIENCE).get()).isEqualTo(ECHOED);
+            assertThat(unanswered).isNotDone();
         }
     }
 

@@ -76,9 +76,13 @@ class PeerLinksTest {
     }
 
     private Node start(NetSettings settings) {
+        return start(settings, NetOptions.DEFAULT);
+    }
+
+    private Node start(NetSettings settings, NetOptions options) {
         var echoes = new CopyOnWriteArrayList<String>();
         ServiceFactory<Msg, Consumer<NodeContext<Msg, ?>>> factory = context -> service(context, echoes);
-        var net = NetNode.start(settings, Msg.class, factory);
+        var net = NetNode.start(settings, options, Msg.class, factory);
         started.add(net);
         return new Node(net, echoes);
     }
@@ -123,6 +127,19 @@ class PeerLinksTest {
         assertThat(n1.reaches("n0")).as("n0 falls back to where n1 listens").isTrue();
         assertThat(n0.addressOf("n1")).contains("localhost:1");
         assertThat(n1.addressOf("n1")).contains("localhost:1");
+    }
+
+    @Test
+    void advertisedAddressOverridesTheOwnEntryAndThePublishedOne() {
+        var n0 = start(NetSettings.of("n0"));
+        var n1 = start(
+                NetSettings.of("n1").withPeers("n1=localhost:1,n0=" + n0.address()),
+                NetOptions.DEFAULT.withAdvertise("localhost:2"));
+        n0.publish("group", List.of("n0", "n1"), Map.of("n1", n1.address()));
+
+        assertThat(n1.reaches("n0")).isTrue();
+        assertThat(n0.addressOf("n1")).contains("localhost:2");
+        assertThat(n1.addressOf("n1")).contains("localhost:2");
     }
 
     @Test
