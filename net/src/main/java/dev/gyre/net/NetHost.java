@@ -45,6 +45,7 @@ public final class NetHost implements NetworkHost {
         System.out.println(
                 settings.nodeId() + " listens at " + node.address()); // for whoever let the system choose the port
         node.httpAddress().ifPresent(at -> System.out.println(settings.nodeId() + " answers over HTTP at " + at));
+        node.probesAddress().ifPresent(at -> System.out.println(settings.nodeId() + " answers probes at " + at));
         ShutdownSignals.handle(() -> {
             if (!node.stop(settings.stopTimeout())) {
                 Runtime.getRuntime().halt(StdioHost.EXIT_FAILED);

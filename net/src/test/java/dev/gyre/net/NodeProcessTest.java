@@ -139,6 +139,17 @@ class NodeProcessTest {
     }
 
     @Test
+    void processThatDoesNotListenNeverWaitsForInputInSilence(@TempDir Path folder) throws Exception {
+        var help = start(folder, "--help");
+        var missing = start(folder, "--config", "missing.conf");
+
+        assertThat(help.inputReader().lines()).anyMatch(line -> line.contains("--auth-tokens FILE"));
+        assertThat(help.waitFor()).isZero();
+        assertThat(missing.inputReader().lines()).singleElement().asString().contains("missing.conf cannot be read");
+        assertThat(missing.waitFor()).isEqualTo(2);
+    }
+
+    @Test
     void tenThousandIdleClientsAndAHundredBusyOnesAreServedInASmallHeap(@TempDir Path folder) throws Exception {
         var system = ManagementFactory.getOperatingSystemMXBean();
         assumeTrue(

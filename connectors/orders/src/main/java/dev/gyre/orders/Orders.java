@@ -1,5 +1,6 @@
 package dev.gyre.orders;
 
+import dev.gyre.core.host.Flags;
 import dev.gyre.jdbc.testing.PostgresServer;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
@@ -29,20 +30,13 @@ public final class Orders {
      */
     private record Options(Optional<String> jdbc, int rate, int http, boolean isOnFlink) {
         static Options of(String[] args) {
-            var options = new Options(Optional.empty(), 200, 8080, false);
-            for (int i = 0; i < args.length; i += 2) {
-                var value = i + 1 < args.length ? args[i + 1] : "";
-                options = switch (args[i]) {
-                    case "--jdbc" -> new Options(Optional.of(value), options.rate, options.http, options.isOnFlink);
-                    case "--rate" ->
-                        new Options(options.jdbc, number(args[i], value, 1), options.http, options.isOnFlink);
-                    case "--http" ->
-                        new Options(options.jdbc, options.rate, number(args[i], value, 0), options.isOnFlink);
-                    case "--on" -> new Options(options.jdbc, options.rate, options.http, isFlink(value));
-                    default -> throw new IllegalArgumentException("there is no option " + args[i]);
-                };
-            }
-            return options;
+            return Flags.ofCommand(
+                    flags -> new Options(
+                            flags.text("--jdbc"),
+                            flags.integer("--rate", 200, 1, 999_999),
+                            flags.integer("--http", 8080, 0, 65_535),
+                            isFlink(flags.text("--on").orElse("gyre"))),
+                    args);
         }
 
         private static boolean isFlink(String engine) {
@@ -50,14 +44,6 @@ public final class Orders {
                 throw new IllegalArgumentException("--on is gyre or flink, not \"" + engine + "\"");
             }
             return engine.equals("flink");
-        }
-
-        private static int number(String option, String value, int least) {
-            if (!value.matches("\\d{1,6}") || Integer.parseInt(value) < least) {
-                throw new IllegalArgumentException(
-                        option + " is a number from " + least + " on, not \"" + value + "\"");
-            }
-            return Integer.parseInt(value);
         }
     }
 

@@ -24,7 +24,7 @@ enum HostFlag {
     AUTH_CLIENTS(Scope.NETWORK, Value.FILE, "the roles of client certificates, by name"),
     INSECURE(Scope.NETWORK, Value.NONE, "allow listening beyond this machine without TLS"),
     MAX_CONNECTIONS(Scope.SHARED, Value.COUNT, "the limit on open client connections"),
-    IDLE_TIMEOUT(Scope.SHARED, Value.SECONDS, "close client connections that are idle this long; 0: never"),
+    IDLE_TIMEOUT(Scope.SHARED, Value.SECONDS, "close client connections that are idle this long"),
     STOP_TIMEOUT(Scope.NETWORK, Value.SECONDS, "how long a graceful shutdown may take"),
     CONFIG(Scope.NETWORK, Value.FILE, "a file of name=value lines with these settings"),
     SERVICE_FLAGS(Scope.EVERY_HOST, Value.NAMES, "flags that belong to the service although they resemble these"),

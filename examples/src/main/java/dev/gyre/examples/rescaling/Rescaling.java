@@ -61,7 +61,7 @@ public final class Rescaling {
             boolean isCounted = args.length > 0 && !args[0].startsWith("--");
             long numbers = isCounted ? number(args[0]) : DEFAULT_NUMBERS;
             var rest = Arrays.copyOfRange(args, isCounted ? 1 : 0, args.length);
-            return Flags.read(
+            return Flags.ofCommand(
                     flags -> new Arguments(
                             numbers,
                             flags.isGiven(HTTP)

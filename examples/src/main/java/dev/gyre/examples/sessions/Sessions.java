@@ -1,5 +1,6 @@
 package dev.gyre.examples.sessions;
 
+import dev.gyre.examples.Operands;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Keyed;
@@ -55,13 +56,11 @@ public final class Sessions {
     /**
      * Prints the visits of a day.
      *
-     * @param args a folder with files of clicks, one per line, as {@link Click#parse} reads them; without it, sample data is used
+     * @param commandLine a folder with files of clicks, one per line, as {@link Click#parse} reads them; without it, sample data is used
      */
-    public static void main(String[] args) throws InterruptedException {
-        if (args.length > 1) {
-            System.err.println("usage: sessions [FOLDER]: files of lines such as 2026-01-01T09:00:00Z ann /home");
-            System.exit(2);
-        }
+    public static void main(String[] commandLine) throws InterruptedException {
+        var args = Operands.orExit(
+                commandLine, 0, 1, "usage: sessions [FOLDER]: files of lines such as 2026-01-01T09:00:00Z ann /home");
         Source<String> clicks = args.length == 1
                 ? TextFiles.in(Path.of(args[0]))
                 : new LineByLineSource(Click.sample(SAMPLE_HOURS, SAMPLE_SEED));

@@ -1,5 +1,6 @@
 package dev.gyre.examples.wordcount;
 
+import dev.gyre.examples.Operands;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Output;
@@ -41,13 +42,10 @@ public final class WordCount {
     /**
      * Counts the words.
      *
-     * @param args three folders: texts, counts, and the state for restarts
+     * @param commandLine three folders: texts, counts, and the state for restarts
      */
-    public static void main(String[] args) throws InterruptedException {
-        if (args.length != 3) {
-            System.err.println("usage: WordCount TEXTS COUNTS STATE (three folders)");
-            System.exit(2);
-        }
+    public static void main(String[] commandLine) throws InterruptedException {
+        var args = Operands.orExit(commandLine, 3, 3, "usage: WordCount TEXTS COUNTS STATE (three folders)");
         var settings = LocalJob.Settings.workers(2)
                 .snapshotEvery(Duration.ofSeconds(1))
                 .durableIn(Path.of(args[2]));
