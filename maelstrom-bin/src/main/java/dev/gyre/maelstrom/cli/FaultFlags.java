@@ -23,7 +23,8 @@ final class FaultFlags {
                             + " duplicate, services (delays messages between nodes and services such as lin-kv), kill (kills and"
                             + " restarts a node; it keeps what is on disk), pause; with simulate also clock, slow-disk, full-disk,"
                             + " failed-sync; or all, of which simulate draws about half for each seed. In addition: rescale"
-                            + " (changes the number of workers of the nodes' dataflow job). Default: none.")
+                            + " (changes the number of workers of the nodes' dataflow job), and wipe (simulate only:"
+                            + " restarts a node of a replicated service on an empty disk). Default: none.")
     private String nemesis = "";
 
     @Option(
@@ -58,6 +59,9 @@ final class FaultFlags {
     RunPlan.FaultPlan forSimulation(long seed) {
         var known = new ArrayList<>(Faults.names());
         known.addAll(Faults.simulatedNames());
+        if (parts().contains(Faults.WIPE)) {
+            known.add(Faults.WIPE); // only by name, never as part of "all"
+        }
         var chosen = new ArrayList<>(names(known));
         if (parts().contains(ALL)) {
             // So that no fault hides behind another that strikes harder.
@@ -89,7 +93,7 @@ final class FaultFlags {
     }
 
     private static UsageError unknown(String name, List<String> known) {
-        if (Faults.simulatedNames().contains(name)) {
+        if (Faults.simulatedNames().contains(name) || name.equals(Faults.WIPE)) {
             return new UsageError("--nemesis " + name
                     + " breaks clocks and disks, which are ours in maelstrom simulate only; leave it out, or simulate");
         }
