@@ -30,7 +30,7 @@ class OrdersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final Instant OPENED = Instant.parse("2026-06-01T08:00:00Z");
 
-    private static PostgresServer database() throws IOException {
+    static PostgresServer database() throws IOException {
         try {
             return PostgresServer.start();
         } catch (FileNotFoundException e) {

@@ -13,13 +13,13 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
 /** Folders that releases have left, packed: git keeps no empty folders and no permissions, a log has many zeros, and tests change what they open. */
-final class Archive {
+public final class Archive {
     private static final FileTime SAME_TIME = FileTime.from(Instant.parse("2026-01-01T00:00:00Z"));
 
     private Archive() {}
 
     /** The folders with stored data, whose names are numbers: one for each format. */
-    static List<Path> releases() throws IOException, URISyntaxException {
+    public static List<Path> releases() throws IOException, URISyntaxException {
         var all = Path.of(
                 Objects.requireNonNull(Archive.class.getResource("/released")).toURI());
         try (var folders = Files.list(all)) {
@@ -28,7 +28,7 @@ final class Archive {
     }
 
     /** Makes one file of a folder. */
-    static void pack(Path folder, Path archive) throws IOException {
+    public static void pack(Path folder, Path archive) throws IOException {
         try (var out = new ZipOutputStream(Files.newOutputStream(archive));
                 var files = Files.walk(folder)) {
             for (var file : files.filter(file -> !file.equals(folder)).sorted().toList()) {
@@ -44,7 +44,7 @@ final class Archive {
     }
 
     /** Makes the folder anew, below one of the test's own. */
-    static Path unpack(Path archive, Path into) throws IOException {
+    public static Path unpack(Path archive, Path into) throws IOException {
         try (var in = new ZipInputStream(Files.newInputStream(archive))) {
             for (var entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 var file = into.resolve(entry.getName());

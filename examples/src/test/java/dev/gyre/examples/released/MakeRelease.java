@@ -46,6 +46,12 @@ final class MakeRelease {
 
     static final String STREAM_COUNT = "stream-count.zip";
 
+    /** A {@code kv} cluster that ran on the network, with a snapshot and a member that joined. From format 7 on. */
+    static final String KV = "kv.zip";
+
+    /** The number of keys in {@link #KV}. The first half is in the snapshot, and the rest in the log after it. */
+    static final int KV_KEYS = 40;
+
     /** Beside the folders of a job: its lines when nothing interrupts it. */
     static final String EXPECTED = "expected.txt";
 
@@ -76,6 +82,7 @@ final class MakeRelease {
         store(release.resolve(COMPLETE_JOB), MakeRelease::completeJob);
         store(release.resolve(SAVEPOINT), MakeRelease::savepoint);
         store(release.resolve(STREAM_COUNT), MakeRelease::streamCount);
+        store(release.resolve(KV), MakeRelease::kv);
     }
 
     /** A job of a user. */
@@ -89,6 +96,10 @@ final class MakeRelease {
     }
 
     private static void store(Path archive, Step step) throws Exception {
+        if (Files.exists(archive)) {
+            System.out.println(archive + " exists and is kept");
+            return;
+        }
         var folder = Files.createTempDirectory("release");
         step.run(folder);
         Archive.pack(folder, archive);
@@ -305,6 +316,40 @@ final class MakeRelease {
     private static long snapshots(LocalClient<JobControl> jobs) {
         var status = (JobControl.JobStatusOk) ask(jobs, "n0", new JobControl.JobStatus());
         return Optional.ofNullable(status.snapshot()).orElse(0L);
+    }
+
+    /** Founds a store on two nodes, writes until they take a snapshot, and lets a third node join. */
+    private static void kv(Path folder) throws Exception {
+        var classPath = System.getProperty("java.class.path");
+        try (var cluster = new KvCluster(folder)) {
+            cluster.start("n0", classPath);
+            cluster.start("n1", classPath);
+            for (int key = 0; key < KV_KEYS / 2; key++) {
+                cluster.insist("n0", KvCluster.put("stored " + key, "välue " + key));
+            }
+            var ballast = "x".repeat(1_000_000); // kv takes its first snapshot after 64 MiB of log
+            while (!cluster.hasSnapshot("n0") || !cluster.hasSnapshot("n1")) {
+                cluster.insist("n0", KvCluster.put("ballast", ballast));
+            }
+            cluster.insist("n0", KvCluster.put("ballast", ""));
+            cluster.start("n2", classPath);
+            cluster.add("n2");
+            for (int key = KV_KEYS / 2; key < KV_KEYS; key++) {
+                cluster.insist("n2", KvCluster.put("stored " + key, "välue " + key));
+            }
+            for (var node : KvCluster.STORED) {
+                cluster.stop(node);
+            }
+        }
+        for (var node : KvCluster.STORED) {
+            Files.delete(folder.resolve(node + ".log"));
+            // Segments that wait to be reused hold nothing that is read, and would make up most of the archive.
+            try (var spares = Files.newDirectoryStream(folder.resolve(node), "*.spare-log-*")) {
+                for (var spare : spares) {
+                    Files.delete(spare);
+                }
+            }
+        }
     }
 
     /** The lines of a job's output that are there for everybody. */

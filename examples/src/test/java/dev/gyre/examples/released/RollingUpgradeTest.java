@@ -1,13 +1,14 @@
 package dev.gyre.examples.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.examples.raftkv.RaftKvNode;
-import java.io.File;
+import dev.gyre.examples.released.Baseline.Artifact;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,25 +42,19 @@ class RollingUpgradeTest {
     @TempDir
     private Path folder = Path.of("");
 
-    private static String classPath(List<Path> own) {
-        return String.join(
-                File.pathSeparator,
-                Stream.concat(own.stream().map(Path::toString), Baseline.libraries().stream())
-                        .toList());
-    }
-
     private static ObjectNode request(String type, int key) {
         return JsonNodeFactory.instance.objectNode().put("type", type).put("key", key);
     }
 
     /** Writes keys, each until that is acknowledged, by the nodes in turn. */
     private static final class Writer implements Runnable {
-        private final ProcessCluster cluster;
+        private final BiPredicate<String, Integer> write;
         private volatile int acknowledged;
         private volatile boolean ends;
 
-        Writer(ProcessCluster cluster) {
-            this.cluster = cluster;
+        /** @param write sends a key to a node, and returns whether the write was acknowledged */
+        Writer(BiPredicate<String, Integer> write) {
+            this.write = write;
         }
 
         @Override
@@ -67,7 +63,7 @@ class RollingUpgradeTest {
             for (int key = 0; !ends; key++) {
                 node += key % WRITES_PER_NODE == 0 ? 1 : 0;
                 long from = System.nanoTime();
-                while (!write(NODES.get(node % NODES.size()), key)) {
+                while (!write.test(NODES.get(node % NODES.size()), key)) {
                     node++;
                     assertThat(Duration.ofNanos(System.nanoTime() - from))
                             .as("how long nobody takes key %s", key)
@@ -77,19 +73,17 @@ class RollingUpgradeTest {
             }
         }
 
-        private boolean write(String node, int key) {
-            return cluster.call(node, request("write", key).put("value", key), CALL_PATIENCE)
-                    .filter(reply -> reply.path("type").asText().equals("write_ok"))
-                    .isPresent();
-        }
-
         /** Returns when some more are written. */
-        void awaitMore(CompletableFuture<Void> running) throws InterruptedException {
+        void awaitMore(CompletableFuture<Void> running) {
             int enough = acknowledged + WRITES_BETWEEN;
-            while (acknowledged < enough && !running.isDone()) {
-                Thread.sleep(10);
-            }
+            await().forever()
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> acknowledged >= enough || running.isDone());
         }
+    }
+
+    private static boolean isReply(Optional<JsonNode> reply, String type) {
+        return reply.filter(body -> body.path("type").asText().equals(type)).isPresent();
     }
 
     private static Optional<JsonNode> read(ProcessCluster cluster, String node, int key) {
@@ -98,18 +92,16 @@ class RollingUpgradeTest {
 
     @ParameterizedTest
     @MethodSource("dev.gyre.examples.released.Baseline#releases")
-    void nothingAcknowledgedIsLostAndSomebodyAlwaysAnswers(Path release) throws Exception {
-        assumeThat(Path.of("..", ".git"))
-                .as("the history, without which there is nothing to upgrade")
-                .exists();
-        var before = classPath(List.of(Baseline.of(release).jar().toAbsolutePath()));
-        var now = classPath(Baseline.current());
+    void nothingAcknowledgedIsLostAndSomebodyAlwaysAnswers(Baseline release) throws Exception {
+        var before = Baseline.classPath(release.jars(Artifact.EXAMPLES));
+        var now = Baseline.classPath(Baseline.current(Artifact.EXAMPLES));
         var program = List.of(RaftKvNode.class.getName(), "--snapshot-kib", "4");
         try (var cluster = new ProcessCluster(NODES, folder, program)) {
             for (var node : NODES) {
                 cluster.start(node, before);
             }
-            var writer = new Writer(cluster);
+            var writer = new Writer((node, key) ->
+                    isReply(cluster.call(node, request("write", key).put("value", key), CALL_PATIENCE), "write_ok"));
             var running = CompletableFuture.runAsync(writer);
             for (var node : NODES) {
                 writer.awaitMore(running);
@@ -131,6 +123,65 @@ class RollingUpgradeTest {
             }
             assertThat(lost).isEmpty();
         }
+        assertNoErrorIsLogged();
+    }
+
+    /**
+     * Real {@code kv} processes with TLS, started with the same flags before and after, on the folders that the release
+     * stored. While old and new nodes are mixed, each kind leads, and a new node joins from a snapshot.
+     */
+    @ParameterizedTest
+    @MethodSource("releasesWithKv")
+    void kvClusterOnTheNetworkIsUpgradedAndGrowsUnderAWriter(Baseline release) throws Exception {
+        var before = Baseline.classPath(release.jars(Artifact.EXAMPLES));
+        var now = Baseline.classPath(Baseline.current(Artifact.EXAMPLES));
+        Archive.unpack(release.folder().resolve(MakeRelease.KV), folder);
+        try (var cluster = new KvCluster(folder)) {
+            for (var node : NODES) {
+                cluster.start(node, before);
+            }
+            cluster.lead("n1");
+            var writer = new Writer((node, key) ->
+                    isReply(cluster.call(node, KvCluster.put("key " + key, "" + key), CALL_PATIENCE), "done"));
+            var running = CompletableFuture.runAsync(writer);
+            try {
+                for (var node : NODES) {
+                    writer.awaitMore(running);
+                    cluster.stop(node);
+                    writer.awaitMore(running);
+                    cluster.start(node, now);
+                    cluster.get(node, "ballast"); // it has caught up
+                    writer.awaitMore(running);
+                    cluster.lead(node);
+                    if (node.equals("n0")) {
+                        cluster.start("n3", now);
+                        cluster.add("n3");
+                    }
+                }
+                writer.awaitMore(running);
+            } finally {
+                writer.ends = true;
+            }
+            running.join();
+
+            var all = List.of("n0", "n1", "n2", "n3");
+            for (int key = 0; key < writer.acknowledged; key++) {
+                assertThat(cluster.get(all.get(key % all.size()), "key " + key)).isEqualTo("" + key);
+            }
+            for (var node : all) {
+                assertThat(cluster.members(node)).isEqualTo(all);
+                assertThat(cluster.get(node, "stored 0")).isEqualTo("välue 0");
+            }
+        }
+        assertNoErrorIsLogged();
+    }
+
+    static Stream<Baseline> releasesWithKv() throws IOException {
+        return Baseline.releases().stream()
+                .filter(release -> Files.exists(release.folder().resolve(MakeRelease.KV)));
+    }
+
+    private void assertNoErrorIsLogged() throws IOException {
         try (var logs = Files.newDirectoryStream(folder, "*.log")) {
             for (var log : logs) {
                 assertThat(log).content().doesNotContain("ERROR");

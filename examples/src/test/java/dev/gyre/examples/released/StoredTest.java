@@ -208,4 +208,29 @@ class StoredTest {
             assertThat(host.failures()).isEmpty();
         }
     }
+
+    @ParameterizedTest
+    @MethodSource("releasesWithKv")
+    void kvClusterServesItsKeysAndKeepsTheMemberThatJoined(Path release) throws Exception {
+        Archive.unpack(release.resolve(MakeRelease.KV), folder);
+        try (var cluster = new KvCluster(folder)) {
+            // Without n0 there is a majority only if n2, which joined later, is still a member.
+            cluster.start("n1", System.getProperty("java.class.path"));
+            cluster.start("n2", System.getProperty("java.class.path"));
+            cluster.insist("n2", KvCluster.put("new", "value"));
+            for (var node : List.of("n1", "n2")) {
+                assertThat(cluster.hasSnapshot(node))
+                        .as("%s has a snapshot", node)
+                        .isTrue();
+                assertThat(cluster.members(node)).isEqualTo(KvCluster.STORED);
+                for (int key = 0; key < MakeRelease.KV_KEYS; key++) {
+                    assertThat(cluster.get(node, "stored " + key)).isEqualTo("välue " + key);
+                }
+            }
+        }
+    }
+
+    static Stream<Path> releasesWithKv() throws Exception {
+        return Archive.releases().stream().filter(release -> Files.exists(release.resolve(MakeRelease.KV)));
+    }
 }
