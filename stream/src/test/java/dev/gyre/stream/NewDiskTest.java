@@ -143,6 +143,31 @@ class NewDiskTest {
     }
 
     @Test
+    void nodeCanReplaceAndRemoveItselfButThenChangesNothing() {
+        world = new JobWorld(2500, 36);
+        NumbersJob.runIn(world);
+        Simulation.of(Msg.class, this::start)
+                .nodes(4)
+                .faults(EnumSet.noneOf(FaultKind.class))
+                .chaos(Duration.ofSeconds(12))
+                .settle(Duration.ofSeconds(40))
+                .run(1, run -> {
+                    run.after(Duration.ofSeconds(2), () -> ask(run, "n2", "replace", "n2"));
+                    run.after(Duration.ofSeconds(6), () -> ask(run, "n3", "remove", "n3"));
+                    run.after(
+                            Duration.ofSeconds(10),
+                            () -> run.client()
+                                    .call("n3", new Msg.Change("remove", "n1"), PATIENCE.plusSeconds(5))
+                                    .whenDone(outcome -> answers.add("" + outcome)));
+                    run.check(() -> JobAccount.check(world.shown, world.records));
+                });
+        assertThat(answers).hasSize(3);
+        assertThat(answers.get(0)).contains("replace", "Changed");
+        assertThat(answers.get(1)).contains("remove", "Changed");
+        assertThat(answers.get(2)).contains("Failed", "11 temporarily-unavailable");
+    }
+
+    @Test
     void nodeThatIsNoneCannotBeRemoved() {
         var told = new ArrayList<Outcome<Msg>>();
         Simulation.of(Msg.class, this::start)

@@ -10,6 +10,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.raft.RaftGroups;
+import dev.gyre.raft.RaftStatus;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.stream.worker.MembershipAdminMessage.ChangeGroup;
 import dev.gyre.stream.worker.MembershipAdminMessage.GroupMembers;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The part of a node where the members of its job are changed: see {@link MembershipAdminMessage}. Each Raft group of the node has a leader of its own, which makes the change; so a command is one step a group, and
@@ -25,6 +27,9 @@ import java.util.Optional;
 public final class MembershipAdminService implements Service<MembershipAdminMessage, Runnable> {
     /** A change may have to wait for another one to end, or for a leader. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** Covers a removal and an addition that both use up their time. */
+    private static final Duration REPLACEMENT_TIMEOUT = PATIENCE.multipliedBy(2).plusSeconds(5);
 
     /** A change takes some rounds, and the leader that was asked may have ended: the next one is asked then. */
     private static final Duration STEP = Duration.ofSeconds(1);
@@ -90,7 +95,33 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
 
     /** See {@link MembershipAdminMessage.ReplaceNode}. */
     public Promise<MembershipAdminMessage> replace(String who) {
-        return remove(who).then(removed -> removed instanceof Outcome.Ok ? add(who) : Promise.of(removed));
+        var deputy = who.equals(node.nodeId()) ? otherVoter() : Optional.<String>empty();
+        if (deputy.isPresent()) {
+            // Once this node is removed, it may no longer ask to be added.
+            return node.network().rpc(deputy.get(), new MembershipAdminMessage.ReplaceNode(who), REPLACEMENT_TIMEOUT);
+        }
+        return remove(who).then(removed -> removed instanceof Outcome.Ok ? addAgain(who) : Promise.of(removed));
+    }
+
+    /** The removal has happened, so a failure of this second half must not claim that nothing has changed. */
+    private Promise<MembershipAdminMessage> addAgain(String who) {
+        return add(who).then(added -> Promise.of(
+                added instanceof Outcome.Failed<MembershipAdminMessage>(var error)
+                        ? failed(ErrorCode.TIMEOUT, who + " was removed, but not added again: " + error.text())
+                        : added));
+    }
+
+    /** Returns a voter other than this node, preferably a leader, because that one is known to be up. */
+    private Optional<String> otherVoter() {
+        var statuses = groups.names().stream()
+                .flatMap(group -> groups.status(group).stream())
+                .map(RaftStatus::core)
+                .toList();
+        return Stream.concat(
+                        statuses.stream().flatMap(status -> status.leadership().leader().stream()),
+                        statuses.stream().flatMap(status -> status.membership().voters().stream()))
+                .filter(id -> !id.equals(node.nodeId()))
+                .findFirst();
     }
 
     private Promise<MembershipAdminMessage> inAllGroups(String who, boolean isRemoval) {
@@ -139,7 +170,10 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
             boolean isForLater = outcome instanceof Outcome.Unknown
                     || (outcome instanceof Outcome.Failed<MembershipAdminMessage>(var error)
                             && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE));
-            if (isForLater && node.nowNanos() - deadlineNanos < 0) {
+            if (outcome instanceof Outcome.Failed<MembershipAdminMessage>(var error)
+                    && error.code().equals(ErrorCode.PERMISSION_DENIED)) {
+                promise.complete(asNonMember(change, isOpen));
+            } else if (isForLater && node.nowNanos() - deadlineNanos < 0) {
                 node.timers().after(AGAIN, () -> attempt(change, deadlineNanos, isOpen, promise));
             } else if (isOpen && outcome instanceof Outcome.Failed<MembershipAdminMessage>(var error)) {
                 promise.complete(new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, error.text())));
@@ -147,6 +181,16 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
                 promise.complete(outcome);
             }
         });
+    }
+
+    /** Returns the outcome of a change that the leader has refused because this node is not a member. */
+    private Outcome<MembershipAdminMessage> asNonMember(ChangeGroup change, boolean isOpen) {
+        if (change.isRemoval() && change.node().equals(node.nodeId())) {
+            return new Outcome.Ok<>(new MembershipAdminMessage.NodesOk());
+        }
+        return failed(
+                isOpen ? ErrorCode.TIMEOUT : ErrorCode.TEMPORARILY_UNAVAILABLE,
+                node.nodeId() + " is not a member of this job: send the request to a node that is");
     }
 
     private Promise<MembershipAdminMessage> handOn(ChangeGroup change) {
