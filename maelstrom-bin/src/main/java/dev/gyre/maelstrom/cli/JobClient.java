@@ -142,11 +142,11 @@ final class JobClient {
     private Reply askNode(ObjectNode message) throws NoAnswer, InterruptedException {
         var reply = ask("POST", "/", Json.write(message));
         var json = parsed(reply.body);
-        return json.path("type").asText().equals("error")
-                ? new Reply(
-                        reply.status,
-                        Json.write(Json.object().put("reason", json.path("text").asText())))
-                : reply;
+        if (!json.path("type").asText().equals("error")) {
+            return reply;
+        }
+        var problem = new Problem(json.path("text").asText());
+        return new Reply(reply.status, new String(PROBLEMS.encode(problem), StandardCharsets.UTF_8));
     }
 
     private static JsonNode parsed(String text) {

@@ -3,9 +3,15 @@ package dev.gyre.maelstrom.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.gyre.core.Role;
 import dev.gyre.core.security.ClientCredentials;
+import dev.gyre.examples.streamcount.StreamCountNode;
+import dev.gyre.net.NetNode;
+import dev.gyre.net.NetOptions;
+import dev.gyre.net.NetSettings;
+import dev.gyre.net.Tls;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.http.JobServer;
@@ -22,6 +28,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -203,6 +210,29 @@ class JobSecurityTest {
         assertThat(job(Map.of(), "status", at(), ca, file("--tls-cert", "n0.pem"), file("--tls-key", "n0.key")))
                 .isOne();
         assertThat(out()).contains("could be a node's");
+    }
+
+    @Test
+    void jobUsesTheSameCredentialsAtANode() {
+        var settings = NetSettings.of("n0")
+                .httpAt("localhost:0")
+                .securedBy(new Tls(tls.resolve("n0.pem"), tls.resolve("n0.key"), tls.resolve("ca.pem")));
+        var options = NetOptions.DEFAULT.withAuthTokens(folder.resolve("tokens"));
+        try (var node = NetNode.start(settings, options, StreamCountNode.Msg.class, StreamCountNode::new)) {
+            var at =
+                    "--at=https://localhost:" + node.httpAddress().orElseThrow().port();
+            var ca = file("--tls-ca", "ca.pem");
+            var reader = Map.of("GYRE_TOKEN", token("read"));
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> job(reader, "status", at, ca) == 0 && out().contains("running"));
+            assertThat(job(Map.of(), "status", at, ca)).isOne();
+            assertThat(out()).contains("--token-file");
+            assertThat(job(reader, "suspend", at, ca)).isOne();
+            assertThat(out()).contains("requires the admin role");
+            assertThat(job(Map.of("GYRE_TOKEN", token("admin")), "suspend", at, ca))
+                    .as(this::out)
+                    .isZero();
+        }
     }
 
     @Test
