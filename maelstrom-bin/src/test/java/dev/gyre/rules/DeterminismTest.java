@@ -23,6 +23,7 @@ class DeterminismTest {
         "dev.gyre.core.host..",
         "dev.gyre.core.security..", // reloads the credentials of hosts and clients from files
         "dev.gyre.net..",
+        "dev.gyre.admin..", // a client, which waits for the answers of nodes
         "dev.gyre.kafka..", // waits for brokers so that no worker has to
         "dev.gyre.flink..",
         "dev.gyre.stream.http..", // a front end to LocalJob, for any thread: see LayersTest

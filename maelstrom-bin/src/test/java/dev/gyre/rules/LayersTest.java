@@ -4,6 +4,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Each module depends on those before it, and each package of core on those below it. */
@@ -54,6 +55,10 @@ class LayersTest {
                 "dev.gyre.net..",
                 "dev.gyre.examples..",
                 "dev.gyre.maelstrom..");
+        for (var module : List.of("core", "raft", "stream", "net", "junit")) {
+            neverUses("dev.gyre." + module + "..", "dev.gyre.admin..");
+        }
+        neverUses("dev.gyre.admin..", "dev.gyre.stream..", "dev.gyre.examples..", "dev.gyre.maelstrom..");
         neverUses("dev.gyre.examples..", "dev.gyre.maelstrom..", "dev.gyre.core.codec..", "dev.gyre.core.loop..");
     }
 
