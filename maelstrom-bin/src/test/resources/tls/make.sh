@@ -9,6 +9,8 @@ issue() {
         openssl x509 -req -CA ca.pem -CAkey ca.key -CAcreateserial -days 36500 -extfile extensions -out "$1.pem"
 }
 openssl req -x509 $key -days 36500 -subj /CN=authority -keyout ca.key -out ca.pem
-issue n0 subjectAltName=DNS:n0,DNS:localhost
+for node in n0 n1 n9; do
+    issue $node subjectAltName=DNS:$node,DNS:localhost
+done
 issue operator extendedKeyUsage=clientAuth
 rm -f ca.key ca.srl extensions

@@ -9,6 +9,8 @@ import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Request;
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.host.Flags;
@@ -55,12 +57,14 @@ public final class StreamCountNode implements Service<StreamCountNode.Msg, RaftE
          *
          * @param value of 32 bits, so that no total overflows
          */
+        @Requires(Role.WRITE)
         record Add(String key, int value) implements Msg {}
 
         /** The value is counted, and survives crashes. */
         record AddOk() implements Msg {}
 
         /** Adds a value. The reply names its window. */
+        @Requires(Role.WRITE)
         record AddTimed(String key, int value) implements Msg {}
 
         /**
@@ -71,21 +75,25 @@ public final class StreamCountNode implements Service<StreamCountNode.Msg, RaftE
         record AddTimedOk(long window) implements Msg {}
 
         /** Requests the total of a key. */
+        @Requires(Role.READ)
         record Total(String key) implements Msg {}
 
         /** The sum of all added values; 0 without any. */
         record TotalOk(long value) implements Msg {}
 
         /** Requests the totals of a key for each window of a second. */
+        @Requires(Role.READ)
         record Windows(String key) implements Msg {}
 
         /** The last windows that are over and have adds, in order: the start of each in milliseconds, and its total. */
         record WindowsOk(List<List<Long>> windows) implements Msg {}
 
         /** Sent by the node whose worker has the key to the node that received the question. */
+        @Requires(Role.MEMBER)
         record Told(String client, long msgId, TotalOk total) implements Msg {}
 
         /** The same for windows. */
+        @Requires(Role.MEMBER)
         record ToldWindows(String client, long msgId, WindowsOk windows) implements Msg {}
     }
 

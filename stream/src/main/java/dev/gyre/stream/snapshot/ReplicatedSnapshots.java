@@ -7,6 +7,8 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.Storage;
@@ -126,6 +128,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     }
 
     /** What nodes say to each other about snapshots beside Raft. */
+    @Requires(Role.MEMBER)
     private record NoSnapshotMessage() {}
 
     /** The part of the node that is told what the group decides. */
