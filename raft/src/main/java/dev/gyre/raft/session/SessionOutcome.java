@@ -26,8 +26,8 @@ public sealed interface SessionOutcome<A> {
     record Expired<A>() implements SessionOutcome<A> {}
 
     /**
-     * The session keeps as many answers as it may, or the request is too far ahead. Nothing was done with this copy. The client sends the
-     * request again, with the same number, once it can acknowledge more.
+     * The request was not carried out, because its session or all sessions together hold as many answers as they may, or
+     * because it is too far ahead. The client acknowledges what it can and sends it again later, with the same number.
      *
      * @param acknowledged up to where the client has acknowledged
      */

@@ -14,6 +14,7 @@ final class SessionSnapshotFormat {
     /** The only version so far. */
     static final int VERSION = 1;
 
+    private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
     private static final int MAGIC = 0x47795373;
     private static final int HEAD_BYTES = 6 * Integer.BYTES + 3 * Long.BYTES;
     private static final int SESSION_BYTES = 3 * Long.BYTES + Integer.BYTES;
@@ -28,7 +29,12 @@ final class SessionSnapshotFormat {
     private SessionSnapshotFormat() {}
 
     static byte[] write(Stored stored) {
-        var to = ByteBuffer.allocate(size(stored));
+        long size = size(stored);
+        if (size > MAX_ARRAY_BYTES) {
+            throw new IllegalStateException("the sessions take " + size + " bytes, more than an array holds, because"
+                    + " one answer has over 512 MiB. Return large results in parts");
+        }
+        var to = ByteBuffer.allocate((int) size);
         var settings = stored.settings;
         to.putInt(MAGIC).putInt(VERSION);
         to.putInt(settings.maxSessions()).putInt(settings.window()).putInt(settings.maxAnswerBytes());
@@ -45,14 +51,18 @@ final class SessionSnapshotFormat {
         return to.array();
     }
 
-    private static int size(Stored stored) {
+    static long size(Stored stored) {
         long size = HEAD_BYTES + Integer.BYTES;
         for (var session : stored.sessions.values()) {
-            size += SESSION_BYTES
-                    + session.answerBytes()
-                    + (long) SessionSettings.ANSWER_BYTES * session.answers().size();
+            size += size(session);
         }
-        return Math.toIntExact(size);
+        return size;
+    }
+
+    static long size(ClientSession session) {
+        return SESSION_BYTES
+                + session.answerBytes()
+                + (long) SessionSettings.ANSWER_BYTES * session.answers().size();
     }
 
     private static int crc(byte[] bytes, int length) {

@@ -7,9 +7,10 @@ import java.util.SequencedMap;
 import java.util.function.Supplier;
 
 /**
- * Sessions of clients, so that a request that is sent again is carried out once (thesis §6.3). A pure part of a state machine: call it
- * while an entry is applied, with what the entry says and with nothing else, and it is the same at every replica. Put {@link #toBytes}
- * into the snapshots of the state machine.
+ * Client sessions, which let a request that is sent again be carried out only once (thesis §6.3). They are a pure part of
+ * a state machine: call them only while applying an entry, and only with what the entry says, and they are the same at
+ * every replica. Store {@link #toBytes} in the state machine's snapshots. They are not JSON, so they cannot be a
+ * component of a {@code ReplicatedNode}'s state: use them in a service that embeds a {@code RaftService}.
  *
  * <p><b>A client</b> has an entry proposed that registers it; its session is numbered by the index of that entry. It numbers its requests
  * from 1, and may have several under way, in any order. A request that was not answered it sends again, through any node, with the same
@@ -32,10 +33,13 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
- * <p><b>Sessions expire</b> when they were idle for too long. Until one does, a client too many is refused. Time is the log's:
- * entries carry it from those that propose them, and it never goes back here. It should go on from where the log stands rather than be of
- * a clock on the wall: stamp an entry with {@link #timeNanos} as of the last entry applied, and what has passed since then on the own
- * monotonic clock. So it stands still while nobody leads, and no clock that is wrong can expire everybody.
+ * <p><b>Sessions expire</b> when they have been idle for too long. Time is the log's: each entry carries a time from the
+ * node that proposed it, and it never goes back here. Take that time from a {@link SessionClock}, which stands still
+ * while there is no leader, so that an outage does not expire every session.
+ *
+ * <p><b>Sessions always fit into a snapshot.</b> The size of an answer is not known before its command is carried out, so
+ * each session may exceed its own bound by one answer. Once all sessions together take 1.5 GiB, new requests are
+ * {@link SessionOutcome.Full} and new clients are refused, until answers are acknowledged or sessions end.
  *
  * <p><b>Never twice:</b> a session's number is never given out again, so a request of a session that expired is refused for ever. A
  * request up to what was acknowledged is never carried out, and the answer of any other that was is kept: when there is no room for
@@ -47,7 +51,12 @@ import java.util.function.Supplier;
  * @param <A> the answers
  */
 public final class Sessions<A> {
+    /** Above what {@link SessionSettings} promises to hold, and half a GiB below the largest array. */
+    private static final long MAX_STORED_BYTES = 3L << 29;
+
     private final AnswerCodec<A> codec;
+    private final long maxStoredBytes;
+    private long storedBytes;
     private SessionSettings settings;
     private long timeNanos;
     private long lastRegistered;
@@ -57,11 +66,17 @@ public final class Sessions<A> {
 
     /** No sessions yet: what a state machine starts with, at all replicas with the same settings. */
     public Sessions(SessionSettings settings, AnswerCodec<A> codec) {
-        this(new SessionSnapshotFormat.Stored(settings, 0, 0, new LinkedHashMap<>()), codec);
+        this(settings, codec, MAX_STORED_BYTES);
     }
 
-    private Sessions(SessionSnapshotFormat.Stored stored, AnswerCodec<A> codec) {
+    Sessions(SessionSettings settings, AnswerCodec<A> codec, long maxStoredBytes) {
+        this(new SessionSnapshotFormat.Stored(settings, 0, 0, new LinkedHashMap<>()), codec, maxStoredBytes);
+    }
+
+    private Sessions(SessionSnapshotFormat.Stored stored, AnswerCodec<A> codec, long maxStoredBytes) {
         this.codec = codec;
+        this.maxStoredBytes = maxStoredBytes;
+        this.storedBytes = SessionSnapshotFormat.size(stored);
         this.settings = stored.settings();
         this.timeNanos = stored.timeNanos();
         this.lastRegistered = stored.lastRegistered();
@@ -87,7 +102,7 @@ public final class Sessions<A> {
                                 refused);
                     }
                 }));
-        return new Sessions<>(stored, codec);
+        return new Sessions<>(stored, codec, MAX_STORED_BYTES);
     }
 
     /** All there is, as bytes: the same at all replicas that have applied the same entries. */
@@ -108,11 +123,12 @@ public final class Sessions<A> {
     }
 
     /**
-     * Registers a client, whose session is numbered {@code index}; unless there is no room. All others were used within their idle time then, and if one of them had to go for a newcomer, so would the
-     * next for that one's client, and nobody were served.
+     * Opens a session numbered {@code index}, unless there is no room. No session is evicted for a newcomer: its client
+     * would register again and evict the next, and nobody would be served.
      *
-     * @param index of the entry that registers it
-     * @return this session alone, when there is no room for it: tell its client, as any whose session has expired, to register again later. Else nothing
+     * @param index the index of the entry that registers the client
+     * @return an empty list if the session was opened. Otherwise a list of just {@code index}: treat it like the expired
+     *     sessions that {@link #advanceTo} returns, and tell the client to register again later
      * @throws IllegalArgumentException when the index is not above that of the last registration: an entry is applied twice
      */
     public List<Long> register(long index) {
@@ -121,10 +137,12 @@ public final class Sessions<A> {
                     + ": entries are applied once, in order");
         }
         lastRegistered = index;
-        if (sessions.size() >= settings.maxSessions()) {
+        if (sessions.size() >= settings.maxSessions() || storedBytes >= maxStoredBytes) {
             return List.of(index);
         }
-        sessions.putLast(index, new ClientSession(timeNanos, 0));
+        var session = new ClientSession(timeNanos, 0);
+        sessions.putLast(index, session);
+        storedBytes += SessionSnapshotFormat.size(session);
         return List.of();
     }
 
@@ -140,7 +158,9 @@ public final class Sessions<A> {
             return new SessionOutcome.Expired<>();
         }
         use(request.session(), session);
+        storedBytes -= SessionSnapshotFormat.size(session);
         session.acknowledge(request.acknowledged());
+        storedBytes += SessionSnapshotFormat.size(session);
         if (request.sequence() <= session.acknowledged()) {
             return new SessionOutcome.Forgotten<>();
         }
@@ -148,11 +168,13 @@ public final class Sessions<A> {
         if (known != null) {
             return new SessionOutcome.Repeated<>(codec.decode(known.clone()));
         }
-        if (!session.hasRoom(request.sequence(), settings)) {
+        if (!session.hasRoom(request.sequence(), settings) || storedBytes >= maxStoredBytes) {
             return new SessionOutcome.Full<>(session.acknowledged());
         }
         A answer = command.get();
-        session.put(request.sequence(), codec.encode(answer).clone());
+        var encoded = codec.encode(answer).clone();
+        session.put(request.sequence(), encoded);
+        storedBytes += (long) SessionSettings.ANSWER_BYTES + encoded.length;
         return new SessionOutcome.Applied<>(answer);
     }
 
@@ -175,7 +197,11 @@ public final class Sessions<A> {
      * @return whether it was there
      */
     public boolean close(long session) {
-        return sessions.remove(session) != null;
+        var closed = sessions.remove(session);
+        if (closed != null) {
+            storedBytes -= SessionSnapshotFormat.size(closed);
+        }
+        return closed != null;
     }
 
     /**
@@ -202,6 +228,7 @@ public final class Sessions<A> {
                         || timeNanos - oldest.getValue().lastUsedNanos() > settings.idleTimeoutNanos())) {
             expired.add(oldest.getKey());
             sessions.pollFirstEntry();
+            storedBytes -= SessionSnapshotFormat.size(oldest.getValue());
             oldest = sessions.firstEntry();
         }
         return List.copyOf(expired);

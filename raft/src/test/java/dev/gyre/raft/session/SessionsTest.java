@@ -3,6 +3,7 @@ package dev.gyre.raft.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.json.StateCodec;
 import dev.gyre.raft.session.SessionOutcome.Applied;
 import dev.gyre.raft.session.SessionOutcome.Expired;
 import dev.gyre.raft.session.SessionOutcome.Forgotten;
@@ -29,6 +30,34 @@ class SessionsTest {
         sessions.register(7);
         assertThat(apply(7, 1, 0, "first")).isEqualTo(new Applied<>("first"));
         assertThat(apply(7, 1, 0, "second")).isEqualTo(new Repeated<>("first"));
+    }
+
+    @Test
+    void oversizedAnswersOfAllSessionsTogetherAreBounded() {
+        var bounded = new Sessions<>(SETTINGS, SessionSweep.CODEC, 1_000);
+        var page = "x".repeat(1_000);
+        bounded.register(1);
+        bounded.register(2);
+        assertThat(bounded.apply(new SessionRequest(1, 1, 0), () -> page)).isEqualTo(new Applied<>(page));
+
+        assertThat(bounded.apply(new SessionRequest(2, 1, 0), () -> page)).isEqualTo(new Full<>(0));
+        assertThat(bounded.register(3)).containsExactly(3L);
+        assertThat(bounded.apply(new SessionRequest(1, 1, 0), () -> "again")).isEqualTo(new Repeated<>(page));
+
+        // Acknowledging, closing and expiring each make room.
+        assertThat(bounded.apply(new SessionRequest(1, 2, 1), () -> page)).isEqualTo(new Applied<>(page));
+        bounded.close(1);
+        assertThat(bounded.apply(new SessionRequest(2, 1, 0), () -> page)).isEqualTo(new Applied<>(page));
+        bounded.advanceTo(2_000);
+        assertThat(bounded.register(4)).isEmpty();
+    }
+
+    @Test
+    void sessionsInAJsonStateAreRefusedWithAdvice() {
+        record State(Sessions<String> sessions) {}
+
+        assertThatThrownBy(() -> StateCodec.of(State.class, new State(sessions)))
+                .hasMessageContaining("store the result of its toBytes() in your snapshots");
     }
 
     @Test
