@@ -47,13 +47,14 @@ public interface EntryCodec<E> {
     }
 
     /**
-     * What a value is after a journey over a disk or a wire. Every node applies this, the one where it was proposed too, so that a value that does not
-     * survive its own codec is the same everywhere.
+     * Returns a proposed value as the other replicas will decode it. The proposing node applies this instead of the
+     * original, so that all replicas agree even if the codec changes the value. An override may return {@code value}
+     * only if it is immutable and equal to its decoded form.
      *
-     * @param bytes its encoding
+     * @param bytes the value's encoding, which the log keeps: the result must not refer to this array
      */
     default E afterJourney(E value, byte[] bytes) {
-        return decode(bytes);
+        return decode(isJson() ? bytes : bytes.clone());
     }
 
     /** Does what the first use would otherwise take long for: it is called before a group runs, where nobody waits for heartbeats yet. */
@@ -95,7 +96,10 @@ public interface EntryCodec<E> {
         };
     }
 
-    /** Bytes as they are; nobody may change them once they are proposed. */
+    /**
+     * Returns the codec for arrays of bytes. An array must not be changed after it is proposed; each replica is given a
+     * copy of its own when the entry is committed.
+     */
     static EntryCodec<byte[]> bytes() {
         return new EntryCodec<>() {
             @Override

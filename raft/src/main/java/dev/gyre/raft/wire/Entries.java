@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Entries in a message. Within one process they are passed by reference. They are encoded only when a host writes them,
- * and decoded when their receiver, which has the codec, asks for them.
+ * Entries in a message. They are encoded only when a host writes them, and decoded when their receiver, which has the
+ * codec, asks for them. Within one process the receiver shares their bytes, but never a mutable value.
  */
 @JsonSerialize(using = Entries.Writer.class)
 @JsonDeserialize(using = Entries.Reader.class)
@@ -29,6 +29,18 @@ public final class Entries {
     private sealed interface Form {}
 
     private record InProcess<E>(List<Entry<Proposal<E>>> entries, EntryCodec<E> codec) implements Form {
+        List<Entry<Proposal<E>>> forReceiver(EntryCodec<E> receiverCodec) {
+            List<Entry<Proposal<E>>> own = new ArrayList<>(entries.size());
+            for (var entry : entries) {
+                if (entry instanceof Entry.Data<Proposal<E>>(long index, long term, var proposal, int size)) {
+                    own.add(new Entry.Data<>(index, term, proposal.forOtherReplica(receiverCodec), size));
+                } else {
+                    own.add(entry);
+                }
+            }
+            return own;
+        }
+
         Object encoded(boolean mayPack) {
             var packed = mayPack ? PackedEntries.pack(entries, codec) : null;
             return packed != null
@@ -46,7 +58,7 @@ public final class Entries {
         this.form = form;
     }
 
-    /** Entries that are passed on by reference as long as they can be. */
+    /** Returns entries that stay unencoded for as long as they stay in this process. */
     public static <E> Entries of(List<Entry<Proposal<E>>> entries, EntryCodec<E> codec) {
         return new Entries(new InProcess<>(entries, codec));
     }
@@ -80,7 +92,7 @@ public final class Entries {
     @SuppressWarnings("unchecked") // whoever sends to a group has the types of that group
     public <E> List<Entry<Proposal<E>>> read(long first, EntryCodec<E> valueCodec) {
         return switch (form) {
-            case InProcess<?> local -> ((InProcess<E>) local).entries;
+            case InProcess<?> local -> ((InProcess<E>) local).forReceiver(valueCodec);
             case Packed packed -> PackedEntries.unpack(packed.bytes, first, valueCodec);
             case Listed listed -> {
                 List<Entry<Proposal<E>>> read = new ArrayList<>(listed.entries.size());

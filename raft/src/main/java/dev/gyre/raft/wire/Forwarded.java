@@ -25,7 +25,7 @@ public final class Forwarded {
         return new Forwarded(List.copyOf(items), null);
     }
 
-    /** Proposals that are passed on by reference as long as they can be. */
+    /** Returns proposals that stay unencoded for as long as they stay in this process. */
     public static <E> Forwarded of(List<Proposal<E>> proposals, EntryCodec<E> codec) {
         return new Forwarded(List.copyOf(proposals), codec);
     }
@@ -63,10 +63,11 @@ public final class Forwarded {
     // Whoever sends to a group has the types of that group.
     @SuppressWarnings("unchecked")
     public <E> List<Proposal<E>> read(String origin, EntryCodec<E> valueCodec) {
-        if (codec != null) {
-            return (List<Proposal<E>>) proposals;
-        }
         List<Proposal<E>> read = new ArrayList<>(proposals.size());
+        if (codec != null) {
+            ((List<Proposal<E>>) proposals).forEach(proposal -> read.add(proposal.forOtherReplica(valueCodec)));
+            return read;
+        }
         for (var item : (List<Item>) proposals) {
             read.add(item.value().proposal(origin, item.ticket(), valueCodec));
         }

@@ -6,11 +6,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of the application on its way through the log, with the name that the node it was proposed at gave it. So that node knows its own
- * among the committed entries, whoever led when they were appended.
+ * A value of the application on its way through the log, with the ticket that its origin gave it. The origin recognizes
+ * its own proposals among the committed entries by that ticket, whichever node was the leader.
  *
- * <p>Of one that was found on the disk there are the bytes alone, and the value is made of them each time that it is asked for, which is once, when it is
- * applied: a node that starts would else hold all values of its log at once, and most of its start would be spent on moving them about in memory.
+ * <p>The bytes are the entry: they are what is stored and sent, and no state machine ever holds them. The value belongs
+ * to one replica, which may keep and change it. A proposal that was read from disk has only the bytes and is decoded
+ * when it is applied, so that a starting node does not hold all the values of its log at once.
  *
  * @param <E> the values
  */
@@ -40,6 +41,34 @@ public final class Proposal<E> {
         return new Proposal<>(origin, ticket, bytes, null, codec);
     }
 
+    /**
+     * Returns a proposal that has arrived as bytes. It is decoded at once, so that what the codec refuses stays out of
+     * the log.
+     *
+     * @throws IllegalArgumentException if the codec refuses the bytes
+     */
+    static <E> Proposal<E> decoded(String origin, long ticket, byte[] bytes, EntryCodec<E> codec) {
+        return new Proposal<>(origin, ticket, bytes, decode(bytes, codec), null);
+    }
+
+    /** Returns this proposal for another replica in the same process: it shares the value only if that is immutable. */
+    Proposal<E> forOtherReplica(EntryCodec<E> replicaCodec) {
+        return value != null && Immutability.isDeep(value.getClass())
+                ? this
+                : ofBytes(origin, ticket, bytes, replicaCodec);
+    }
+
+    /** A binary codec may return a value that wraps the array it is given, so it gets a copy. */
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the value may be that very array
+    private static <E> E decode(byte[] bytes, EntryCodec<E> codec) {
+        if (codec.isJson()) {
+            return codec.decode(bytes);
+        }
+        var copy = bytes.clone();
+        var value = codec.decode(copy);
+        return value == copy && Arrays.equals(copy, bytes) ? (E) bytes : value; // one array until value() is called
+    }
+
     /** The node where it was proposed. */
     public String origin() {
         return origin;
@@ -51,12 +80,14 @@ public final class Proposal<E> {
     }
 
     /**
-     * The value.
+     * Returns the value. Changing it does not change {@link #bytes}.
      *
-     * @throws IllegalArgumentException when it comes from the disk, and the codec does not know what its bytes are
+     * @throws IllegalArgumentException if it is decoded only now, and the codec refuses the bytes
      */
+    @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the value may be that very array
     public E value() {
-        return value != null ? value : Objects.requireNonNull(codec).decode(bytes);
+        var decoded = value != null ? value : decode(bytes, Objects.requireNonNull(codec));
+        return decoded == bytes ? (E) bytes.clone() : decoded;
     }
 
     /** The value as the codec encodes it, once for the disk, the wire and the limits; not to be changed. */

@@ -1,8 +1,10 @@
 package dev.gyre.raft.wire;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
@@ -41,13 +43,13 @@ record WireValue(byte[] bytes, boolean isJson) {
             throw new IllegalArgumentException(
                     "a value of " + bytes.length + " bytes; the codec allows " + codec.maxBytes());
         }
-        return new Proposal<>(origin, ticket, codec.decode(bytes), bytes);
+        return Proposal.decoded(origin, ticket, bytes, codec);
     }
 
     static final class Writer extends JsonSerializer<WireValue> {
         @Override
         public void serialize(WireValue value, JsonGenerator out, SerializerProvider provider) throws IOException {
-            if (value.isJson() && provider.getAttribute(WireFeature.PACKED) == null) {
+            if (value.isJson() && isUnambiguous(value.bytes()) && provider.getAttribute(WireFeature.PACKED) == null) {
                 out.writeRawValue(new String(value.bytes(), StandardCharsets.UTF_8));
             } else {
                 out.writeBinary(value.bytes());
@@ -55,15 +57,33 @@ record WireValue(byte[] bytes, boolean isJson) {
         }
     }
 
+    /** A JSON string would be taken for Base64, and a JSON null for an entry without a value. */
+    private static boolean isUnambiguous(byte[] json) {
+        return json.length > 0 && json[0] != '"' && json[0] != 'n';
+    }
+
     static final class Reader extends JsonDeserializer<WireValue> {
+        /** The parser has limited the depth already, and copying does not recurse. */
+        private static final JsonFactory COPIES = JsonFactory.builder()
+                .streamWriteConstraints(StreamWriteConstraints.builder()
+                        .maxNestingDepth(Integer.MAX_VALUE)
+                        .build())
+                .build();
+
         @Override
         public WireValue deserialize(JsonParser in, DeserializationContext context) throws IOException {
             if (in.currentToken() == JsonToken.VALUE_STRING) {
                 return new WireValue(in.getBinaryValue(), false);
             }
             var bytes = new ByteArrayBuilder();
-            try (var copy = in.getCodec().getFactory().createGenerator(bytes)) {
-                copy.copyCurrentStructureExact(in);
+            try (var copy = COPIES.createGenerator(bytes)) {
+                do {
+                    if (in.currentToken().isNumeric()) {
+                        copy.writeNumber(in.getText()); // converting it would turn -0.0 into 0.0
+                    } else {
+                        copy.copyCurrentEvent(in);
+                    }
+                } while (!copy.getOutputContext().inRoot() && in.nextToken() != null);
             }
             return new WireValue(bytes.toByteArray(), true);
         }

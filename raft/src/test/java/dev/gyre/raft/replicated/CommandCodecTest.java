@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.gyre.core.Request;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,8 @@ final class CommandCodecTest {
         record Acquire(long holder) implements Msg {}
 
         record AcquireOk() implements Msg {}
+
+        record Tag(Map<String, Object> tags) implements Msg {}
     }
 
     private final CommandCodec<Msg> codec = new CommandCodec<>(Msg.class);
@@ -25,6 +28,18 @@ final class CommandCodecTest {
             var command = new Command<Msg>(new Request("c\"ö},{\\", msgId), new Msg.Acquire(7));
             assertThat(codec.decode(codec.encode(command))).isEqualTo(command);
         }
+    }
+
+    @Test
+    void proposerAppliesWhatTheOtherReplicasDecode() {
+        var key = "k".repeat(60_000) + "\ud83d";
+        var proposed = new Command<Msg>(new Request("c1", OptionalLong.empty()), new Msg.Tag(Map.of(key, 1L)));
+        var bytes = codec.encode(proposed);
+
+        var applied = codec.afterJourney(proposed, bytes);
+
+        assertThat(applied).isEqualTo(codec.decode(bytes));
+        assertThat(applied.request()).isEqualTo(new Msg.Tag(Map.of(key, 1)));
     }
 
     @ParameterizedTest

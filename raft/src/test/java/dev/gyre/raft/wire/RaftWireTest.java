@@ -16,6 +16,8 @@ import dev.gyre.raft.wire.RaftWire.RaftBeats;
 import dev.gyre.raft.wire.RaftWire.RaftForward;
 import dev.gyre.raft.wire.RaftWire.RaftForwardFailed;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -85,6 +87,51 @@ class RaftWireTest {
     }
 
     @Test
+    void numbersInJsonValuesKeepTheirBytes() {
+        requireRoundTrip(JSON, new Value.Put("half \ud83d", 0, -0.0, List.of()));
+        requireRoundTrip(JSON, new Value.Put("", 0, 1e300, List.of()));
+    }
+
+    private static <E> List<Proposal<E>> receivedInProcess(Proposal<E> sent, EntryCodec<E> codec) {
+        var entries = Entries.of(List.of(new Entry.Data<>(1, 1, sent, sent.bytes().length)), codec);
+        return List.of(
+                ((Entry.Data<Proposal<E>>) entries.read(1, codec).getFirst()).value(),
+                Forwarded.of(List.of(sent), codec).read("n0", codec).getFirst());
+    }
+
+    @Test
+    void replicasInOneProcessDoNotSeeEachOthersChangesToAValue() {
+        var put = new Value.Put("k", 1, 1, new ArrayList<>(List.of("a")));
+        var sent = new Proposal<Value>("n0", 1, put, JSON.encode(put));
+        put.many().add("by the sender's state machine");
+
+        assertThat(receivedInProcess(sent, JSON))
+                .extracting(Proposal::value)
+                .containsOnly(new Value.Put("k", 1, 1, List.of("a")));
+    }
+
+    @Test
+    void changingAnAppliedArrayDoesNotChangeTheLog() {
+        var bytes = new byte[] {1};
+        var sent = new Proposal<>("n0", 1, bytes, bytes);
+
+        sent.value()[0] = 2;
+        receivedInProcess(sent, EntryCodec.bytes()).forEach(received -> received.value()[0] = 3);
+
+        assertThat(sent.bytes()).containsExactly(1);
+    }
+
+    @Test
+    void immutableValueIsSharedInOneProcess() {
+        record Add(String key, long amount) {}
+        var codec = EntryCodec.json(Add.class);
+        var add = new Add("k", 1);
+
+        assertThat(receivedInProcess(new Proposal<>("n0", 1, add, codec.encode(add)), codec))
+                .allSatisfy(received -> assertThat(received.value()).isSameAs(add));
+    }
+
+    @Test
     void messagesWithBinaryValuesTravelAsLines() {
         requireRoundTrip(EntryCodec.bytes(), new byte[] {0, -1, 34, 10});
         requireRoundTrip(EntryCodec.bytes(), new byte[0]);
@@ -144,8 +191,7 @@ class RaftWireTest {
         assertThat(codec.decode(bytes).value()).isEqualTo(PUT);
         for (int length : List.of(0, 1, 2, 5, bytes.length - 1)) {
             // the last is a proposal still, but its value is none
-            assertThatThrownBy(() ->
-                            codec.decode(java.util.Arrays.copyOf(bytes, length)).value())
+            assertThatThrownBy(() -> codec.decode(Arrays.copyOf(bytes, length)).value())
                     .isInstanceOf(IllegalArgumentException.class);
         }
     }
