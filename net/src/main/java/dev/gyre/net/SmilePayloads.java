@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.Base64Variants;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.JsonTokenId;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
@@ -12,24 +13,38 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.dataformat.smile.SmileFactory;
 import com.fasterxml.jackson.dataformat.smile.SmileGenerator;
+import dev.gyre.core.codec.DeepStack;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadType;
+import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.core.json.WireFeature;
+import io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Payloads between nodes: the same records as in JSON, by the same mapper, in Smile, where bytes are bytes. For any thread.
+ * The payloads of messages between nodes: the same records as in JSON, written by the same mapper in Smile, which
+ * carries bytes as they are. Thread-safe.
  *
- * <p>Records may write themselves with JSON in mind: they may put ready JSON into a message, and expect bytes to come back as a string of Base64.
- * The two classes below let them.
+ * <p>Smile cannot carry an unpaired surrogate, so the rare payload that has one, or is nested beyond its
+ * limit, is sent as JSON instead. The first byte tells the two apart. Peers are trusted: whatever one node can write, another can read.
+ *
+ * <p>A record may have a serializer that was written for JSON: it may insert ready-made JSON, and expect bytes to come
+ * back as a Base64 string. The two nested classes let it.
  */
 final class SmilePayloads {
     private static final SmileFactory SMILE = SmileFactory.builder()
             .disable(SmileGenerator.Feature.ENCODE_BINARY_AS_7BIT)
+            .streamReadConstraints(TrustedJson.FIRST_LIMITS)
+            .build();
+
+    /** For what the other parser refuses; see {@link TrustedJson}. */
+    private static final SmileFactory TOLERANT = SmileFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(TrustedJson.NO_LIMITS)
             .build();
 
     private static final ClassValue<ObjectReader> READERS = new ClassValue<>() {
@@ -44,26 +59,50 @@ final class SmilePayloads {
 
     static {
         SMILE.setCodec(Json.MAPPER);
+        TOLERANT.setCodec(Json.MAPPER);
     }
 
     private SmilePayloads() {}
 
     /** Writes a payload in a version of the protocol. */
-    static void write(Object payload, int protocol, OutputStream out) throws IOException {
-        try (var smile = new Writer(SMILE.createGenerator(out))) {
+    static void write(Object payload, int protocol, ByteBufOutputStream out) throws IOException {
+        int start = out.buffer().writerIndex();
+        try (var smile = new Writer(SMILE.createGenerator((OutputStream) out))) {
             (protocol >= Hello.PACKED_SINCE ? PACKED : PLAIN)
                     .get(payload.getClass())
                     .writeValue(smile, payload);
+        } catch (JsonProcessingException notAsSmile) {
+            var json = TrustedJson.write(payload); // fails in the same way unless Smile was the problem
+            out.buffer().writerIndex(start).writeBytes(json);
         }
     }
 
     /** Reads the payload of a type. */
     static <M> M read(PayloadType<M> type, ByteBuffer bytes) throws MalformedPayload {
         int from = bytes.arrayOffset() + bytes.position();
-        try (var smile = new Reader(SMILE.createParser(bytes.array(), from, bytes.remaining()))) {
-            return type.payloadClass().cast(READERS.get(type.payloadClass()).readValue(smile));
+        try {
+            return bytes.hasRemaining() && bytes.array()[from] == '{'
+                    ? TrustedJson.read(type, bytes.array(), from, bytes.remaining())
+                    : readSmile(type, bytes.array(), from, bytes.remaining());
         } catch (IOException | RuntimeException e) {
             throw new MalformedPayload("a \"" + type.name() + "\" message does not fit: " + e.getMessage());
+        }
+    }
+
+    private static <M> M readSmile(PayloadType<M> type, byte[] bytes, int from, int length) throws IOException {
+        try {
+            return read(type, SMILE.createParser(bytes, from, length));
+        } catch (IOException e) {
+            if (!TrustedJson.isRefusedByParser(e)) {
+                throw e;
+            }
+            return DeepStack.call(() -> read(type, TOLERANT.createParser(bytes, from, length)));
+        }
+    }
+
+    private static <M> M read(PayloadType<M> type, JsonParser parser) throws IOException {
+        try (var smile = new Reader(parser)) {
+            return type.payloadClass().cast(READERS.get(type.payloadClass()).readValue(smile));
         }
     }
 

@@ -128,6 +128,29 @@ class SmilePayloadsTest {
         assertThat(carried(many)).isEqualTo(many);
     }
 
+    private static Sample many(String key, double fraction, BigDecimal exact, JsonNode tree) {
+        return new Sample.Many(
+                key, 0, fraction, exact, Optional.empty(), null, List.of(), Map.of(key, 1), Duration.ZERO, tree);
+    }
+
+    @Test
+    void valuesBeyondJacksonsLimitsArrive() throws Exception {
+        var flat = Json.MAPPER.createArrayNode();
+        var deep = flat;
+        for (int i = 0; i < 300; i++) {
+            deep = Json.MAPPER.createArrayNode().add(deep);
+        }
+        var huge = new BigDecimal("1" + "0".repeat(5_000) + ".10");
+
+        for (var sample : List.of(
+                many("k".repeat(60_000), -0.0, huge, flat),
+                many("half \ud83d", Double.NaN, huge, flat),
+                many("x".repeat(9_000) + "\ude00", -0.0, BigDecimal.ONE, flat),
+                many("k", Double.NEGATIVE_INFINITY, BigDecimal.ONE, deep))) {
+            assertThat(carried(sample)).isEqualTo(sample);
+        }
+    }
+
     @Test
     void bytesTravelAsBytes() throws Exception {
         var bytes = new byte[1000];
