@@ -10,6 +10,15 @@ import org.jspecify.annotations.Nullable;
 public final class LineDecoder {
     private final IncomingHeaderScanner scanner = new IncomingHeaderScanner();
     private volatile Function<String, @Nullable PayloadTypes<?>> routes = type -> null;
+    private boolean trustsNodes;
+
+    /**
+     * Reads lines from other nodes as {@link TrustedJson} from now on. Call this only where the host vouches for the
+     * {@code src} of each line, as on standard input, and never for a connection on which a client could forge it.
+     */
+    public void trustNodes() {
+        trustsNodes = true;
+    }
 
     /**
      * Says which protocol a type's messages belong to, so that their payloads are bound as they come. May be called from any
@@ -29,7 +38,8 @@ public final class LineDecoder {
      * @throws MalformedLine when it is none
      */
     public LineMessage decode(byte[] bytes, int from, int to, long lineNumber) throws MalformedLine {
-        var message = new LineMessage(scanner.scan(bytes, from, to, lineNumber));
+        var header = scanner.scan(bytes, from, to, lineNumber);
+        var message = new LineMessage(header, trustsNodes && !IncomingMessage.isClientId(header.src()));
         var types = message.inReplyTo().isPresent() ? null : routes.apply(message.type());
         if (types != null) {
             message.bind(bytes, types);

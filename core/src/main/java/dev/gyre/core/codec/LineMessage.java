@@ -8,20 +8,35 @@ import org.jspecify.annotations.Nullable;
 /** A message that came as a line. Handed from the thread that reads lines to the node's thread, and changed by neither after. */
 public final class LineMessage implements IncomingMessage {
     private final IncomingHeader envelope;
+    private final boolean isTrusted;
     private @Nullable PayloadTypes<?> boundTypes;
     private @Nullable Object bound;
     private @Nullable MalformedPayload misfit;
     private byte[] body = {};
 
-    LineMessage(IncomingHeader envelope) {
+    /** @param isTrusted whether it comes from another node, so that the limits for clients do not apply */
+    LineMessage(IncomingHeader envelope, boolean isTrusted) {
         this.envelope = envelope;
+        this.isTrusted = isTrusted;
+    }
+
+    private <M> M read(PayloadTypes<M> types, byte[] json, int from) throws MalformedPayload {
+        var type = isTrusted ? types.named(type()) : null;
+        if (type == null) {
+            return types.read(type(), json, from, bodyBytes());
+        }
+        try {
+            return TrustedJson.read(type, json, from, bodyBytes());
+        } catch (IOException e) {
+            throw new MalformedPayload("a \"" + type() + "\" message does not fit: " + TrustedJson.explain(e));
+        }
     }
 
     /** Takes the payload out of the line now, as a record of a protocol: the line's buffer may be used again after. */
     void bind(byte[] line, PayloadTypes<?> types) {
         boundTypes = types;
         try {
-            bound = types.read(type(), line, envelope.bodyFrom(), bodyBytes());
+            bound = read(types, line, envelope.bodyFrom());
         } catch (MalformedPayload e) {
             misfit = e;
         }
@@ -45,7 +60,7 @@ public final class LineMessage implements IncomingMessage {
         if (bound != null && types == boundTypes) {
             return types.protocol().cast(bound);
         }
-        return types.read(type(), body, 0, bodyBytes());
+        return read(types, body, 0);
     }
 
     @Override

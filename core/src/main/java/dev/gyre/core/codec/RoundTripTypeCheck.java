@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
+import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
+import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.GenericArrayType;
@@ -25,10 +27,10 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /**
- * Looks for components of records that would arrive as something else than was sent, or not at all, when the record goes over a wire or into a file. Hosts that pass payloads by reference
- * would never show it, so all of them ask here before a node starts.
+ * Finds components of records that could not be read back after the record was sent or stored. A host that passes
+ * payloads by reference would never reveal them, so every host asks here before a node starts.
  *
- * <p>What has annotations of Jackson is taken to be right: its author has thought of JSON.
+ * <p>A class with Jackson annotations is accepted as it is, since its author has considered its JSON form.
  */
 final class RoundTripTypeCheck {
     /** Names beside the components of a message. */
@@ -40,6 +42,8 @@ final class RoundTripTypeCheck {
     /** Jackson knows these and all that are such. */
     private static final List<Class<?>> DATA =
             List.of(String.class, Number.class, Collection.class, Map.class, JsonNode.class);
+
+    private static final List<String> COMMON = List.of("java.lang.", "java.util.Optional", "java.nio.ByteBuffer");
 
     private static final Set<Class<?>> PLAIN_KEYS = Set.of(String.class, Long.class, Integer.class);
 
@@ -66,8 +70,8 @@ final class RoundTripTypeCheck {
             if (taken.contains(nameOf(component))) {
                 throw refused(
                         component,
-                        "stands in JSON under a name that is taken: each " + type.getSimpleName() + " has a \""
-                                + nameOf(component) + "\" of its own there. Rename the component");
+                        "has a reserved name: the JSON of every " + type.getSimpleName() + " already has a field \""
+                                + nameOf(component) + "\". Rename the component");
             }
             if (!isCustom(component.getAccessor())) {
                 ofType(component.getGenericType(), component);
@@ -99,23 +103,48 @@ final class RoundTripTypeCheck {
             case GenericArrayType array -> ofType(array.getGenericComponentType(), component);
             case Class<?> other
             when bound.isEmpty() && isBoundToProcess(other) ->
-                bound = Optional.of("\"" + component.getName() + "\" of "
-                        + component.getDeclaringRecord().getName() + " is a " + other.getSimpleName()
-                        + ", of which JSON holds nothing that it could be made of again. Use a record, or a sealed"
-                        + " interface of records");
+                bound = Optional.of(text(component, "is a " + other.getName() + ", " + adviceFor(other)));
             default -> {}
         }
     }
 
-    /** Whether it is a callback, a handle, or an object that shows no fields. */
+    private static String adviceFor(Class<?> type) {
+        var problem = "which cannot be written as JSON and read back. ";
+        // A class such as Raft's Sessions, which is not known here by name.
+        return Arrays.stream(type.getMethods())
+                        .anyMatch(method -> method.getName().equals("toBytes"))
+                ? problem + "Keep it outside of the record, and store the result of its toBytes() in your snapshots"
+                : problem + "Use a record, a sealed interface of records, or a standard collection";
+    }
+
+    /** Returns whether it is a callback, a handle, or an object whose state Jackson cannot see. */
     private static boolean isBoundToProcess(Class<?> type) {
         if (type.isPrimitive() || type.isEnum() || DATA.stream().anyMatch(data -> data.isAssignableFrom(type))) {
             return false;
         }
         if (type.getName().startsWith("java.")) {
-            return type.isAnnotationPresent(FunctionalInterface.class) || Future.class.isAssignableFrom(type);
+            return type.isAnnotationPresent(FunctionalInterface.class)
+                    || Future.class.isAssignableFrom(type)
+                    || hasNoJsonForm(type);
         }
         return !isCustom(type) && (Modifier.isAbstract(type.getModifiers()) || (hasState(type) && !showsState(type)));
+    }
+
+    /** Jackson treats a JDK class that it does not know as a bean, and silently drops its private state. */
+    private static boolean hasNoJsonForm(Class<?> jdkClass) {
+        // These are known to have one, and asking Jackson would slow down the start of every node.
+        if (jdkClass.isInterface()
+                || COMMON.stream().anyMatch(jdkClass.getName()::startsWith)
+                || Throwable.class.isAssignableFrom(jdkClass)
+                || !hasState(jdkClass)) {
+            return false;
+        }
+        try {
+            var serializer = Json.MAPPER.getSerializerProviderInstance().findValueSerializer(jdkClass, null);
+            return BeanSerializerBase.class.isInstance(serializer) || UnknownSerializer.class.isInstance(serializer);
+        } catch (JsonMappingException e) {
+            return true;
+        }
     }
 
     private static boolean hasState(Class<?> type) {
@@ -138,7 +167,7 @@ final class RoundTripTypeCheck {
                 ofRecord(part, OF_PARTS);
             } else if (bound.isEmpty()) {
                 bound = Optional.of(
-                        text(component, "may be a " + part.getSimpleName() + ", which is no record. Make it one"));
+                        text(component, "may be a " + part.getSimpleName() + ", which is not a record. Make it one"));
             }
         }
     }
@@ -148,8 +177,8 @@ final class RoundTripTypeCheck {
             throw refused(
                     component,
                     "has keys of " + type.getSimpleName()
-                            + ", which cannot be read back: in JSON a key is a text. Use a list of records with key and"
-                            + " value, or keys that are texts, numbers, enums or dates");
+                            + ", which cannot be read back: a JSON key is a string. Use a list of records with key and"
+                            + " value, or keys that are strings, numbers, enums or dates");
         }
     }
 

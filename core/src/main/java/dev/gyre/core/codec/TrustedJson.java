@@ -90,9 +90,10 @@ public final class TrustedJson {
     /** Reads a record from a range of bytes. */
     public static <M> M read(PayloadType<M> type, byte[] json, int from, int length) throws IOException {
         var flat = type.plain();
-        var record = flat.isPresent() ? FlatRecordReader.read(flat.get(), json, from, length) : null;
+        Object record = flat.isPresent() ? FlatRecordReader.read(flat.get(), json, from, length) : null;
         if (record == null) {
-            record = read(json, from, length, in -> READERS.get(type.payloadClass()).<Object>readValue(in));
+            record = read(
+                    json, from, length, in -> READERS.get(type.payloadClass()).<Object>readValue(in));
         }
         return type.payloadClass().cast(record);
     }

@@ -23,6 +23,7 @@ final class InputReaderThread implements Runnable, LineReader.Sink {
         this.reader = new LineReader(in, StdioHost.MAX_LINE_BYTES);
         this.decoder = decoder;
         this.inbox = inbox;
+        decoder.trustNodes();
     }
 
     @Override

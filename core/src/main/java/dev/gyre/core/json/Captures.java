@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
  * Java serialization visits what they refer to. It is only used for writing; nothing here is ever deserialized.
  */
 final class Captures extends ObjectOutputStream {
+    /** A callback may refer to a whole program, and serialization recurses. */
+    private static final int MAX_OBJECTS = 200;
+
     private final Predicate<Object> descends;
+    private int visited;
     private boolean isComplete = true;
 
     private Captures(OutputStream bytes, Predicate<Object> descends) throws IOException {
@@ -66,6 +70,10 @@ final class Captures extends ObjectOutputStream {
     @Override
     protected @Nullable Object replaceObject(Object reached) {
         if (!descends.test(reached)) {
+            return null;
+        }
+        if (++visited > MAX_OBJECTS) {
+            isComplete = false;
             return null;
         }
         if (reached instanceof Serializable) {

@@ -172,7 +172,8 @@ final class Catalog {
         return classes.get(type.getName()) == type;
     }
 
-    @Nullable Class<?> classNamed(String name) {
+    @Nullable
+    Class<?> classNamed(String name) {
         return classes.get(name);
     }
 
@@ -180,7 +181,8 @@ final class Catalog {
         return Optional.ofNullable(comparatorNames.get(Part.behaviorOf(comparator)));
     }
 
-    @Nullable Comparator<?> comparatorNamed(String name) {
+    @Nullable
+    Comparator<?> comparatorNamed(String name) {
         return comparators.get(name);
     }
 
@@ -194,7 +196,8 @@ final class Catalog {
     }
 
     /** Returns a new, empty map like the named prototype. */
-    @Nullable Object newMap(String name) {
+    @Nullable
+    Object newMap(String name) {
         var prototype = prototypes.get(name);
         return prototype == null ? null : prototype.clone();
     }
@@ -226,7 +229,7 @@ final class Catalog {
             }
             var object = part.identity != null ? part.identity : value; // a view's backing collection
             classes.add(Part.classOf(object));
-            if (Container.comparatorOf(object) != null || (object instanceof HashMap && Container.of(object) == null)) {
+            if (Contents.comparatorOf(object) != null || (object instanceof HashMap && Container.of(object) == null)) {
                 templates.putIfAbsent("initial " + trail, object);
             }
             for (var field : part.fields) {
@@ -252,7 +255,7 @@ final class Catalog {
         void addTo(Catalog catalog) {
             classes.stream().filter(type -> !type.isHidden()).forEach(catalog::add);
             templates.forEach((name, container) -> {
-                var comparator = Container.comparatorOf(container);
+                var comparator = Contents.comparatorOf(container);
                 if (comparator != null && !Captures.reaches(comparator, mutable::contains)) {
                     catalog.add(name, comparator);
                 } else if (container instanceof HashMap<?, ?> map

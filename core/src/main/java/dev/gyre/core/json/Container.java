@@ -201,7 +201,8 @@ record Container(
 
     private static void add(Class<?> type, Behavior behavior, Function<Recipe, Object> empty, Class<?>... defaultFor) {
         Function<Recipe, Object> build = recipe -> fill(empty.apply(recipe), recipe.items);
-        BY_CLASS.put(type, named(new Container(type.getSimpleName(), behavior, type, true, List.of(defaultFor), build)));
+        BY_CLASS.put(
+                type, named(new Container(type.getSimpleName(), behavior, type, true, List.of(defaultFor), build)));
     }
 
     private static void addFixed(Container container, Object... samples) {
@@ -238,18 +239,6 @@ record Container(
                 || (declared.isArray() && type.isArray());
     }
 
-    /** Returns the elements of a collection or an array of objects, or the entries of a map; otherwise null. */
-    static @Nullable Collection<?> itemsOf(Object value) {
-        return switch (value) {
-            case Collection<?> collection -> collection;
-            case Map<?, ?> map -> map.entrySet();
-            case Object[] array -> Arrays.asList(array);
-            case ObjectNode object -> object.properties();
-            case ArrayNode array -> array.valueStream().toList();
-            default -> null;
-        };
-    }
-
     boolean isMap() {
         return Map.class.isAssignableFrom(type) || type == ObjectNode.class;
     }
@@ -258,20 +247,6 @@ record Container(
     static boolean canChange(Object container) {
         var known = BY_CLASS.get(container.getClass());
         return known == null || known.isMutable;
-    }
-
-    static boolean isMap(Object value) {
-        return value instanceof Map || value instanceof ObjectNode;
-    }
-
-    static @Nullable Comparator<?> comparatorOf(Object value) {
-        return switch (value) {
-            case SortedMap<?, ?> map -> map.comparator();
-            case SortedSet<?> set -> set.comparator();
-            case PriorityQueue<?> queue -> queue.comparator();
-            case PriorityBlockingQueue<?> queue -> queue.comparator();
-            default -> null;
-        };
     }
 
     /** Adds items one by one, because the bulk methods would resize a hash table in advance. */
@@ -300,27 +275,6 @@ record Container(
         probe.put(2, 2);
         probe.put(1, 1);
         return probe.firstEntry().getKey().equals(2);
-    }
-
-    /**
-     * Returns the size of the table of a {@code HashMap} or {@code HashSet}, on which its iteration order depends; null
-     * for other classes, and if adding the items to a new instance gives the same size.
-     */
-    static @Nullable Integer unusualCapacity(Object value, int size) {
-        if (value.getClass() != HashMap.class && value.getClass() != HashSet.class) {
-            return null;
-        }
-        // A spliterator halves the table until one bucket is left.
-        var keys = value instanceof Map<?, ?> map ? map.keySet() : (Set<?>) value;
-        int capacity = 1;
-        for (var half = keys.spliterator().trySplit(); half != null; half = half.trySplit()) {
-            capacity *= 2;
-        }
-        long usual = INITIAL_CAPACITY;
-        while (size > usual / 4 * 3) {
-            usual *= 2;
-        }
-        return capacity == 1 || capacity == usual ? null : capacity;
     }
 
     /** A table is allocated on first use, and its size cannot be seen before. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JacksonAnnotation;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -69,7 +70,11 @@ final class Members {
      * @param isCustom whether annotations decide the form of its value
      */
     record Member(
-            Field field, @Nullable Method accessor, JavaType type, @Nullable String jsonName, boolean isCustom) {
+            Field field,
+            @Nullable Method accessor,
+            JavaType type,
+            @Nullable String jsonName,
+            boolean isCustom) {
         String name() {
             return field.getName();
         }
@@ -83,7 +88,8 @@ final class Members {
             return owner.getBindings().isEmpty() ? type : resolve(field, owner);
         }
 
-        @Nullable Object get(Object owner) {
+        @Nullable
+        Object get(Object owner) {
             try {
                 return accessor == null ? field.get(owner) : accessor.invoke(owner);
             } catch (ReflectiveOperationException e) {
@@ -123,9 +129,7 @@ final class Members {
                 }
                 if (isJdk(owner)) {
                     isComplete = false;
-                } else if (!Modifier.isTransient(field.getModifiers())
-                        && !field.getName().startsWith("this$")
-                        && !jackson.ignored.contains(field.getName())) {
+                } else if (isState(field) && !jackson.ignored.contains(field.getName())) {
                     add(field, javaType, jackson);
                 }
             }
@@ -134,6 +138,13 @@ final class Members {
 
     static Members of(Class<?> type) {
         return ALL.get(type);
+    }
+
+    private static boolean isState(Field field) {
+        var ignore = field.getAnnotation(JsonIgnore.class);
+        return !Modifier.isTransient(field.getModifiers())
+                && !field.getName().startsWith("this$")
+                && (ignore == null || !ignore.value());
     }
 
     /** What Jackson knows of a class. */

@@ -16,12 +16,14 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SequencedCollection;
 import java.util.SequencedMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -117,7 +119,7 @@ final class Part {
                             true,
                             identityOf(object));
         }
-        var items = Container.itemsOf(object);
+        var items = Contents.itemsOf(object);
         if (items != null) {
             return container(object, items);
         }
@@ -165,9 +167,9 @@ final class Part {
         return object instanceof AtomicLong
                 || object instanceof AtomicInteger
                 || object instanceof AtomicBoolean
-                || object instanceof java.util.concurrent.atomic.AtomicReference
+                || object instanceof AtomicReference
                 || object instanceof BitSet
-                || object instanceof java.util.Random
+                || object instanceof Random
                 || object instanceof Appendable
                 || object instanceof Date
                 || object instanceof ByteBuffer;
@@ -175,9 +177,9 @@ final class Part {
 
     private static Part container(Object object, Collection<?> items) {
         var known = Container.of(object);
-        boolean isMap = Container.isMap(object);
+        boolean isMap = Contents.isMap(object);
         Object value = "";
-        var comparator = Container.comparatorOf(object);
+        var comparator = Contents.comparatorOf(object);
         if (comparator != null) {
             value = behaviorOf(comparator);
         } else if (object instanceof BlockingQueue<?> queue) {
@@ -199,7 +201,8 @@ final class Part {
 
     /** Returns a value that is equal for comparators that are known to order alike. */
     static Opaque behaviorOf(Comparator<?> comparator) {
-        return new Opaque(Captures.fingerprint(comparator).<Object>map(text -> text).orElse(comparator));
+        return new Opaque(
+                Captures.fingerprint(comparator).<Object>map(text -> text).orElse(comparator));
     }
 
     private static List<Map.Entry<String, @Nullable Object>> fieldsOf(Object object) {
@@ -240,7 +243,7 @@ final class Part {
         // The author of a class with a serializer of its own has decided what its state is. Nothing else can be seen
         // of a class in a closed module.
         boolean isJsonAll = !Members.isJdk(type) && !type.isHidden() && (members.hasOwnForm() || isClosed(type));
-        if (isJsonAll || leaf instanceof java.util.Random) {
+        if (isJsonAll || leaf instanceof Random) {
             try {
                 return new String(TrustedJson.write(leaf), StandardCharsets.UTF_8);
             } catch (IOException unwritable) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.node.ContainerNode;
 import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.util.ClassUtil;
@@ -11,8 +12,10 @@ import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.TrustedJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
@@ -46,8 +49,8 @@ final class ShapeFinder {
         @Override
         protected Boolean computeValue(Class<?> type) {
             try {
-                var deserializer =
-                        ShapeReader.newContext(null).findNonContextualValueDeserializer(Json.MAPPER.constructType(type));
+                var deserializer = ShapeReader.newContext(null)
+                        .findNonContextualValueDeserializer(Json.MAPPER.constructType(type));
                 return deserializer instanceof BeanDeserializerBase bean
                         ? !Members.isJdk(type) && bean.getValueInstantiator().canInstantiate()
                         : type != Object.class;
@@ -115,7 +118,7 @@ final class ShapeFinder {
         if (wrapper != null && wrapper.isView()) {
             return false;
         }
-        if (value instanceof Collection || value instanceof Map || value instanceof JsonNode node && node.isContainerNode()) {
+        if (value instanceof Collection || value instanceof Map || value instanceof ContainerNode) {
             return Container.canChange(value);
         }
         return Part.identityOf(value) != null;
@@ -129,7 +132,7 @@ final class ShapeFinder {
         if (!(value instanceof JsonNode) && (isCustom(declared.getRawClass()) || isCustom(value.getClass()))) {
             return Shape.PLAIN;
         }
-        var items = Container.itemsOf(value);
+        var items = Contents.itemsOf(value);
         if (items != null) {
             return ofContainer(value, items, declared);
         }
@@ -172,7 +175,7 @@ final class ShapeFinder {
             return value instanceof String || value instanceof Boolean || value instanceof Integer;
         }
         // Such as ZoneId or Path: the JDK hides the class, and Jackson reads the declared type.
-        return Members.isJdk(type) && !java.lang.reflect.Modifier.isPublic(type.getModifiers());
+        return Members.isJdk(type) && !Modifier.isPublic(type.getModifiers());
     }
 
     private Shape ofWrapper(Wrapper wrapper, @Nullable Object content, JavaType declared) {
@@ -199,18 +202,20 @@ final class ShapeFinder {
                     + ", which a snapshot cannot recreate. Copy it into a standard collection");
         }
         String comparatorName = null;
-        var comparator = Container.comparatorOf(value);
+        var comparator = Contents.comparatorOf(value);
         if (comparator != null) {
-            comparatorName = comparatorNames.computeIfAbsent(comparator, catalog::nameOf).orElse(null);
+            comparatorName =
+                    comparatorNames.computeIfAbsent(comparator, catalog::nameOf).orElse(null);
             if (comparatorName == null) {
                 return blocked("has a comparator that a snapshot cannot name. Use one that is a static final field of"
                         + " the state's record or of the elements' class, and that refers to nothing in the state");
             }
         }
-        var runs = runsOf(items, Container.isMap(value), ShapeReader.itemOf(declared, value instanceof JsonNode));
-        var capacity = Container.unusualCapacity(value, items.size());
-        boolean isDefault =
-                known != null ? known.isDefaultFor(declared.getRawClass()) : declared.hasRawClass(value.getClass())
+        var runs = runsOf(items, Contents.isMap(value), ShapeReader.itemOf(declared, value instanceof JsonNode));
+        var capacity = Contents.unusualCapacity(value, items.size());
+        boolean isDefault = known != null
+                ? known.isDefaultFor(declared.getRawClass())
+                : declared.hasRawClass(value.getClass())
                         && kind.get().equals(value.getClass().getName());
         return isDefault && comparatorName == null && capacity == null && runs.isEmpty()
                 ? Shape.PLAIN
@@ -222,7 +227,7 @@ final class ShapeFinder {
         boolean isCreatable = catalog.has(type)
                 && !Members.isJdk(type)
                 && ClassUtil.isLocalType(type, true) == null
-                && java.util.Arrays.stream(type.getDeclaredConstructors())
+                && Arrays.stream(type.getDeclaredConstructors())
                         .anyMatch(constructor -> constructor.getParameterCount() == 0);
         return catalog.prototypeOf(container).or(() -> isCreatable ? Optional.of(type.getName()) : Optional.empty());
     }
@@ -301,11 +306,14 @@ final class ShapeFinder {
             return Shape.PLAIN;
         }
         try {
-            var json = TrustedJson.write(ByteArrayOutputStream::new, out -> Json.MAPPER
-                    .writerFor(declared.isContainerType() || declared.isReferenceType() || declared.isInterface()
-                            ? declared
-                            : null)
-                    .writeValue(out, value));
+            var json = TrustedJson.write(
+                    ByteArrayOutputStream::new,
+                    out -> Json.MAPPER
+                            .writerFor(
+                                    declared.isContainerType() || declared.isReferenceType() || declared.isInterface()
+                                            ? declared
+                                            : null)
+                            .writeValue(out, value));
             return shape.withJson(json.toString(StandardCharsets.UTF_8));
         } catch (IOException e) {
             return blocked("cannot be written as JSON: " + TrustedJson.explain(e));

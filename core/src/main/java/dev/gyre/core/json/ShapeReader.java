@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.AbstractMap;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -35,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +87,8 @@ final class ShapeReader {
         return declared.hasRawClass(Iterable.class) ? declared.containedTypeOrUnknown(0) : contentOf(declared);
     }
 
-    @Nullable Object read(JavaType declared, Shape shape) throws IOException {
+    @Nullable
+    Object read(JavaType declared, Shape shape) throws IOException {
         if (shape.id() == null) {
             return readOwn(declared, shape);
         }
@@ -127,7 +130,7 @@ final class ShapeReader {
         if (!declared.isTypeOrSuperTypeOf(type)) {
             return readPlain(declared);
         }
-        if (Map.class.isAssignableFrom(type) || java.util.Collection.class.isAssignableFrom(type)) {
+        if (Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type)) {
             var items = readItems(declared, Map.class.isAssignableFrom(type), false, shape);
             return Container.fill(empty != null ? empty : ClassUtil.createInstance(type, true), items);
         }
@@ -262,7 +265,7 @@ final class ShapeReader {
     private Object readMembers(BeanDeserializer bean, JavaType type, Shape shape) throws IOException {
         var members = Members.of(type.getRawClass()).all();
         var instantiator = bean.getValueInstantiator();
-        var object = instantiator.canCreateFromObjectWith() ? null : instantiator.createUsingDefault(context);
+        Object object = instantiator.canCreateFromObjectWith() ? null : instantiator.createUsingDefault(context);
         var values = new LinkedHashMap<String, @Nullable Object>();
         for (var name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
             in.nextToken();
@@ -320,7 +323,8 @@ final class ShapeReader {
         var object = bean.getValueInstantiator().createFromObjectWith(context, arguments);
         for (var value : values.entrySet()) {
             var property = bean.findProperty(value.getKey());
-            if (!(property instanceof CreatorProperty) && shape.member(value.getKey()).isPlain()) {
+            if (!(property instanceof CreatorProperty)
+                    && shape.member(value.getKey()).isPlain()) {
                 property.set(object, value.getValue());
             }
         }
@@ -333,10 +337,11 @@ final class ShapeReader {
             var own = shape.member(member.key());
             if (own.json() != null) {
                 var json = own.json().getBytes(StandardCharsets.UTF_8);
-                member.set(object, TrustedJson.read(json, 0, json.length, hidden -> {
+                var value = TrustedJson.read(json, 0, json.length, hidden -> {
                     hidden.nextToken();
-                    return new ShapeReader(hidden, catalog, shared).read(member.typeIn(type), own);
-                }));
+                    return Optional.ofNullable(new ShapeReader(hidden, catalog, shared).read(member.typeIn(type), own));
+                });
+                member.set(object, value.orElse(null));
             } else if (!own.isPlain() && (own.isNull() || values.containsKey(member.key()))) {
                 member.set(object, values.get(member.key()));
             }
@@ -346,7 +351,8 @@ final class ShapeReader {
     private void expect(JsonToken token, JavaType declared) throws IOException {
         if (!in.hasToken(token)) {
             throw JsonMappingException.from(
-                    in, "expected " + token.asString() + " for " + declared.toCanonical() + ", not " + in.currentToken());
+                    in,
+                    "expected " + token.asString() + " for " + declared.toCanonical() + ", not " + in.currentToken());
         }
     }
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -142,7 +143,7 @@ public final class StateCodec<S> {
             var recordType = Json.MAPPER.constructType(record.payloadClass());
             return TrustedJson.read(snapshot, 0, snapshot.length, in -> {
                 in.nextToken();
-                return type.cast(java.util.Objects.requireNonNull(new ShapeReader(in, catalog).read(recordType, shape)));
+                return type.cast(Objects.requireNonNull(new ShapeReader(in, catalog).read(recordType, shape)));
             });
         } catch (IOException e) {
             throw records.unreadable(e);

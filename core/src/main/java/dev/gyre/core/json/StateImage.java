@@ -56,8 +56,8 @@ public final class StateImage {
     /** Returns the path to the first difference from another image and the two values there, or empty if there is none. */
     public Optional<String> difference(StateImage other) {
         return Comparison.between(root, other.root)
-                .map(found -> found.path() + " is " + found.expected() + " in one and " + found.actual()
-                        + " in the other");
+                .map(found ->
+                        found.path() + " is " + found.expected() + " in one and " + found.actual() + " in the other");
     }
 
     private static final class Copier {
@@ -69,7 +69,8 @@ public final class StateImage {
             this.trail = trail;
         }
 
-        @Nullable Object copy(@Nullable Object object) {
+        @Nullable
+        Object copy(@Nullable Object object) {
             count++;
             if (object == null || Part.isSimple(object)) {
                 return object;

@@ -8,8 +8,15 @@ import java.util.LinkedHashSet;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
@@ -28,9 +35,11 @@ record Wrapper(String name, Class<?> type, Function<@Nullable Object, Object> wr
     private static final Map<String, Wrapper> BY_NAME = new LinkedHashMap<>();
 
     static final Wrapper OPTIONAL = add(new Wrapper("Optional", Optional.class, Optional::ofNullable));
-    static final Wrapper REFERENCE = add(new Wrapper("AtomicReference", AtomicReference.class, AtomicReference::new));
+    static final Wrapper REFERENCE = add(
+            new Wrapper("AtomicReference", AtomicReference.class, value -> new AtomicReference<@Nullable Object>(value)));
 
     static {
+        @SuppressWarnings("JdkObsolete") // a list without random access has views of another class
         var list = new LinkedList<Object>();
         var set = new TreeSet<Object>();
         var map = new TreeMap<Object, Object>();
@@ -38,32 +47,28 @@ record Wrapper(String name, Class<?> type, Function<@Nullable Object, Object> wr
         view("unmodifiableList", list, (List<Object> all) -> Collections.unmodifiableList(all));
         view("unmodifiableList", new ArrayList<>(), (List<Object> all) -> Collections.unmodifiableList(all));
         Wrapper.<Set<Object>>view("unmodifiableSet", set, Collections::unmodifiableSet);
-        Wrapper.<java.util.SequencedSet<Object>>view(
-                "unmodifiableSequencedSet", set, Collections::unmodifiableSequencedSet);
-        Wrapper.<java.util.SortedSet<Object>>view("unmodifiableSortedSet", set, Collections::unmodifiableSortedSet);
-        Wrapper.<java.util.NavigableSet<Object>>view(
-                "unmodifiableNavigableSet", set, Collections::unmodifiableNavigableSet);
+        Wrapper.<SequencedSet<Object>>view("unmodifiableSequencedSet", set, Collections::unmodifiableSequencedSet);
+        Wrapper.<SortedSet<Object>>view("unmodifiableSortedSet", set, Collections::unmodifiableSortedSet);
+        Wrapper.<NavigableSet<Object>>view("unmodifiableNavigableSet", set, Collections::unmodifiableNavigableSet);
         Wrapper.<Map<Object, Object>>view("unmodifiableMap", map, Collections::unmodifiableMap);
-        Wrapper.<java.util.SequencedMap<Object, Object>>view(
+        Wrapper.<SequencedMap<Object, Object>>view(
                 "unmodifiableSequencedMap", map, Collections::unmodifiableSequencedMap);
-        Wrapper.<java.util.SortedMap<Object, Object>>view(
-                "unmodifiableSortedMap", map, Collections::unmodifiableSortedMap);
-        Wrapper.<java.util.NavigableMap<Object, Object>>view(
+        Wrapper.<SortedMap<Object, Object>>view("unmodifiableSortedMap", map, Collections::unmodifiableSortedMap);
+        Wrapper.<NavigableMap<Object, Object>>view(
                 "unmodifiableNavigableMap", map, Collections::unmodifiableNavigableMap);
         view("synchronizedList", list, (List<Object> all) -> Collections.synchronizedList(all));
         view("synchronizedList", new ArrayList<>(), (List<Object> all) -> Collections.synchronizedList(all));
         Wrapper.<Set<Object>>view("synchronizedSet", set, Collections::synchronizedSet);
-        Wrapper.<java.util.SortedSet<Object>>view("synchronizedSortedSet", set, Collections::synchronizedSortedSet);
+        Wrapper.<SortedSet<Object>>view("synchronizedSortedSet", set, Collections::synchronizedSortedSet);
         Wrapper.<Map<Object, Object>>view("synchronizedMap", map, Collections::synchronizedMap);
-        Wrapper.<java.util.SortedMap<Object, Object>>view(
-                "synchronizedSortedMap", map, Collections::synchronizedSortedMap);
+        Wrapper.<SortedMap<Object, Object>>view("synchronizedSortedMap", map, Collections::synchronizedSortedMap);
     }
 
     /** Registers the class of view that {@code wrap} returns for {@code sample}. */
     @SuppressWarnings("unchecked") // a snapshot that names the wrong view fails with a ClassCastException
     private static <T> void view(String name, T sample, Function<T, Object> wrap) {
         var unused = add(new Wrapper(
-                name, wrap.apply(sample).getClass(), value -> wrap.apply((T) java.util.Objects.requireNonNull(value))));
+                name, wrap.apply(sample).getClass(), value -> wrap.apply((T) Objects.requireNonNull(value))));
     }
 
     private static Wrapper add(Wrapper wrapper) {

@@ -131,7 +131,7 @@ class PayloadTypesTest {
         for (var type : List.<Class<?>>of(Kinds.class, Numbered.class, Answering.class, Renamed.class, Within.class)) {
             assertThatThrownBy(() -> PayloadTypes.of(type))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("under a name that is taken")
+                    .hasMessageContaining("has a reserved name")
                     .hasMessageContaining("Rename the component");
         }
         assertThat(PayloadTypes.ofParts(Numbered.class).byName()).hasSize(1); // nothing else of that name is there
@@ -140,10 +140,9 @@ class PayloadTypesTest {
     @Test
     void componentThatCannotBeReadAgainIsNamed() {
         assertThatThrownBy(() -> PayloadTypes.of(Board.class))
-                .hasMessage(
-                        "\"cells\" of " + Board.class.getName() + " has keys of Point, which cannot be read back: in"
-                                + " JSON a key is a text. Use a list of records with key and value, or keys that are texts,"
-                                + " numbers, enums or dates");
+                .hasMessage("\"cells\" of " + Board.class.getName() + " has keys of Point, which cannot be read back: a"
+                        + " JSON key is a string. Use a list of records with key and value, or keys that are strings,"
+                        + " numbers, enums or dates");
         assertThatThrownBy(() -> PayloadTypes.of(Names.class)).hasMessageContaining("\"all\"");
         assertThatThrownBy(() -> PayloadTypes.of(Outer.class)).hasMessageContaining("\"cells\"");
         assertThat(PayloadTypes.of(Codes.class).byName()).hasSize(1);
@@ -153,14 +152,14 @@ class PayloadTypesTest {
     @Test
     void partThatIsNoRecordIsRefusedWhereThereIsAWire() {
         var types = PayloadTypes.of(Parts.class);
-        assertThatThrownBy(types::requireWire).hasMessageContaining("may be a Single, which is no record");
+        assertThatThrownBy(types::requireWire).hasMessageContaining("may be a Single, which is not a record");
     }
 
     @Test
     void whatExistsInOneProcessAloneIsRefusedWhereThereIsAWire() {
         for (var type : List.<Class<?>>of(Callback.class, Closed.class)) {
             var types = PayloadTypes.of(type); // a host that passes references takes it
-            assertThatThrownBy(types::requireWire).hasMessageContaining("of which JSON holds nothing");
+            assertThatThrownBy(types::requireWire).hasMessageContaining("cannot be written as JSON and read back");
         }
     }
 }

@@ -1,0 +1,68 @@
+package dev.gyre.core.json;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.concurrent.PriorityBlockingQueue;
+import org.jspecify.annotations.Nullable;
+
+/** Uniform access to what a collection, map, array or JSON container holds, and to how it orders that. */
+final class Contents {
+    private Contents() {}
+
+    /** Returns the elements of a collection or an array of objects, or the entries of a map; otherwise null. */
+    static @Nullable Collection<?> itemsOf(Object value) {
+        return switch (value) {
+            case Collection<?> collection -> collection;
+            case Map<?, ?> map -> map.entrySet();
+            case Object[] array -> Arrays.asList(array);
+            case ObjectNode object -> object.properties();
+            case ArrayNode array -> array.valueStream().toList();
+            default -> null;
+        };
+    }
+
+    static boolean isMap(Object value) {
+        return value instanceof Map || value instanceof ObjectNode;
+    }
+
+    static @Nullable Comparator<?> comparatorOf(Object value) {
+        return switch (value) {
+            case SortedMap<?, ?> map -> map.comparator();
+            case SortedSet<?> set -> set.comparator();
+            case PriorityQueue<?> queue -> queue.comparator();
+            case PriorityBlockingQueue<?> queue -> queue.comparator();
+            default -> null;
+        };
+    }
+
+    /**
+     * Returns the size of the table of a {@code HashMap} or {@code HashSet}, on which its iteration order depends; null
+     * for other classes, and if adding the items to a new instance gives the same size.
+     */
+    static @Nullable Integer unusualCapacity(Object value, int size) {
+        if (value.getClass() != HashMap.class && value.getClass() != HashSet.class) {
+            return null;
+        }
+        // A spliterator halves the table until one bucket is left.
+        var keys = value instanceof Map<?, ?> map ? map.keySet() : (Set<?>) value;
+        int capacity = 1;
+        for (var half = keys.spliterator().trySplit(); half != null; half = half.trySplit()) {
+            capacity *= 2;
+        }
+        long usual = Container.INITIAL_CAPACITY;
+        while (size > usual / 4 * 3) {
+            usual *= 2;
+        }
+        return capacity == 1 || capacity == usual ? null : capacity;
+    }
+}
