@@ -30,7 +30,8 @@ record SimulatedRaft(RaftService<?> raft) implements Administration {
         if (wanted.isEmpty() || settings.compaction().snapshotAfterBytes() < PRODUCTION_SNAPSHOT_BYTES) {
             return options;
         }
-        var early = new Compaction(wanted.getAsInt(), RETAINED_BYTES, settings.compaction().chunkBytes());
+        var early = new Compaction(
+                wanted.getAsInt(), RETAINED_BYTES, settings.compaction().chunkBytes());
         return options.settings(new RaftSettings(settings.timing(), settings.limits(), early, settings.leaseDrift()));
     }
 

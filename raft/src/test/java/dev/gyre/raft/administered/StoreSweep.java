@@ -97,12 +97,14 @@ final class StoreSweep {
         var served = new ArrayList<String>();
         for (var member : members) {
             int turn = members.indexOf(member);
-            run.after(TURN.multipliedBy(turn), () -> writeAndRead(member, turn, () -> {
-                served.add(member);
-                if (served.size() == members.size()) {
-                    run.finish();
-                }
-            }));
+            run.after(
+                    TURN.multipliedBy(turn),
+                    () -> writeAndRead(member, turn, () -> {
+                        served.add(member);
+                        if (served.size() == members.size()) {
+                            run.finish();
+                        }
+                    }));
         }
         run.check(() -> {
             if (served.size() < members.size()) {
