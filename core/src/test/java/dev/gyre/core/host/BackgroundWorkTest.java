@@ -219,7 +219,7 @@ class BackgroundWorkTest {
         assertThatThrownBy(call)
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageStartingWith(method)
-                .hasMessageContaining("the thread of n0 alone")
+                .hasMessageContaining("must be called on the thread of n0")
                 .hasMessageContaining("background(…)");
     }
 }
