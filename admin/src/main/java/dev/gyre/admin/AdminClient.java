@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Administers a group of {@link dev.gyre.raft.replicated.ReplicatedNode}s through any of its members.
@@ -92,7 +94,9 @@ public final class AdminClient implements AutoCloseable {
      * @return the voters after the change
      */
     public List<String> addMember(String node, Optional<String> address) {
-        return ((Admin.MembersOk) callPatiently(new Admin.AddMember(node, address))).voters();
+        return change(
+                () -> ((Admin.MembersOk) callPatiently(new Admin.AddMember(node, address))).voters(),
+                status -> Optional.of(status.voters()).filter(voters -> voters.contains(node)));
     }
 
     /**
@@ -101,12 +105,41 @@ public final class AdminClient implements AutoCloseable {
      * @return the voters after the change
      */
     public List<String> removeMember(String node) {
-        return ((Admin.MembersOk) call(new Admin.RemoveMember(node), cluster.timeout())).voters();
+        return change(
+                () -> ((Admin.MembersOk) call(new Admin.RemoveMember(node), cluster.timeout())).voters(),
+                status -> Optional.of(status.voters()).filter(voters -> !voters.contains(node)));
     }
 
     /** Makes another voter the leader, and returns its id. */
     public String transferLeadership(String node) {
-        return ((Admin.TransferOk) call(new Admin.Transfer(node), cluster.timeout())).leader();
+        return change(
+                () -> ((Admin.TransferOk) call(new Admin.Transfer(node), cluster.timeout())).leader(),
+                status -> status.leader().filter(node::equals));
+    }
+
+    /**
+     * Requests a change, and again if its outcome is unknown, as it is after a leader change. If the first request did
+     * succeed, the leader refuses the second as redundant, and the status shows the result.
+     */
+    private <T> T change(Supplier<T> request, Function<Admin.StatusOk, Optional<T>> resultIn) {
+        RpcError unknown;
+        try {
+            return request.get();
+        } catch (RpcError e) {
+            if (e.code().definite()) {
+                throw e;
+            }
+            unknown = e;
+        }
+        try {
+            return request.get();
+        } catch (RpcError e) {
+            if (e.code().equals(ErrorCode.PRECONDITION_FAILED)
+                    && Outcome.attempt(this::status) instanceof Outcome.Ok<Admin.StatusOk>(var status)) {
+                return resultIn.apply(status).orElseThrow(() -> unknown);
+            }
+            throw new RpcError(unknown.code(), unknown.text() + "; a second attempt failed: " + e.text());
+        }
     }
 
     /**

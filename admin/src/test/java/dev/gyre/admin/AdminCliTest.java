@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Event;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.RpcError;
 import dev.gyre.net.NetNode;
@@ -15,6 +16,7 @@ import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.Limits;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
+import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import dev.gyre.raft.replicated.StateMachine;
@@ -27,9 +29,11 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -184,6 +188,28 @@ class AdminCliTest {
         var result = run(cli(), line.split(" ", -1));
         assertThat(result.err()).startsWith("error: ").contains(explanation).hasLineCount(1);
         assertThat(result.code()).isEqualTo(code);
+    }
+
+    @Test
+    void changeWhoseReplyWasLostIsConfirmedByAskingAgain() {
+        var errors = new ArrayDeque<>(List.of(ErrorCode.TIMEOUT, ErrorCode.PRECONDITION_FAILED));
+        var members = List.of(new Admin.Member("n0", true, Optional.empty()));
+        var status = new Admin.StatusOk(
+                "n0", "leader", 2, Optional.of("n0"), members, 5, 5, 5, 0, 0, Optional.empty(), List.of());
+        var node = NetNode.<Admin, Void>start(NetSettings.of("n0"), Admin.class, context -> (event, network) -> {
+            if (event instanceof Event.Received(var message)) {
+                if (message.payload() instanceof Admin.RemoveMember) {
+                    throw new RpcError(errors.remove(), "scripted");
+                }
+                network.reply(message, status);
+            }
+        });
+        try {
+            assertThat(succeed("remove-node", "n1", "--at", node.address().toString()))
+                    .isEqualTo("n0");
+        } finally {
+            node.stop(Duration.ofSeconds(2));
+        }
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.gyre.raft.replicated;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.RpcError;
-import dev.gyre.core.json.JsonRecords;
 import dev.gyre.core.json.StateCodec;
 import dev.gyre.core.json.UnrestorableStateException;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ final class Replica<M, S extends StateMachine<M>> {
     /** A state that is not in use yet, and its size as the quota counts it. */
     record Decoded<S>(S state, long sizeBytes) {}
 
-    private final JsonRecords<S> records;
     private final StateCodec<S> codec;
     private final StateQuota quota;
     private S state;
@@ -25,7 +23,6 @@ final class Replica<M, S extends StateMachine<M>> {
 
     Replica(NodeContext<?, ?> node, String group, Class<M> messages, Class<S> states, S first, long quotaBytes) {
         codec = StateCodec.of(states, first, messages);
-        records = JsonRecords.of(states);
         state = first;
         quota = new StateQuota(quotaBytes, this::measure, node::nowNanos, node.monitoring(), group);
     }
@@ -107,7 +104,7 @@ final class Replica<M, S extends StateMachine<M>> {
 
     private long measure() {
         try {
-            return StateSize.of(records.encode(state));
+            return codec.write(state, StateSize::new).bytes();
         } catch (IllegalArgumentException e) {
             // This must not stop the node while it applies an entry. The next snapshot reports the same defect.
             defect = Optional.of("the state cannot be measured, so its quota is not enforced: " + e.getMessage());

@@ -282,6 +282,23 @@ class AdminTest {
     }
 
     @Test
+    void changeThatEndsWithTheLeadershipMayBeRetried() {
+        run(calm(), operator -> {
+            operator.lead("n0");
+            operator.ask("n0", () -> new Admin.RemoveMember("n2"), Outcome::orThrow);
+            operator.inject(new Fault.Pause("n2"));
+            operator.steps.add(() -> {
+                operator.run.after(Duration.ofMillis(300), () -> operator.run.inject(new Fault.Pause("n1")));
+                return after(operator.run, Duration.ofMillis(1));
+            });
+            operator.ask(
+                    "n0",
+                    () -> new Admin.AddMember("n2", Optional.empty()),
+                    refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "leadership was lost"));
+        });
+    }
+
+    @Test
     void restoreContinuesAtAnotherMemberAfterAllHaveRestartedFromSnapshots() {
         run(calm(), operator -> {
             operator.put("n0", "before", "x");
