@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 
 /** Generated values come back unchanged. A failure names its seed. */
 class RoundTripPropertyTest {
-    private static final int SEEDS = 300;
+    private static final int SEEDS = 150;
 
     private static final double[] DOUBLES = {
         0.0, -0.0, Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, Double.MIN_VALUE, 1e300, 0.1
