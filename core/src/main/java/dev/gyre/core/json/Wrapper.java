@@ -35,8 +35,8 @@ record Wrapper(String name, Class<?> type, Function<@Nullable Object, Object> wr
     private static final Map<String, Wrapper> BY_NAME = new LinkedHashMap<>();
 
     static final Wrapper OPTIONAL = add(new Wrapper("Optional", Optional.class, Optional::ofNullable));
-    static final Wrapper REFERENCE = add(
-            new Wrapper("AtomicReference", AtomicReference.class, value -> new AtomicReference<@Nullable Object>(value)));
+    static final Wrapper REFERENCE = add(new Wrapper(
+            "AtomicReference", AtomicReference.class, value -> new AtomicReference<@Nullable Object>(value)));
 
     static {
         @SuppressWarnings("JdkObsolete") // a list without random access has views of another class

@@ -77,6 +77,11 @@ class RoundTripPropertyTest {
 
     record State(List<Value> values) {}
 
+    /** The first draws of generators with consecutive seeds are nearly the same, so the seed is scrambled. */
+    private static Random random(int seed) {
+        return new Random(seed * 0x9e3779b97f4a7c15L);
+    }
+
     private static String text(Random random) {
         var text = new StringBuilder(random.nextInt(200) == 0 ? "k".repeat(50_001) : "");
         for (int i = random.nextInt(6); i > 0; i--) {
@@ -136,7 +141,7 @@ class RoundTripPropertyTest {
     void recordsSurviveStorageLinesBetweenNodesAndTrees() throws Exception {
         var records = JsonRecords.of(Msg.class);
         for (int seed = 0; seed < SEEDS; seed++) {
-            var message = message(new Random(seed));
+            var message = message(random(seed));
             var bytes = records.encode(message);
             assertThat(records.decode(bytes)).as("stored, seed %d", seed).isEqualTo(message);
             assertThat(overALine("n0", message)).as("as a line, seed %d", seed).isEqualTo(message);
@@ -278,7 +283,7 @@ class RoundTripPropertyTest {
     void statesComeBackWithTheirClassesOrderAndSharing() throws Exception {
         var codec = StateCodec.of(State.class, new State(new ArrayList<>()));
         for (int seed = 0; seed < SEEDS; seed++) {
-            var random = new Random(seed);
+            var random = random(seed);
             List<Value> earlier = new ArrayList<>();
             var state = new State(new ArrayList<>());
             for (int i = 0; i < 4; i++) {

@@ -74,7 +74,8 @@ class ReplicatedStateTest {
                         var expected = List.copyOf(acknowledged);
                         for (var node : run.nodeIds()) {
                             var reply = client.call(node, new Msg.Read(), PATIENCE);
-                            run.check(() -> assertThat(((Msg.Numbers) reply.outcome().orThrow()).all())
+                            run.check(() -> assertThat(
+                                            ((Msg.Numbers) reply.outcome().orThrow()).all())
                                     .isNotEmpty()
                                     .containsAll(expected)
                                     .isSortedAccordingTo(Comparator.reverseOrder()));
