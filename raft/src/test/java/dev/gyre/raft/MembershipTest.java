@@ -326,7 +326,11 @@ class MembershipTest {
         var own = List.of("orders.archive", "orders.incoming-mail", "orders.snapshot-notes", "orders.spare-parts");
         group.founders("n0")
                 .then(() -> {
-                    own.forEach(name -> group.files("n0").open(name).close());
+                    group.stop("n0");
+                    group.onFolder("n0", files -> own.forEach(name -> files.open(name).close()));
+                    group.start("n0");
+                })
+                .then(() -> {
                     group.groups("n0")
                             .add(
                                     RaftOptions.of(HostValue.BINARY)

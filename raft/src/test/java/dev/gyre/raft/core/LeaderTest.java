@@ -296,6 +296,7 @@ class LeaderTest {
         bench.receive(new Message.HeartbeatAck<>("n2", "n1", 1, round));
         bench.persist();
         bench.receive(new Message.AppendAck<>("n2", "n1", 1, 2));
+        bench.receive(new Message.AppendAck<>("n3", "n1", 1, 3));
         assertThat(appends(bench.propose("secret"), "n3")).isEmpty();
         bench.persist();
 
