@@ -34,7 +34,8 @@ public record Baseline(Path folder) {
         STREAM("stream", "dev.gyre.stream.Job", "core", "raft"),
         NET("net", "dev.gyre.net.NetNode", "core"),
         JUNIT("junit", "dev.gyre.junit.SimulationTest", "core"),
-        EXAMPLES("examples", "dev.gyre.examples.echo.EchoNode", "core", "raft", "stream", "net"),
+        ADMIN("admin", "dev.gyre.admin.AdminCli", "core", "raft", "net"),
+        EXAMPLES("examples", "dev.gyre.examples.echo.EchoNode", "core", "raft", "stream", "net", "admin"),
         KAFKA("connectors/kafka", "dev.gyre.kafka.KafkaSink", "core", "raft", "stream"),
         JDBC("connectors/jdbc", "dev.gyre.jdbc.JdbcSink", "core", "raft", "stream"),
         FLINK("connectors/flink", "dev.gyre.flink.FlinkJobs", "core", "raft", "stream");
