@@ -14,8 +14,11 @@ import java.util.function.Consumer;
  * @param idleTimeout how long a client may be idle; zero means for ever
  */
 record ConnectionLimits(int clients, int reserve, Duration idleTimeout) {
-    /** Bounds memory where descriptors are plentiful: a TLS connection holds tens of kilobytes. */
-    private static final int DEFAULT_CLIENTS = 10_000;
+    /** Keeps the number finite where descriptors are all but unlimited. */
+    private static final int DEFAULT_CLIENTS = 1 << 16;
+
+    /** Enough descriptors for the files of a thousand Raft groups. */
+    private static final int AMPLE_FILES = 4096;
 
     private static final int MIN_RESERVE = 8;
     private static final int MAX_RESERVE = 1024;
@@ -33,10 +36,10 @@ record ConnectionLimits(int clients, int reserve, Duration idleTimeout) {
         return of(options.maxConnections(), options.idleTimeout(), free, warnings);
     }
 
-    /** Leaves half of the free descriptors to the node's files and to the connections that it makes itself. */
+    /** Leaves a quarter to a half of the free descriptors to the node's files and outgoing connections. */
     static ConnectionLimits of(
             OptionalInt configured, Duration idleTimeout, long freeDescriptors, Consumer<String> warnings) {
-        long budget = freeDescriptors / 2;
+        long budget = freeDescriptors - Math.clamp(AMPLE_FILES, freeDescriptors / 4, freeDescriptors / 2);
         int reserve = Math.clamp(budget / 6, MIN_RESERVE, MAX_RESERVE);
         int affordable = Math.clamp(budget - 2L * reserve, 1, Integer.MAX_VALUE / 2);
         if (configured.isPresent() && configured.getAsInt() > affordable) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class TlsTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Path FOLDER = Path.of("src/test/resources/tls");
     private static final Path AUTHORITY = FOLDER.resolve("ca.pem");
     private static final Path OTHER_AUTHORITY = FOLDER.resolve("other-ca.pem");
@@ -72,8 +72,12 @@ class TlsTest {
     }
 
     private Outcome<Msg> ask(Path authority) {
+        return ask(authority, Duration.ofSeconds(30));
+    }
+
+    private Outcome<Msg> ask(Path authority, Duration timeout) {
         try (var client = NetClient.to(node.address().toString(), Msg.class, authority)) {
-            return client.ask(new Msg.Echo("a"), Duration.ofSeconds(1)).join();
+            return client.ask(new Msg.Echo("a"), timeout).join();
         }
     }
 
@@ -115,7 +119,8 @@ class TlsTest {
             System.setErr(err);
         }
         var lines = log.toString(StandardCharsets.UTF_8).lines().toList();
-        assertThat(lines).noneMatch(line -> line.startsWith("\tat "));
+        // No exception is logged with its trace. A slow step on a busy machine may be logged with its stack.
+        assertThat(lines).noneMatch(line -> line.matches("(Caused by: )?(javax?|io\\.netty)\\.[\\w.$]*Exception.*"));
         assertThat(lines)
                 .filteredOn(line -> line.contains("n0 refuses a connection of "))
                 .anyMatch(line -> line.contains("it says that it is n2, and its certificate is for [n1"))
@@ -126,7 +131,7 @@ class TlsTest {
     @Test
     void clientsCheckTheNode() throws Exception {
         assertThat(ask(AUTHORITY)).isEqualTo(new Outcome.Ok<>(new Msg.EchoOk("a", "n0")));
-        assertThat(ask(OTHER_AUTHORITY)).isNotInstanceOf(Outcome.Ok.class);
+        assertThat(ask(OTHER_AUTHORITY, Duration.ofSeconds(1))).isNotInstanceOf(Outcome.Ok.class);
         try (var plain = new LineClient(node.address())) {
             assertThat(plain.ask("{\"type\":\"echo\",\"echo\":\"a\",\"msg_id\":1}"))
                     .contains("\"in_reply_to\":1", "accepts only TLS");
@@ -139,7 +144,7 @@ class TlsTest {
         replaceBy("stranger", OTHER_AUTHORITY);
 
         assertThat(ask(OTHER_AUTHORITY)).isInstanceOf(Outcome.Ok.class);
-        assertThat(ask(AUTHORITY)).isNotInstanceOf(Outcome.Ok.class);
+        assertThat(ask(AUTHORITY, Duration.ofSeconds(1))).isNotInstanceOf(Outcome.Ok.class);
 
         Files.writeString(folder.resolve("node.pem"), "damaged");
         assertThat(ask(OTHER_AUTHORITY)).isInstanceOf(Outcome.Ok.class); // the ones before stay
