@@ -46,9 +46,9 @@ class DocumentsTest {
     private static final Pattern HEADING = Pattern.compile("^#+ (.*)$", Pattern.MULTILINE);
     private static final Pattern PAGE = Pattern.compile("docs/[\\w./-]+\\.md");
 
-    /** Names in camel case that are no options of a program, and those that are called. */
+    /** Names in camel case that are no options of a program, and those that are called, except in PromQL. */
     private static final Pattern NAME =
-            Pattern.compile("(?<![-+\"])\\b(?:[A-Z][a-z0-9]+){2,}\\b|(?<=[.`= (])[a-z][a-zA-Z0-9]+(?=\\()");
+            Pattern.compile("(?<![-+\"])\\b(?:[A-Z][a-z0-9]+){2,}\\b|(?<=[.`= (])[a-z][a-zA-Z0-9]+(?=\\((?!gyre_))");
 
     private static final Pattern WORD = Pattern.compile("\\w+");
 
