@@ -9,6 +9,7 @@ import dev.gyre.raft.wire.RaftWire.View;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -158,7 +159,7 @@ final class Inquiry {
                 : Optional.empty();
     }
 
-    private boolean isLearner(TreeMap<String, Answer> witnesses, long term) {
+    private boolean isLearner(SortedMap<String, Answer> witnesses, long term) {
         return witnesses.entrySet().stream().anyMatch(witness -> {
             var answer = witness.getValue();
             var view = answer.view;
@@ -175,7 +176,7 @@ final class Inquiry {
         });
     }
 
-    private boolean haveAllVotersAnswered(TreeMap<String, Answer> witnesses) {
+    private boolean haveAllVotersAnswered(SortedMap<String, Answer> witnesses) {
         var view = latestView(witnesses.values());
         var members = view.map(View::members).orElse(assumed);
         if (!members.isVoter(self) || !unanswered(members).isEmpty()) {
@@ -204,7 +205,7 @@ final class Inquiry {
         return numbers;
     }
 
-    private TreeMap<String, Answer> witnesses(long number) {
+    private SortedMap<String, Answer> witnesses(long number) {
         var witnesses = new TreeMap<>(answers);
         witnesses.values().removeIf(answer -> answer.number == null || answer.number != number);
         return witnesses;
