@@ -6,6 +6,7 @@ import dev.gyre.jdbc.JdbcSink;
 import dev.gyre.jdbc.JdbcSource;
 import dev.gyre.kafka.KafkaSink;
 import dev.gyre.kafka.KafkaSource;
+import dev.gyre.kafka.Unknown;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Sink;
@@ -46,6 +47,8 @@ record RelayJob(String name, String brokers, String jdbc, boolean commits) imple
     @Override
     public Job get() {
         var database = RevenueJob.database(jdbc);
+        // A test's broker is new, and lacks the offset that records whether a stored batch was written.
+        var topic = KafkaSink.values(brokers, name + "_out", StringSerializer::new).ifUnknown(Unknown.WRITE);
         return Job.named("relay", flow -> {
             flow.source("topic", KafkaSource.topics(brokers, name + "_in").values(StringDeserializer::new))
                     .keyBy("all", letter -> "all")
@@ -56,7 +59,7 @@ record RelayJob(String name, String brokers, String jdbc, boolean commits) imple
                             JdbcSource.of(database, name + "_in", "id", row -> row.getString("letter"))
                                     .lag(Duration.ofMillis(10))
                                     .following(Duration.ofMillis(50)))
-                    .sink("to topic", sink(KafkaSink.values(brokers, name + "_out", StringSerializer::new)));
+                    .sink("to topic", sink(topic));
         });
     }
 
