@@ -48,7 +48,8 @@ record RelayJob(String name, String brokers, String jdbc, boolean commits) imple
     public Job get() {
         var database = RevenueJob.database(jdbc);
         // A test's broker is new, and lacks the offset that records whether a stored batch was written.
-        var topic = KafkaSink.values(brokers, name + "_out", StringSerializer::new).ifUnknown(Unknown.WRITE);
+        var topic =
+                KafkaSink.values(brokers, name + "_out", StringSerializer::new).ifUnknown(Unknown.WRITE);
         return Job.named("relay", flow -> {
             flow.source("topic", KafkaSource.topics(brokers, name + "_in").values(StringDeserializer::new))
                     .keyBy("all", letter -> "all")

@@ -12,7 +12,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ApiTest {
     static List<Arguments> modules() throws Exception {
         return ApiComparison.cases(
-                Artifact.CORE, Artifact.RAFT, Artifact.STREAM, Artifact.NET, Artifact.JUNIT, Artifact.ADMIN, Artifact.EXAMPLES);
+                Artifact.CORE,
+                Artifact.RAFT,
+                Artifact.STREAM,
+                Artifact.NET,
+                Artifact.JUNIT,
+                Artifact.ADMIN,
+                Artifact.EXAMPLES);
     }
 
     @ParameterizedTest
