@@ -23,7 +23,7 @@ enum HostFlag {
     AUTH_TOKENS(Scope.NETWORK, Value.FILE, "the clients' bearer tokens, with their names and roles"),
     AUTH_CLIENTS(Scope.NETWORK, Value.FILE, "the roles of client certificates, by name"),
     INSECURE(Scope.NETWORK, Value.NONE, "allow listening beyond this machine without TLS"),
-    MAX_CONNECTIONS(Scope.SHARED, Value.COUNT, "the limit on open client connections; default: 10000"),
+    MAX_CONNECTIONS(Scope.SHARED, Value.COUNT, "the limit on open client connections"),
     IDLE_TIMEOUT(Scope.SHARED, Value.SECONDS, "close client connections that are idle this long"),
     STOP_TIMEOUT(Scope.NETWORK, Value.SECONDS, "how long a graceful shutdown may take"),
     CONFIG(Scope.NETWORK, Value.FILE, "a file of name=value lines with these settings"),
