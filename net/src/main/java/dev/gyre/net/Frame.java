@@ -1,5 +1,6 @@
 package dev.gyre.net;
 
+import dev.gyre.core.codec.MessageTooLarge;
 import dev.gyre.core.codec.PayloadTypes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufOutputStream;
@@ -75,12 +76,15 @@ record Frame(OptionalLong msgId, OptionalLong inReplyTo, String type, ByteBuffer
             SmilePayloads.write(payload, protocol, new ByteBufOutputStream(out));
             int length = out.writerIndex() - before - LENGTH_BYTES;
             if (length > MAX_BYTES) {
-                throw new IllegalArgumentException(length + " bytes are more than a message's " + MAX_BYTES);
+                throw new MessageTooLarge(type, length, MAX_BYTES);
             }
             out.setInt(before, length);
         } catch (IOException | RuntimeException e) {
             out.writerIndex(before);
-            throw new IllegalArgumentException("a \"" + type + "\" message cannot be written: " + e.getMessage(), e);
+            throw e instanceof MessageTooLarge tooLarge
+                    ? tooLarge
+                    : new IllegalArgumentException(
+                            "a \"" + type + "\" message cannot be written: " + e.getMessage(), e);
         }
     }
 

@@ -161,7 +161,9 @@ final class PeerAddresses {
         return given.stream()
                 .filter(at -> !failed.contains(at))
                 .findFirst()
-                .or(() -> given.stream().filter(this::mayNameCurrent).findFirst())
+                .or(() -> Stream.concat(given.stream(), Stream.ofNullable(listening))
+                        .filter(this::mayNameCurrent)
+                        .findFirst())
                 .or(() -> candidates().stream()
                         .filter(PeerAddresses::isConnectable)
                         .findFirst());
@@ -171,7 +173,7 @@ final class PeerAddresses {
         return current != null
                 && literal(current) != null
                 && literal(address) == null
-                && !isLoopback(address)
+                && isLoopback(address) == isLoopback(current)
                 && address.port() == current.port();
     }
 

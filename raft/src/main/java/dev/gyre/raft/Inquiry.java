@@ -8,8 +8,8 @@ import dev.gyre.raft.wire.RaftWire.RaftPreVoteReply;
 import dev.gyre.raft.wire.RaftWire.View;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *       Whatever the node did as a voter was settled by the committed change that took its vote away.
  *   <li><b>The node is a voter, and all other voters have answered.</b> Any of them may hold a vote of this node for a
  *       term that nobody else knows, or an acknowledgement that it has not counted yet. The answers cannot miss a later
- *       membership, because a majority of the earlier one stored it.
+ *       membership, because a majority of the earlier one stored it. So there must be another voter.
  * </ol>
  *
  * <p>In the last two cases the node does not vote in any term that was reported, and it does not campaign, or vote for a
@@ -159,7 +159,7 @@ final class Inquiry {
                 : Optional.empty();
     }
 
-    private boolean isLearner(SortedMap<String, Answer> witnesses, long term) {
+    private boolean isLearner(Map<String, Answer> witnesses, long term) {
         return witnesses.entrySet().stream().anyMatch(witness -> {
             var answer = witness.getValue();
             var view = answer.view;
@@ -176,11 +176,14 @@ final class Inquiry {
         });
     }
 
-    private boolean haveAllVotersAnswered(SortedMap<String, Answer> witnesses) {
+    private boolean haveAllVotersAnswered(Map<String, Answer> witnesses) {
         var view = latestView(witnesses.values());
         var members = view.map(View::members).orElse(assumed);
         if (!members.isVoter(self) || !unanswered(members).isEmpty()) {
             return false;
+        }
+        if (members.electorate().size() == 1) {
+            return false; // this node alone may have changed the members since, and no other voter would know
         }
         if (members.isQuorum(witnesses::containsKey)) {
             // While a change is uncommitted, a voter that it removes may still be the leader and has not been asked.
@@ -205,7 +208,7 @@ final class Inquiry {
         return numbers;
     }
 
-    private SortedMap<String, Answer> witnesses(long number) {
+    private Map<String, Answer> witnesses(long number) {
         var witnesses = new TreeMap<>(answers);
         witnesses.values().removeIf(answer -> answer.number == null || answer.number != number);
         return witnesses;
@@ -254,9 +257,12 @@ final class Inquiry {
                     + self + " from the group and add it again");
         }
         return Optional.of(
-                members.isQuorum(holders::contains)
-                        ? "it waits until the other voters have elected a leader"
-                        : "only " + holders + " of the voters " + members.electorate() + " still have a log. Restore"
-                                + " the lost folders, or start a new group from the best log with raft-recover");
+                members.electorate().size() == 1
+                        ? "no other voter is known to it. Start it with the present members as its peers or, if it was the only voter, use raft-recover"
+                        : members.isQuorum(holders::contains)
+                                ? "it waits until the other voters have elected a leader"
+                                : "only " + holders + " of the voters " + members.electorate()
+                                        + " still have a log. Restore"
+                                        + " the lost folders, or start a new group from the best log with raft-recover");
     }
 }

@@ -110,6 +110,29 @@ class MembershipTest {
                 .play(3);
     }
 
+    /** n0 was removed when n1 was the only other member, still runs, and is the only node that n1 reaches. */
+    @Test
+    void removedNodeAloneCannotAccountForAnEmptyFolder() {
+        group.founders("n0", "n1")
+                .then(() -> group.remove("n0"))
+                .then(() -> group.add("n2"))
+                .then(() -> group.write("n1"))
+                .then(() -> {
+                    group.stop("n1", "n2");
+                    group.wipe("n1");
+                    group.start("n1");
+                })
+                .then(() -> {
+                    assertThat(group.raft("n1").problems())
+                            .singleElement()
+                            .asString()
+                            .contains("no other voter is known");
+                    group.start("n2");
+                })
+                .then(() -> assertAllHave(1, "n1", "n2"))
+                .play(3);
+    }
+
     // ---- old copies
 
     @Test
@@ -327,7 +350,8 @@ class MembershipTest {
         group.founders("n0")
                 .then(() -> {
                     group.stop("n0");
-                    group.onFolder("n0", files -> own.forEach(name -> files.open(name).close()));
+                    group.onFolder(
+                            "n0", files -> own.forEach(name -> files.open(name).close()));
                     group.start("n0");
                 })
                 .then(() -> {

@@ -6,6 +6,7 @@ import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.LineEncoder;
 import dev.gyre.core.codec.LineMessage;
 import dev.gyre.core.codec.LineWriteBuffer;
+import dev.gyre.core.codec.MessageTooLarge;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.host.realtime.Transport;
 import java.io.IOException;
@@ -50,7 +51,8 @@ final class StdioTransport implements Transport {
     }
 
     /** The next message, whatever it is. */
-    @Nullable LineMessage pollAny() {
+    @Nullable
+    LineMessage pollAny() {
         while (next == batch.size()) {
             var more = inbox.poll();
             if (more == null) {
@@ -94,6 +96,13 @@ final class StdioTransport implements Transport {
     public <M> void send(String dest, OptionalLong msgId, OptionalLong inReplyTo, M payload, PayloadTypes<M> types) {
         int before = buffer.size();
         encoder.encode(nodeId, dest, msgId, inReplyTo, payload, types);
+        int bytes = buffer.size() - before - 1;
+        boolean isOfCall = msgId.isPresent() || inReplyTo.isPresent();
+        // The receiver would skip the line, and the caller would wait in vain. Clients have no such limit.
+        if (bytes > StdioHost.MAX_LINE_BYTES && isOfCall && !IncomingMessage.isClientId(dest)) {
+            buffer.truncate(before);
+            throw new MessageTooLarge(types.of(payload).name(), bytes, StdioHost.MAX_LINE_BYTES);
+        }
         if (isStarting && buffer.size() > StdioInbox.MAX_BYTES) {
             log.warn("dropped a message to {}: {} bytes wait for the node to be made", dest, before);
             buffer.truncate(before);

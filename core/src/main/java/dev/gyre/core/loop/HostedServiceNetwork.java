@@ -7,6 +7,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Request;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.IncomingMessage;
+import dev.gyre.core.codec.MessageTooLarge;
 import dev.gyre.core.codec.PayloadNullAndMutationCheck;
 import dev.gyre.core.codec.PayloadTypes;
 import java.time.Duration;
@@ -55,7 +56,12 @@ final class HostedServiceNetwork<M> implements Network<M> {
     public void reply(Request request, M payload) {
         node.requireOwnThread("network().reply");
         requireComplete(request.src(), payload);
-        node.port.send(request.src(), OptionalLong.empty(), request.msgId(), payload, types);
+        try {
+            node.port.send(request.src(), OptionalLong.empty(), request.msgId(), payload, types);
+        } catch (MessageTooLarge e) {
+            // The request has been executed, so the error must not be a definite one.
+            node.answer(request, new RpcError(ErrorCode.CRASH, "the reply cannot be sent: " + e.getMessage()));
+        }
     }
 
     @Override

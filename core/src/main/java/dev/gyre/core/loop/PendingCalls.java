@@ -11,6 +11,7 @@ import dev.gyre.core.Timer;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.MalformedPayload;
+import dev.gyre.core.codec.MessageTooLarge;
 import dev.gyre.core.codec.PayloadTypes;
 import java.time.Duration;
 import java.util.HashMap;
@@ -42,7 +43,11 @@ final class PendingCalls {
             throw new IllegalArgumentException("the timeout of a call must be positive, but was " + timeout);
         }
         long id = ids.next();
-        node.port.send(dest, OptionalLong.of(id), OptionalLong.empty(), payload, types);
+        try {
+            node.port.send(dest, OptionalLong.of(id), OptionalLong.empty(), payload, types);
+        } catch (MessageTooLarge e) {
+            return Promise.of(Outcome.of(new RpcError(ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage()))));
+        }
         var timer = node.timers.after(timeout, () -> expire(id, timeout));
         var call = new Call<>(dest, types, node.current(), node.currentSender(), timer, new Promise<M>());
         waiting.put(id, call);
