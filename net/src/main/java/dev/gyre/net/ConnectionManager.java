@@ -306,8 +306,7 @@ final class ConnectionManager implements AutoCloseable {
     }
 
     /** Returns the queue to a client, or null if it has disconnected. */
-    @Nullable
-    ClientQueue client(long connection) {
+    @Nullable ClientQueue client(long connection) {
         return clients.get(connection);
     }
 

@@ -15,6 +15,5 @@ interface InboundSink {
     void close();
 
     /** The protocol that messages of a type belong to, once the node knows. */
-    @Nullable
-    PayloadTypes<?> protocolOf(String type);
+    @Nullable PayloadTypes<?> protocolOf(String type);
 }

@@ -318,8 +318,7 @@ final class PeerLink extends SendQueue {
     }
 
     @Override
-    @Nullable
-    Channel connection() {
+    @Nullable Channel connection() {
         return channel;
     }
 

@@ -199,8 +199,7 @@ final class PeerLinks implements PeerDirectory {
     }
 
     /** Returns the link for a message to a peer, or null if there are too many links to make another. */
-    @Nullable
-    PeerLink linkTo(String peer) {
+    @Nullable PeerLink linkTo(String peer) {
         var link = links.get(peer);
         if (link != null) {
             link.markUsed();

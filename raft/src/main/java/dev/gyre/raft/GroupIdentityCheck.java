@@ -95,8 +95,7 @@ final class GroupIdentityCheck {
     }
 
     /** Returns the number to put into messages: see {@link Identified}. */
-    @Nullable
-    Long id() {
+    @Nullable Long id() {
         return id;
     }
 

@@ -1,7 +1,7 @@
 package dev.gyre.raft;
 
-import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.Monitoring;
+import dev.gyre.core.SimulationHooks;
 import dev.gyre.raft.core.RoleName;
 import java.util.List;
 import java.util.function.DoubleConsumer;

@@ -51,8 +51,7 @@ final class StdioTransport implements Transport {
     }
 
     /** The next message, whatever it is. */
-    @Nullable
-    LineMessage pollAny() {
+    @Nullable LineMessage pollAny() {
         while (next == batch.size()) {
             var more = inbox.poll();
             if (more == null) {

@@ -172,8 +172,7 @@ final class Catalog {
         return classes.get(type.getName()) == type;
     }
 
-    @Nullable
-    Class<?> classNamed(String name) {
+    @Nullable Class<?> classNamed(String name) {
         return classes.get(name);
     }
 
@@ -181,8 +180,7 @@ final class Catalog {
         return Optional.ofNullable(comparatorNames.get(Part.behaviorOf(comparator)));
     }
 
-    @Nullable
-    Comparator<?> comparatorNamed(String name) {
+    @Nullable Comparator<?> comparatorNamed(String name) {
         return comparators.get(name);
     }
 
@@ -196,8 +194,7 @@ final class Catalog {
     }
 
     /** Returns a new, empty map like the named prototype. */
-    @Nullable
-    Object newMap(String name) {
+    @Nullable Object newMap(String name) {
         var prototype = prototypes.get(name);
         return prototype == null ? null : prototype.clone();
     }

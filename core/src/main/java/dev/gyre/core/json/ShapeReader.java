@@ -87,8 +87,7 @@ final class ShapeReader {
         return declared.hasRawClass(Iterable.class) ? declared.containedTypeOrUnknown(0) : contentOf(declared);
     }
 
-    @Nullable
-    Object read(JavaType declared, Shape shape) throws IOException {
+    @Nullable Object read(JavaType declared, Shape shape) throws IOException {
         if (shape.id() == null) {
             return readOwn(declared, shape);
         }

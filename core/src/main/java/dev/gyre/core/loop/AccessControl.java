@@ -70,8 +70,7 @@ final class AccessControl {
     }
 
     /** Decides as much as the type of a message allows. */
-    @Nullable
-    RpcError checkType(Principal sender, String type, Route route) {
+    @Nullable RpcError checkType(Principal sender, String type, Route route) {
         var declared = route.declared();
         if (declared == null) {
             return route.hasComputedRole() ? checkComputedType(sender, type) : checkUndeclared(sender, type, route);
@@ -86,8 +85,7 @@ final class AccessControl {
     }
 
     /** Decides on a message that has passed {@link #checkType}, and that requires the given role. */
-    @Nullable
-    RpcError checkRequest(Principal sender, String type, Route route, Role required, Object request) {
+    @Nullable RpcError checkRequest(Principal sender, String type, Route route, Role required, Object request) {
         if (sender instanceof Principal.Peer(var peer)) {
             // Without annotations and without client authentication, a node may do what any client may do.
             boolean isOpen = !isForNodes(required) && route.isProtocolUndeclared() && !port.authenticatesClients();
@@ -110,8 +108,7 @@ final class AccessControl {
      * Decides whether the sender of an unreadable payload may learn what is wrong with it. Such a message never reaches
      * {@link #checkRequest}, so the sender's role alone decides.
      */
-    @Nullable
-    RpcError checkUnreadable(Principal sender, String type, Route route) {
+    @Nullable RpcError checkUnreadable(Principal sender, String type, Route route) {
         if (sender instanceof Principal.Peer) {
             return null;
         }

@@ -225,8 +225,7 @@ final class Progress {
 
     // ---- snapshots
 
-    @Nullable
-    SnapshotTransfer transfer() {
+    @Nullable SnapshotTransfer transfer() {
         return transfer;
     }
 

@@ -30,8 +30,7 @@ public sealed interface RaftWire {
          * The number of the group; below zero as long as nothing is known to be committed in it, and 0 of one that is older than such numbers. Absent when the sender has none, or does not know of
          * numbers.
          */
-        @Nullable
-        Long id();
+        @Nullable Long id();
 
         /** The sender's. */
         long term();
@@ -40,8 +39,7 @@ public sealed interface RaftWire {
     /** What only a leader sends. */
     sealed interface OfLeader extends Identified {
         /** Returns the leader's roster, if it accompanies this message. */
-        @Nullable
-        Roster roster();
+        @Nullable Roster roster();
     }
 
     /**

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** How messages come to a node and leave it: all in which hosts with real time differ. Called on the node's thread. */
 public interface Transport {
     /** The next message that has come, if there is one: most often the next of the node's {@link Inbox}. */
-    @Nullable
-    IncomingMessage poll();
+    @Nullable IncomingMessage poll();
 
     /**
      * Sends a message, or keeps it until {@link #flush}. Never blocks for the receiver's sake.
