@@ -130,7 +130,8 @@ final class Group<E> {
             }
 
             @Override
-            public void resumed() {
+            public void resumed(List<EarlyMessages.Early> deferred) {
+                deferred.forEach(early -> part.signal(() -> received(early.from(), early.message())));
                 ticks.arm(core.nextDeadlineNanos());
             }
 

@@ -1,5 +1,8 @@
 package dev.gyre.raft;
 
+import dev.gyre.raft.wire.RaftWire.RaftSnapshot;
+import dev.gyre.raft.wire.RaftWire.RaftAppend;
+import java.util.List;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Timer;
@@ -51,6 +54,9 @@ final class Standing {
     /** When nothing is happening, a node asks only in one of this many periods. */
     private static final int IDLE_PERIODS = 8;
 
+    /** When a leader offers entries, answers are about to change: the node asks again after this time, then doubles it. */
+    private static final long FIRST_RETRY_NANOS = 5_000_000;
+
     /** Exact in any JSON library. */
     private static final long RUN_NUMBERS = 1L << 53;
 
@@ -65,8 +71,8 @@ final class Standing {
         /** Passes a message to the core. */
         void deliver(String src, RaftWire.OfGroup message);
 
-        /** Reports that the core is to be stepped again. */
-        void resumed();
+        /** Reports that the core is to be stepped again, and hands back messages to be received once more. */
+        void resumed(List<EarlyMessages.Early> deferred);
 
         /** Reports a committed membership without this node, which its own log does not show. */
         void removed(long index, Membership members);
@@ -90,6 +96,9 @@ final class Standing {
     /** The runs of nodes that asked before this one founded the group. They have promised nothing. */
     private final TreeSet<Long> cofounders = new TreeSet<>();
 
+    /** What leaders have sent during the inquiry. A leader repeats an append only after an election timeout. */
+    private final EarlyMessages deferred = new EarlyMessages();
+
     private @Nullable Inquiry inquiry;
     private boolean hasFounded;
     private boolean isOldCopy;
@@ -97,6 +106,7 @@ final class Standing {
     private long foundsFromNanos;
     private long patientUntilNanos;
     private int periodsUntilAsking;
+    private long retryNanos = Long.MAX_VALUE;
     private String loggedProblem = "";
 
     Standing(
@@ -185,6 +195,13 @@ final class Standing {
         if (open != null && inquiry == null) {
             return;
         }
+        long periodNanos = options.settings().timing().electionTimeoutMinNanos();
+        if (open != null && retryNanos < periodNanos) {
+            ask(open.contacts());
+            retryNanos *= 2;
+            timer.reset(Duration.ofNanos(Math.min(retryNanos, periodNanos)));
+            return;
+        }
         if (periodsUntilAsking-- <= 0 || (open != null && node.nowNanos() - patientUntilNanos < 0)) {
             periodsUntilAsking = IDLE_PERIODS - 1;
             ask(open != null ? open.contacts() : roster.members());
@@ -194,7 +211,7 @@ final class Standing {
             log.warn("{} {}: {}", self, options.group(), problem);
         });
         if (isSilent()) {
-            timer.reset(Duration.ofNanos(options.settings().timing().electionTimeoutMinNanos()));
+            timer.reset(Duration.ofNanos(periodNanos));
         }
     }
 
@@ -238,6 +255,13 @@ final class Standing {
         if (identified.id() != null) {
             isNews |= open.heardFromHolder(src, message instanceof OfLeader);
             periodsUntilAsking = message instanceof OfLeader ? 0 : periodsUntilAsking;
+        }
+        if (message instanceof RaftAppend || message instanceof RaftSnapshot) {
+            deferred.add(src, message);
+            if (retryNanos >= options.settings().timing().electionTimeoutMinNanos()) {
+                retryNanos = FIRST_RETRY_NANOS;
+                timer.reset(Duration.ofNanos(retryNanos));
+            }
         }
         if (message instanceof RaftPreVote request) {
             answerWithoutLog(open, src, request);
@@ -311,7 +335,7 @@ final class Standing {
         timer.cancel();
         roster.publish();
         core.resume(node.nowNanos());
-        replica.resumed();
+        replica.resumed(deferred.take());
     }
 
     // ---- while it is

@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -130,6 +131,18 @@ class MembershipTest {
                     group.start("n2");
                 })
                 .then(() -> assertAllHave(1, "n1", "n2"))
+                .play(3);
+    }
+
+    @Test
+    void newcomerCatchesUpWithoutWaitingForATimeout() {
+        List<Promise<Membership>> added = new ArrayList<>();
+        group.founders("n0", "n1")
+                .then(() -> {
+                    added.add(group.raft(group.leader().orElseThrow()).addMember("n2", Optional.empty()));
+                    group.after(Duration.ofMillis(80), () -> assertThat(added.getFirst().isDone()).isTrue());
+                })
+                .then(() -> assertThat(group.members("n2")).contains("n2"))
                 .play(3);
     }
 

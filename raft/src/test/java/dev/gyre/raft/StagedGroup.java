@@ -169,6 +169,10 @@ final class StagedGroup {
 
     // ---- actions
 
+    void after(Duration delay, Runnable action) {
+        Objects.requireNonNull(run).after(delay, action);
+    }
+
     void stop(String... nodes) {
         for (var node : nodes) {
             running.remove(node);
