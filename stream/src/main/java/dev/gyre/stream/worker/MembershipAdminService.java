@@ -169,7 +169,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
             boolean isOpen = wasOpen || outcome instanceof Outcome.Unknown;
             boolean isForLater = outcome instanceof Outcome.Unknown
                     || (outcome instanceof Outcome.Failed<MembershipAdminMessage>(var error)
-                            && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE));
+                            && isTransient(error.code()));
             if (outcome instanceof Outcome.Failed<MembershipAdminMessage>(var error)
                     && error.code().equals(ErrorCode.PERMISSION_DENIED)) {
                 promise.complete(asNonMember(change, isOpen));
@@ -191,6 +191,14 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         return failed(
                 isOpen ? ErrorCode.TIMEOUT : ErrorCode.TEMPORARILY_UNAVAILABLE,
                 node.nodeId() + " is not a member of this job: send the request to a node that is");
+    }
+
+    /**
+     * Returns whether a refusal may pass. A change is aborted if voters do not answer at that moment; giving up then could
+     * leave a node in one group of the job and not in the other.
+     */
+    private static boolean isTransient(ErrorCode code) {
+        return code.equals(ErrorCode.TEMPORARILY_UNAVAILABLE) || code.equals(ErrorCode.ABORT);
     }
 
     private Promise<MembershipAdminMessage> handOn(ChangeGroup change) {
