@@ -72,7 +72,7 @@ public final class ApiComparison {
         return jars;
     }
 
-    /** Compares the last jar of each list. The others are its dependencies. */
+    /** Compares the last released jar with all present ones, as a method may have moved to a supertype in a dependency. */
     private static List<JApiClass> compare(List<Path> released, List<Path> now) {
         var options = new JarArchiveComparatorOptions();
         options.setAccessModifier(AccessModifier.PROTECTED);
@@ -82,8 +82,10 @@ public final class ApiComparison {
         options.setNewClassPath(List.of(Baseline.classPath(now).split(File.pathSeparator)));
         return new JarArchiveComparator(options)
                 .compare(
-                        new JApiCmpArchive(released.getLast().toFile(), "released"),
-                        new JApiCmpArchive(now.getLast().toFile(), "now"));
+                        List.of(new JApiCmpArchive(released.getLast().toFile(), "released")),
+                        now.stream()
+                                .map(jar -> new JApiCmpArchive(jar.toFile(), "now"))
+                                .toList());
     }
 
     /** The changes of a class and of its members that break programs. */
