@@ -1,8 +1,5 @@
 package dev.gyre.raft;
 
-import dev.gyre.raft.wire.RaftWire.RaftSnapshot;
-import dev.gyre.raft.wire.RaftWire.RaftAppend;
-import java.util.List;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Timer;
@@ -17,12 +14,15 @@ import dev.gyre.raft.wire.RaftWire.Founding;
 import dev.gyre.raft.wire.RaftWire.Here;
 import dev.gyre.raft.wire.RaftWire.Identified;
 import dev.gyre.raft.wire.RaftWire.OfLeader;
+import dev.gyre.raft.wire.RaftWire.RaftAppend;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
 import dev.gyre.raft.wire.RaftWire.RaftPreVote;
 import dev.gyre.raft.wire.RaftWire.RaftPreVoteReply;
+import dev.gyre.raft.wire.RaftWire.RaftSnapshot;
 import dev.gyre.raft.wire.RaftWire.View;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;

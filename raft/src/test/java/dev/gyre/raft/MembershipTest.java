@@ -1,6 +1,5 @@
 package dev.gyre.raft;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -12,6 +11,7 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.wire.Entries;
 import dev.gyre.raft.wire.RaftWire;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -140,7 +140,9 @@ class MembershipTest {
         group.founders("n0", "n1")
                 .then(() -> {
                     added.add(group.raft(group.leader().orElseThrow()).addMember("n2", Optional.empty()));
-                    group.after(Duration.ofMillis(80), () -> assertThat(added.getFirst().isDone()).isTrue());
+                    group.after(
+                            Duration.ofMillis(80),
+                            () -> assertThat(added.getFirst().isDone()).isTrue());
                 })
                 .then(() -> assertThat(group.members("n2")).contains("n2"))
                 .play(3);
