@@ -102,7 +102,7 @@ public final class Job {
         var flow = new Flow(graph);
         definition.accept(flow);
         var types = flow.types.with(graph.types().toArray(Class<?>[]::new));
-        return new Job(name, graph.finish(keyGroups), types, graph.initialValues(), Optional.empty());
+        return new Job(name, graph.finish(keyGroups, types), types, graph.initialValues(), Optional.empty());
     }
 
     /**

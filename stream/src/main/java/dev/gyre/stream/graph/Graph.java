@@ -3,6 +3,7 @@ package dev.gyre.stream.graph;
 import dev.gyre.stream.api.NumberSink;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.codec.Types;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -156,10 +157,11 @@ public final class Graph {
      * Checks the graph and returns its plan. No vertex can be added afterwards.
      *
      * @param groups the number of key groups
+     * @param serializable the types that the job can serialize
      * @throws IllegalArgumentException if the graph cannot run, for example because it is empty or a stream has no
      *     consumer
      */
-    public Plan finish(int groups) {
+    public Plan finish(int groups, Types serializable) {
         isFinished = true;
         if (Integer.bitCount(groups) != 1 || groups < 2 || groups > 1 << 16) {
             throw new IllegalArgumentException("job \"" + job
@@ -184,6 +186,6 @@ public final class Graph {
                         + " rename the operator or remove the call of dropState");
             }
         }
-        return new Plan(vertices, groups, dropped);
+        return new Plan(vertices, groups, serializable, dropped);
     }
 }

@@ -1,9 +1,11 @@
 package dev.gyre.stream.graph;
 
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.operator.BatchLoop;
 import dev.gyre.stream.operator.SourceOutput;
 import dev.gyre.stream.operator.SpecialisedClass;
+import dev.gyre.stream.state.HeapBackend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +21,7 @@ import java.util.TreeMap;
  */
 public final class Plan {
     private final int groups;
+    private final Types types;
     private final List<StagePlan> stages = new ArrayList<>();
     private final TreeMap<Integer, StagePlan> byRoot = new TreeMap<>();
     private final List<Vertex> vertices;
@@ -41,9 +44,11 @@ public final class Plan {
      *
      * @param vertices the vertices in topological order
      * @param groups the number of key groups
+     * @param types the types that the job can serialize
      * @param dropped the names whose stored state is ignored
      */
-    public Plan(List<Vertex> vertices, int groups, Set<String> dropped) {
+    public Plan(List<Vertex> vertices, int groups, Types types, Set<String> dropped) {
+        this.types = types;
         this.dropped = Set.copyOf(dropped);
         this.groups = groups;
         this.vertices = List.copyOf(vertices);
@@ -55,6 +60,11 @@ public final class Plan {
                 byRoot.put(vertex.id(), stage);
             }
         }
+    }
+
+    /** Returns the context in which the operators of {@code worker} are created. */
+    public Vertex.Site site(int worker) {
+        return new Vertex.Site(worker, groups, HeapBackend.INSTANCE, types);
     }
 
     private static List<SpecialisedClass> loops(Vertex root) {

@@ -111,7 +111,7 @@ final class PlanDiagram {
     }
 
     private Vertex.Site site() {
-        return new Vertex.Site(0, plan.groups());
+        return plan.site(0);
     }
 
     private static Operator emptyChain() {

@@ -3,6 +3,7 @@ package dev.gyre.stream.graph;
 import dev.gyre.stream.api.NumberSink;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PreExchangeBuffer;
 import dev.gyre.stream.state.HeapBackend;
@@ -102,11 +103,12 @@ public final class Vertex {
      * @param worker the worker that will run it
      * @param groups the job's number of key groups
      * @param backend provides the tables for its keyed state
+     * @param types the types that the job can serialize and copy
      */
-    public record Site(int worker, int groups, StateBackend backend) {
-        /** Creates a site whose state is kept on the heap. */
+    public record Site(int worker, int groups, StateBackend backend, Types types) {
+        /** Creates a site that has only the built-in types, and keeps state on the heap. */
         public Site(int worker, int groups) {
-            this(worker, groups, HeapBackend.INSTANCE);
+            this(worker, groups, HeapBackend.INSTANCE, Types.builtIn());
         }
     }
 

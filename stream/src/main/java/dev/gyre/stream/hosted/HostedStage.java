@@ -8,7 +8,6 @@ import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.ItemTransport;
 import dev.gyre.stream.operator.KeyedStateOperator;
@@ -81,7 +80,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
         this.outlets = new Outlets(site.assignment.workers(), sender);
         var maker = new OperatorChain.Factory(
                 whole,
-                new Vertex.Site(site.worker, whole.groups()),
+                whole.site(site.worker),
                 site.assignment,
                 outlets,
                 (name, sink) -> SinkOperator.open(

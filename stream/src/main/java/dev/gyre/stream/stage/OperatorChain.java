@@ -210,7 +210,7 @@ public record OperatorChain(
         public static Factory forInspection(Plan plan) {
             return new Factory(
                     plan,
-                    new Vertex.Site(0, plan.groups()),
+                    plan.site(0),
                     Assignment.of(0, plan.groups(), List.of(0)),
                     (edge, worker, item) -> {},
                     (name, sink) -> (value, time) -> {});

@@ -19,7 +19,7 @@ record StageBuilder(WorkerSetup setup, ExchangeChannels channels, StageListener 
     Stages build(Plan plan, Assignment assignment) {
         var sources = new ArrayList<SourceStage>();
         var exchanges = new ArrayList<ExchangeStage>();
-        var site = new Vertex.Site(setup.id(), plan.groups());
+        var site = plan.site(setup.id());
         var chains = new OperatorChain.Factory(plan, site, assignment, channels, this::openSink);
         for (var stage : plan.stages()) {
             var chain = chains.create(stage.root());

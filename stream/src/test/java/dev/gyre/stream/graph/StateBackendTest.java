@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.KeyedFunction;
 import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Instances;
 import dev.gyre.stream.state.GroupState;
@@ -73,7 +74,7 @@ class StateBackendTest {
     /** Runs fixed input through three workers, with state migrations and restores, and returns the sorted output. */
     private static List<String> output(Vertex.PortsFactory factory, int inputs, StateBackend backend) {
         var random = new Random(1);
-        var site = new Vertex.Site(0, Instances.GROUPS, backend);
+        var site = new Vertex.Site(0, Instances.GROUPS, backend, Types.builtIn());
         var workers = new Instances<GroupState>(3, next -> factory.create(site, next));
         for (long time = 0; time < 1_000; time++) {
             long key = random.nextLong(12);

@@ -109,7 +109,7 @@ final class RescaleRun {
         Sink<Keyed<Long, Long>> sink =
                 context -> (entry, time) -> RUN.get().totals.put(entry.key(), entry.value());
         graph.sink("totals", sink, entries);
-        return graph.finish(64);
+        return graph.finish(64, Types.builtIn());
     }
 
     private static Vertex.OperatorFactory keyBy(Function<Item, Object> key) {
