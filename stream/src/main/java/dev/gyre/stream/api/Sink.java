@@ -1,6 +1,7 @@
 package dev.gyre.stream.api;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -100,6 +101,19 @@ public interface Sink<T> {
      */
     default Optional<String> place() {
         return Optional.empty();
+    }
+
+    /**
+     * Returns the properties that identify where this sink's committables belong, such as the kind of connector, a
+     * table or a transactional id. Each snapshot stores them in its manifest. A job refuses to resume from a snapshot
+     * that holds committables of this sink if a property has another value than in the snapshot, because the output
+     * would be lost, repeated or committed to the wrong place.
+     *
+     * <p>The rules of {@link Source#snapshotIdentity} apply. The default implementation returns an empty map, which
+     * matches every snapshot.
+     */
+    default Map<String, String> snapshotIdentity() {
+        return Map.of();
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.gyre.stream.api;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -86,6 +87,23 @@ public interface Source<T> {
      */
     default boolean remembersPartitions() {
         return false;
+    }
+
+    /**
+     * Returns the properties that identify what this source's positions point into, such as the kind of connector, a
+     * table and its cursor column. Each snapshot stores them in its manifest. A job refuses to resume from stored
+     * positions if a property has another value than in the snapshot, and reports the property and both values.
+     *
+     * <p>Only properties that both the snapshot and the program have are compared, so a later version of a connector
+     * may add some. By convention, {@code "connector"} names the kind of source. Leave out whatever may change without
+     * invalidating a position, such as addresses and tuning, and never include a secret. The result must be the same on
+     * every node and in every run, and must be computed without contacting another system. A source that wraps another
+     * should return the properties of that one.
+     *
+     * <p>The default implementation returns an empty map, which matches every snapshot.
+     */
+    default Map<String, String> snapshotIdentity() {
+        return Map.of();
     }
 
     /**
