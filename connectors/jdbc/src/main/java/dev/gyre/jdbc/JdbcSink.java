@@ -3,6 +3,7 @@ package dev.gyre.jdbc;
 import dev.gyre.jdbc.TableRowWriter.Column;
 import dev.gyre.stream.api.Sink;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -139,6 +140,20 @@ public final class JdbcSink<T> implements Sink<T> {
 
     private JdbcSink<T> with(TableRowWriter<T> other) {
         return new JdbcSink<>(database, other);
+    }
+
+    /**
+     * Returns the kind of connector, the mode, the table and the columns in order, because the rows that wait in a
+     * snapshot are lists of values for those columns. Only appends keep rows there. The database's address and
+     * credentials may change, and so may a custom statement, which is left out because it can contain secrets.
+     */
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return Map.ofEntries(
+                Map.entry("connector", "jdbc"),
+                Map.entry("mode", table.keys().isEmpty() ? "appends" : "upserts"),
+                Map.entry("table", table.table().qualified()),
+                Map.entry("columns", String.join(", ", table.columnNames())));
     }
 
     @Override

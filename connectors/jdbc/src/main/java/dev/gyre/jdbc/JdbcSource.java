@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -131,6 +132,20 @@ public final class JdbcSource<T> implements Source<T> {
     @Override
     public List<String> partitions() {
         return IntStream.range(0, scan.partitions()).mapToObj(Integer::toString).toList();
+    }
+
+    /**
+     * Returns the kind of connector, the table, the incrementing column and the number of partitions, which together
+     * determine the rows that follow a position. The database's address and credentials, the lag, the polling interval
+     * and the row reader may change.
+     */
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return Map.ofEntries(
+                Map.entry("connector", "jdbc"),
+                Map.entry("table", scan.table().qualified()),
+                Map.entry("column", scan.column()),
+                Map.entry("partitions", Integer.toString(scan.partitions())));
     }
 
     /**

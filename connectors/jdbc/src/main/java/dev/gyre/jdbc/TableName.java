@@ -36,9 +36,14 @@ record TableName(Optional<String> schema, String name) {
         return quote + name.replace(quote, quote + quote) + quote;
     }
 
+    /** Returns the name, preceded by the schema if there is one. */
+    String qualified() {
+        return schema.map(one -> one + ".").orElse("") + name;
+    }
+
     /** Returns the name as messages show it. */
     @Override
     public String toString() {
-        return "table " + schema.map(one -> one + ".").orElse("") + name;
+        return "table " + qualified();
     }
 }

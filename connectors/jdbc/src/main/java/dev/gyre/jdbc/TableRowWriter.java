@@ -41,6 +41,11 @@ record TableRowWriter<T>(TableName table, List<Column<T>> keys, List<Column<T>> 
         return Stream.concat(keys.stream(), others.stream()).toList();
     }
 
+    /** Returns the names of the columns, in the order of a row's values. */
+    List<String> columnNames() {
+        return columns().stream().map(Column::name).toList();
+    }
+
     /**
      * Returns the row for a record.
      *

@@ -194,6 +194,16 @@ public final class KafkaSink<T> implements Sink<T> {
                 new Settings(brokers, settings.topic, settings.prefix, settings.isExact, settings.unknown), converters);
     }
 
+    /**
+     * Returns the kind of connector, the topic and the prefix. The records in a snapshot are written to the topic and
+     * under the transactional id that they were prepared for. A copy of the job with another topic or prefix would
+     * therefore write to the original's topic, and fence its producers. Brokers and credentials may change.
+     */
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return Map.of("connector", "kafka", "topic", settings.topic, "transactional id prefix", settings.prefix);
+    }
+
     @Override
     public Writer<T> open(Context context) {
         var restored = new ArrayList<OutputBatch>();

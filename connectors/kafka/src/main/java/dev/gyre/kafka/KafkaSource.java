@@ -264,6 +264,15 @@ public final class KafkaSource<T> implements Source<T> {
         return true;
     }
 
+    /**
+     * Returns only the kind of connector. Each offset is stored under the name of its topic and partition, so topics
+     * may be added, and brokers, credentials and the group may change.
+     */
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return Map.of("connector", "kafka");
+    }
+
     @Override
     public Partition<T> open(String name, Optional<Object> position) {
         var partition = PartitionLister.partition(name);
