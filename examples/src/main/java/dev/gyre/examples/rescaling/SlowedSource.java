@@ -5,6 +5,7 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,6 +22,11 @@ record SlowedSource<T>(Source<T> source) implements Source<T> {
     @Override
     public List<String> partitions() {
         return source.partitions();
+    }
+
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return source.snapshotIdentity();
     }
 
     @Override
