@@ -62,7 +62,7 @@ final class ReplayFlagsCodec {
                         : value;
             case "--nodes-file" -> Path.of(value).toAbsolutePath().normalize().toString();
             case UserNodeClassFlags.CLASS_PATH ->
-                UserNodeClassFlags.absolute(value).stream()
+                UserClassPath.absolute(value).stream()
                         .map(Path::toString)
                         .collect(Collectors.joining(File.pathSeparator));
             default -> value;

@@ -2,11 +2,6 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.simulate.UserService;
-import java.io.File;
-import java.net.MalformedURLException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +10,7 @@ import picocli.CommandLine.Option;
 
 /** The flags that select a user's service class to simulate. */
 final class UserNodeClassFlags {
-    static final String CLASS_PATH = "--class-path";
+    static final String CLASS_PATH = UserClassPath.FLAG;
 
     @Option(
             names = "--service",
@@ -49,11 +44,10 @@ final class UserNodeClassFlags {
      * @throws UsageError if the class cannot be found or used
      */
     Program<?, ?> program(List<String> arguments) {
-        var places = places();
-        var own = UserNodeClassFlags.class.getClassLoader();
+        var path = UserClassPath.of(classPath);
+        var places = path.places();
         // The loader is never closed, because nodes may load classes at any time.
-        var loader =
-                new URLClassLoader(places.stream().map(UserNodeClassFlags::url).toArray(URL[]::new), own);
+        var loader = path.loader();
         try {
             return UserService.load(name(), loader, arguments);
         } catch (ClassNotFoundException e) {
@@ -74,39 +68,6 @@ final class UserNodeClassFlags {
         if (!classPath.isEmpty()) {
             throw new UsageError(CLASS_PATH
                     + " requires --service, which names the class to run; the example nodes need no class path");
-        }
-    }
-
-    private List<Path> places() {
-        var places = new ArrayList<Path>();
-        for (var part : classPath) {
-            for (var place : absolute(part)) {
-                if (!Files.exists(place)) {
-                    throw new UsageError(CLASS_PATH + " " + place
-                            + ": no such jar or folder; check the path, and that the project is built");
-                }
-                places.add(place);
-            }
-        }
-        return places;
-    }
-
-    /** Splits a class path into absolute paths. */
-    static List<Path> absolute(String paths) {
-        var places = new ArrayList<Path>();
-        for (var place : paths.split(File.pathSeparator, -1)) {
-            if (!place.isEmpty()) {
-                places.add(Path.of(place).toAbsolutePath().normalize());
-            }
-        }
-        return places;
-    }
-
-    private static URL url(Path place) {
-        try {
-            return place.toUri().toURL();
-        } catch (MalformedURLException e) {
-            throw new UsageError(CLASS_PATH + " " + place + " cannot be read: " + e.getMessage());
         }
     }
 }
