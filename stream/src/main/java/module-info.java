@@ -5,6 +5,7 @@
 @org.jspecify.annotations.NullMarked
 module dev.gyre.stream {
     requires transitive dev.gyre.raft;
+    requires java.management;
     requires jdk.httpserver;
     requires org.slf4j;
 
@@ -21,6 +22,8 @@ module dev.gyre.stream {
     opens dev.gyre.stream.control to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.http to
+            com.fasterxml.jackson.databind;
+    opens dev.gyre.stream.manifest to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.node to
             com.fasterxml.jackson.databind;

@@ -154,6 +154,7 @@ class LayersTest {
                 "checkpoint",
                 "stage",
                 "graph",
+                "manifest",
                 "window",
                 "operator",
                 "state",

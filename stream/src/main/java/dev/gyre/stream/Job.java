@@ -240,8 +240,26 @@ public final class Job {
         }
 
         /**
-         * Registers records, enums and sealed interfaces of records for serialization. A type must be registered if it
-         * is used for keys, state or source positions in a snapshot, for records that a window or a join keeps, or for
+         * Allows the job to resume from state although something that identifies it has changed: a property of a
+         * source or a sink, or the inputs of an operator. Use this only if the state is still valid, for example because
+         * a table has been renamed and has kept its rows. The message of the refusal contains the call to make.
+         *
+         * <p>The permission covers only snapshots in which the property has the value {@code stored}. The call may
+         * therefore stay in the program without hiding a later change.
+         *
+         * @param name the name of the source, sink or operator
+         * @param property the property that has changed, such as a key of {@link Source#snapshotIdentity}
+         * @param stored the value that the property has in the snapshot
+         * @return this flow
+         */
+        public Flow acceptChange(String name, String property, String stored) {
+            graph.acceptChange(name, property, stored);
+            return this;
+        }
+
+        /**
+         * Registers records, enums, JavaBeans and sealed interfaces of records for serialization. A type must be
+         * registered if it is used for keys, state or source positions in a snapshot, for records that a window or a join keeps, or for
          * records that are sent to another process. Numbers, strings, times and the common collections are built in;
          * see {@link Types}.
          *
@@ -249,8 +267,8 @@ public final class Job {
          * flow.types(Order.class, Payment.class);
          * }</pre>
          *
-         * <p>Stored values name their class by its simple name, so a registered class may move to another package but
-         * must not be renamed. A missing registration is usually noticed only when the first such value is serialized.
+         * <p>Stored values name their class by its simple name, so a registered class may move to another package.
+         * To rename it, keep the old name with {@link #types(String, Class)}. A missing registration is usually noticed only when the first such value is serialized.
          *
          * @return this flow
          * @throws IllegalArgumentException if a class is not of one of these kinds, has a component that cannot be
@@ -262,9 +280,34 @@ public final class Job {
         }
 
         /**
+         * Registers a record, an enum or a JavaBean under an explicit name, by which stored values refer to it. Use this
+         * if two classes have the same simple name, or to keep the stored name of a class that has been renamed. Call
+         * it before registering any type that contains the class.
+         *
+         * @param name 1 to 200 characters, and unique among the job's types
+         * @return this flow
+         * @throws IllegalArgumentException as for {@link #types(Class[])}, or if the name is invalid or taken
+         */
+        public Flow types(String name, Class<?> type) {
+            types = types.with(name, type);
+            return this;
+        }
+
+        /**
+         * Registers a class and its codec under an explicit name; otherwise like {@link #types(Class, Codec)}.
+         *
+         * @param name 1 to 200 characters, and unique among the job's types
+         * @return this flow
+         */
+        public <T> Flow types(String name, Class<T> type, Codec<T> codec) {
+            types = types.with(name, type, codec);
+            return this;
+        }
+
+        /**
          * Registers a class together with the codec that serializes it. Use this for classes that
          * {@link #types(Class[])} does not accept, and call it before registering any record that has a component of
-         * this class.
+         * this class. A codec for an interface or an abstract class applies to all its subclasses.
          *
          * @return this flow
          * @throws IllegalArgumentException if the class cannot be registered, for example because its simple name is

@@ -4,6 +4,8 @@ import dev.gyre.stream.api.NumberSink;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.manifest.Declaration;
+import dev.gyre.stream.manifest.Program;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -26,6 +28,7 @@ public final class Graph {
     private final TreeSet<String> dropped = new TreeSet<>();
     private final TreeMap<String, Object> initialValues = new TreeMap<>();
     private final TreeSet<String> destinations = new TreeSet<>();
+    private final ProgramBuilder program = new ProgramBuilder();
     private boolean isFinished;
 
     /**
@@ -65,14 +68,34 @@ public final class Graph {
         dropped.add(name);
     }
 
+    /** Allows state that was stored while a property of {@code name} had the value {@code stored} to be restored. */
+    public void acceptChange(String name, String property, String stored) {
+        program.accept(new Program.AcceptedChange(name, property, stored));
+    }
+
+    /**
+     * Declares what the state of a stateful operator or a join depends on, before or after it is added. Without this
+     * call, it counts as {@link Declaration#KEYED_STATE}.
+     */
+    public void declare(String name, Declaration declaration) {
+        program.declare(name, declaration);
+    }
+
+    /** Records the settings of a vertex that assigns timestamps, as a parameter of its sources that may change. */
+    public void declareTimestamps(Vertex vertex, String settings) {
+        program.declareTimestamps(vertex, settings);
+    }
+
     /** Adds a source, whose name must be unique. */
     public Vertex source(String name, Source<?> source) {
-        return add(unique(name), new Vertex.Part.Reads(source));
+        var declaration = Declaration.SOURCE.identifiedBy(
+                source.snapshotIdentity(), "its stored positions would skip or repeat records of other data");
+        return program.add(add(unique(name), new Vertex.Part.Reads(source)), declaration);
     }
 
     /** Adds an operator with keyed state, whose name must be unique. */
     public Vertex stateful(String name, Vertex.OperatorFactory factory, Vertex input) {
-        return add(unique(name), new Vertex.Part.Applies(factory), input);
+        return program.add(add(unique(name), new Vertex.Part.Applies(factory), input), Declaration.KEYED_STATE);
     }
 
     /** Adds an operator without state, whose name is only a label. */
@@ -87,7 +110,7 @@ public final class Graph {
 
     /** Adds an exchange with several inputs that feed one stateful operator, whose name must be unique. */
     public Vertex join(String name, Vertex.PortsFactory factory, Vertex... inputs) {
-        return add(unique(name), new Vertex.Part.Exchanges(factory), inputs);
+        return program.add(add(unique(name), new Vertex.Part.Exchanges(factory), inputs), Declaration.of("join"));
     }
 
     /** Adds a union, which merges its inputs on each worker. */
@@ -103,7 +126,9 @@ public final class Graph {
                         + ", which another sink of the job also writes to: give each sink its own destination");
             }
         });
-        return add(unique(name), new Vertex.Part.Writes(perWorker(sink)), input);
+        var declaration = Declaration.SINK.identifiedBy(
+                sink.snapshotIdentity(), "its prepared output would be lost or committed to the wrong place");
+        return program.add(add(unique(name), new Vertex.Part.Writes(perWorker(sink)), input), declaration);
     }
 
     /** Gives each worker its own copy of a sink that has captured an object which is not thread-safe. */
@@ -122,7 +147,7 @@ public final class Graph {
 
     /** Adds a sink for unboxed numbers, whose name must be unique. */
     public Vertex sink(String name, NumberSink sink, Vertex input) {
-        return add(unique(name), new Vertex.Part.WritesNumbers(sink), input);
+        return program.add(add(unique(name), new Vertex.Part.WritesNumbers(sink), input), Declaration.SINK);
     }
 
     private Vertex add(String name, Vertex.Part part, Vertex... inputs) {
@@ -186,6 +211,6 @@ public final class Graph {
                         + " rename the operator or remove the call of dropState");
             }
         }
-        return new Plan(vertices, groups, serializable, dropped);
+        return new Plan(vertices, serializable, program.build(job, vertices, groups, dropped));
     }
 }

@@ -2,6 +2,8 @@ package dev.gyre.stream.graph;
 
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.IntakeKind;
+import dev.gyre.stream.manifest.Manifest;
+import dev.gyre.stream.manifest.Program;
 import dev.gyre.stream.operator.BatchLoop;
 import dev.gyre.stream.operator.SourceOutput;
 import dev.gyre.stream.operator.SpecialisedClass;
@@ -25,7 +27,7 @@ public final class Plan {
     private final List<StagePlan> stages = new ArrayList<>();
     private final TreeMap<Integer, StagePlan> byRoot = new TreeMap<>();
     private final List<Vertex> vertices;
-    private final Set<String> dropped;
+    private final Program program;
     private int edges;
 
     /**
@@ -43,14 +45,13 @@ public final class Plan {
      * Divides a graph into stages.
      *
      * @param vertices the vertices in topological order
-     * @param groups the number of key groups
      * @param types the types that the job can serialize
-     * @param dropped the names whose stored state is ignored
+     * @param program the description of the vertices for snapshots
      */
-    public Plan(List<Vertex> vertices, int groups, Types types, Set<String> dropped) {
+    public Plan(List<Vertex> vertices, Types types, Program program) {
         this.types = types;
-        this.dropped = Set.copyOf(dropped);
-        this.groups = groups;
+        this.program = program;
+        this.groups = program.manifest().keyGroups();
         this.vertices = List.copyOf(vertices);
         for (var vertex : vertices) {
             if (vertex.part().isRoot()) {
@@ -110,7 +111,17 @@ public final class Plan {
 
     /** Returns the names of former operators, whose state in a snapshot is ignored. */
     public Set<String> dropped() {
-        return dropped;
+        return program.dropped();
+    }
+
+    /** Returns the description of the job with which snapshots are compared. */
+    public Program program() {
+        return program;
+    }
+
+    /** Returns the description of the job that its snapshots store. */
+    public Manifest manifest() {
+        return program.manifest();
     }
 
     /** Returns the stages in topological order. */

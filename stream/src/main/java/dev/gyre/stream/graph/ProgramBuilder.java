@@ -1,0 +1,107 @@
+package dev.gyre.stream.graph;
+
+import dev.gyre.stream.manifest.Declaration;
+import dev.gyre.stream.manifest.Manifest;
+import dev.gyre.stream.manifest.Program;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** The collector of a graph's declarations, from which it derives the {@link Program}. */
+final class ProgramBuilder {
+    /** The prefixes that the labels of vertices put before the name of a key. */
+    private static final List<String> KEY_LABELS = List.of("keyBy ", "numbersBy ");
+
+    /** The vertices whose names are unique, and may have state. */
+    private final TreeMap<String, Vertex> named = new TreeMap<>();
+
+    private final Map<String, Declaration> declarations = new HashMap<>();
+    private final Map<Vertex, String> timestamps = new HashMap<>();
+    private final Set<Program.AcceptedChange> accepted = new HashSet<>();
+
+    /** Adds a vertex with a unique name, and the declaration that applies unless it {@linkplain #declare makes one}. */
+    Vertex add(Vertex vertex, Declaration byDefault) {
+        named.put(vertex.name(), vertex);
+        declarations.putIfAbsent(vertex.name(), byDefault);
+        return vertex;
+    }
+
+    void declare(String name, Declaration declaration) {
+        declarations.put(name, declaration);
+    }
+
+    void declareTimestamps(Vertex vertex, String settings) {
+        timestamps.put(vertex, settings);
+    }
+
+    void accept(Program.AcceptedChange change) {
+        accepted.add(change);
+    }
+
+    /**
+     * Returns the program.
+     *
+     * @param vertices all vertices in topological order
+     */
+    Program build(String job, List<Vertex> vertices, int groups, Set<String> dropped) {
+        var origins = new ArrayList<Manifest.Input>();
+        var timestampsBySource = new TreeMap<String, List<String>>();
+        for (var vertex : vertices) {
+            origins.add(originOfOutput(vertex, inputs(vertex, origins)));
+            if (timestamps.containsKey(vertex)) {
+                for (var source : origins.getLast().sources()) {
+                    timestampsBySource
+                            .computeIfAbsent(source, first -> new ArrayList<>())
+                            .add(timestamps.get(vertex));
+                }
+            }
+        }
+        timestampsBySource.forEach((source, all) -> declarations.computeIfPresent(
+                source,
+                (name, declared) -> declared.free(
+                        "timestamps", String.join("; ", all.stream().sorted().toList()))));
+        var operators = new TreeMap<String, Manifest.Operator>();
+        var parameters = new TreeMap<String, List<Declaration.Parameter>>();
+        named.forEach((name, vertex) -> {
+            var declaration = declarations.getOrDefault(name, Declaration.KEYED_STATE);
+            var values = new TreeMap<String, String>();
+            declaration.parameters().forEach(parameter -> values.put(parameter.name(), parameter.value()));
+            operators.put(name, new Manifest.Operator(declaration.kind(), inputs(vertex, origins), values));
+            parameters.put(name, declaration.parameters());
+        });
+        var manifest = new Manifest(job, Optional.empty(), groups, operators, Map.of());
+        return new Program(manifest, parameters, dropped, accepted);
+    }
+
+    private static List<Manifest.Input> inputs(Vertex vertex, List<Manifest.Input> origins) {
+        return vertex.inputs().stream().map(input -> origins.get(input.id())).toList();
+    }
+
+    /** Returns how the output of a vertex appears to the named operators downstream. */
+    private Manifest.Input originOfOutput(Vertex vertex, List<Manifest.Input> inputs) {
+        var self = List.of(vertex.name());
+        var keys = KEY_LABELS.stream()
+                .filter(vertex.name()::startsWith)
+                .map(label -> vertex.name().substring(label.length()))
+                .toList();
+        boolean isNamed = vertex.equals(named.get(vertex.name()));
+        return new Manifest.Input(
+                inputs.isEmpty() ? self : merged(inputs, Manifest.Input::sources),
+                isNamed ? self : merged(inputs, Manifest.Input::operators),
+                isNamed || keys.isEmpty() ? merged(inputs, Manifest.Input::keys) : keys);
+    }
+
+    private static List<String> merged(List<Manifest.Input> inputs, Function<Manifest.Input, List<String>> names) {
+        return inputs.stream()
+                .flatMap(input -> names.apply(input).stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+}

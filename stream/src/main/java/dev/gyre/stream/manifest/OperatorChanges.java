@@ -1,0 +1,199 @@
+package dev.gyre.stream.manifest;
+
+import dev.gyre.stream.api.CompatibilityReport.Finding;
+import dev.gyre.stream.api.CompatibilityReport.Verdict;
+import dev.gyre.stream.manifest.Manifest.Input;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+
+/** The differences between the stored and the current description of one operator, and the verdict that they add up to. */
+final class OperatorChanges {
+    /** The ways to tell the inputs of a join apart, the most telling first. */
+    private static final List<Function<Input, List<String>>> TRAITS =
+            List.of(Input::sources, Input::operators, Input::keys);
+
+    private final String name;
+    private final Manifest stored;
+    private final Program program;
+    private final List<Change> changes = new ArrayList<>();
+
+    /**
+     * A difference.
+     *
+     * @param verdict the consequence if the operator has stored state
+     * @param what gives both values
+     * @param why for a refusal, the harm and the remedy
+     */
+    private record Change(Verdict verdict, String what, String why) {}
+
+    OperatorChanges(String name, Manifest stored, Program program) {
+        this.name = name;
+        this.stored = stored;
+        this.program = program;
+    }
+
+    static String advice(String name) {
+        return "undo the change, or start with an empty state under a new name and discard the old state with"
+                + " flow.dropState(\"" + name + "\")";
+    }
+
+    void compare(Manifest.Operator former, Manifest.Operator current) {
+        if (!former.kind().equals(current.kind())) {
+            refuse(differs("kind", current.kind(), former.kind()), "the state would be misread");
+            return;
+        }
+        for (var parameter : program.parameters().getOrDefault(name, List.of())) {
+            var value = former.parameters().get(parameter.name());
+            if (value != null && !value.equals(parameter.value())) {
+                compare(parameter, value);
+            }
+        }
+        if (!former.inputs().equals(current.inputs())) {
+            compareInputs(former, current);
+        }
+    }
+
+    void compareKeyGroups() {
+        int groups = program.manifest().keyGroups();
+        if (groups != stored.keyGroups()) {
+            changes.add(new Change(
+                    Verdict.REFUSE,
+                    "has " + groups + " key groups, but the snapshot has " + stored.keyGroups(),
+                    "keys would not find their state: pass " + stored.keyGroups() + " to Job.named"));
+        }
+    }
+
+    private void compare(Declaration.Parameter parameter, String former) {
+        var what = differs(parameter.name(), parameter.value(), former);
+        switch (parameter.rule()) {
+            case FIXED -> refuse(what, parameter.reason());
+            case MAY_DECREASE -> {
+                if (Duration.parse(parameter.value()).compareTo(Duration.parse(former)) > 0) {
+                    refuse(what, parameter.reason());
+                } else {
+                    allow(what);
+                }
+            }
+            case IDENTITY -> refuseUnlessAccepted(what, parameter.reason(), parameter.name(), former);
+            case FREE -> allow(what);
+        }
+    }
+
+    private void compareInputs(Manifest.Operator former, Manifest.Operator current) {
+        var what = "reads " + describe(current.inputs()) + ", but in the snapshot it reads " + describe(former.inputs());
+        var formerSources = sources(former);
+        if (areSwapped(former.inputs(), current.inputs())) {
+            refuseUnlessAccepted(
+                    what,
+                    "its sides are swapped, so stored records would be joined with records of their own side",
+                    "left input",
+                    String.join(", ", former.inputs().getFirst().operators()));
+        } else if (isRewired(formerSources, sources(current))
+                && !current.kind().equals(Declaration.SINK.kind())) { // prepared output does not depend on its origin
+            refuseUnlessAccepted(
+                    what,
+                    "its state stems from another branch of the job, as when two names are swapped",
+                    "sources",
+                    String.join(", ", formerSources));
+        } else {
+            allow(what);
+        }
+    }
+
+    private static String describe(List<Input> inputs) {
+        return String.join(" joined with ", inputs.stream().map(Input::toString).toList());
+    }
+
+    private static List<String> sources(Manifest.Operator operator) {
+        return operator.inputs().stream()
+                .flatMap(input -> input.sources().stream())
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Returns whether the operator has moved to another branch that the job already had. Replacing a source by a new
+     * one, or adding a source to the existing ones, continues the operator's input instead.
+     */
+    private boolean isRewired(List<String> former, List<String> current) {
+        return Collections.disjoint(former, current)
+                && former.stream().anyMatch(program.manifest().operators()::containsKey)
+                && current.stream().anyMatch(stored.operators()::containsKey);
+    }
+
+    /** Returns whether something that was peculiar to one input of a join has moved to the other, and nothing has stayed. */
+    private static boolean areSwapped(List<Input> former, List<Input> current) {
+        if (former.size() != 2 || current.size() != 2) {
+            return false;
+        }
+        for (var trait : TRAITS) {
+            if (shares(former, 0, current, 0, trait) || shares(former, 1, current, 1, trait)) {
+                return false;
+            }
+            if (shares(former, 0, current, 1, trait) || shares(former, 1, current, 0, trait)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean shares(
+            List<Input> former, int formerSide, List<Input> current, int side, Function<Input, List<String>> trait) {
+        return !Collections.disjoint(peculiar(former, formerSide, trait), peculiar(current, side, trait));
+    }
+
+    private static List<String> peculiar(List<Input> inputs, int side, Function<Input, List<String>> trait) {
+        var names = new ArrayList<>(trait.apply(inputs.get(side)));
+        names.removeAll(trait.apply(inputs.get(1 - side)));
+        return names;
+    }
+
+    private static String differs(String property, String current, String former) {
+        return "has " + property + " \"" + current + "\", but the snapshot has \"" + former + "\"";
+    }
+
+    private void allow(String what) {
+        changes.add(new Change(Verdict.KEEP, what, ""));
+    }
+
+    private void refuse(String what, String harm) {
+        changes.add(new Change(Verdict.REFUSE, what, harm + "; " + advice(name)));
+    }
+
+    private void refuseUnlessAccepted(String what, String harm, String property, String former) {
+        if (program.accepted().contains(new Program.AcceptedChange(name, property, former))) {
+            allow(what);
+        } else {
+            changes.add(new Change(
+                    Verdict.REFUSE,
+                    what,
+                    harm + "; " + advice(name) + ", or, if the state is still valid, call flow.acceptChange("
+                            + literal(name) + ", " + literal(property) + ", " + literal(former) + ")"));
+        }
+    }
+
+    private static String literal(String text) {
+        return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+    }
+
+    /** Returns the verdict. A refusal explains only the changes that cause it. */
+    Finding finding(boolean hasState) {
+        var refusals = changes.stream()
+                .filter(change -> hasState && change.verdict == Verdict.REFUSE)
+                .toList();
+        if (!refusals.isEmpty()) {
+            var what = String.join(", and ", refusals.stream().map(Change::what).toList());
+            var why = String.join(
+                    "; ", refusals.stream().map(Change::why).distinct().toList());
+            return new Finding(name, Verdict.REFUSE, what + ": " + why);
+        }
+        return new Finding(
+                name,
+                Verdict.KEEP,
+                String.join(", and ", changes.stream().map(Change::what).toList()));
+    }
+}
