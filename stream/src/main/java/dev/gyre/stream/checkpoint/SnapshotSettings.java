@@ -15,7 +15,11 @@ import java.util.function.LongFunction;
  * @param manifest the description of the program, which every part stores
  */
 public record SnapshotSettings(
-        Types types, LongFunction<String> objectNames, int portionBytes, boolean arePeriodic, Optional<Manifest> manifest) {
+        Types types,
+        LongFunction<String> objectNames,
+        int portionBytes,
+        boolean arePeriodic,
+        Optional<Manifest> manifest) {
     /** Creates the settings for parts without a manifest. */
     public SnapshotSettings(Types types, LongFunction<String> objectNames, int portionBytes, boolean arePeriodic) {
         this(types, objectNames, portionBytes, arePeriodic, Optional.empty());

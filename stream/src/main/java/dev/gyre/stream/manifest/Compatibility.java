@@ -26,7 +26,8 @@ public final class Compatibility {
     public static CompatibilityReport compare(StoredState stored, Program program) {
         var names = new TreeSet<>(stored.names());
         names.addAll(program.manifest().operators().keySet());
-        stored.manifest().ifPresent(manifest -> names.addAll(manifest.operators().keySet()));
+        stored.manifest()
+                .ifPresent(manifest -> names.addAll(manifest.operators().keySet()));
         return new CompatibilityReport(
                 names.stream().map(name -> compare(name, stored, program)).toList(), notes(stored, program));
     }
@@ -51,8 +52,8 @@ public final class Compatibility {
             notes.add("The snapshot has no manifest, so changes of windows, joins, inputs and connectors cannot be"
                     + " detected. The next snapshot will have one.");
         } else if (!stored.manifest().get().job().equals(job)) {
-            notes.add("The snapshot was taken by job \"" + stored.manifest().get().job() + "\", and this is job \""
-                    + job + "\".");
+            notes.add("The snapshot was taken by job \""
+                    + stored.manifest().get().job() + "\", and this is job \"" + job + "\".");
         }
         return notes;
     }

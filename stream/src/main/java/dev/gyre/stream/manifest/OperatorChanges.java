@@ -83,7 +83,8 @@ final class OperatorChanges {
     }
 
     private void compareInputs(Manifest.Operator former, Manifest.Operator current) {
-        var what = "reads " + describe(current.inputs()) + ", but in the snapshot it reads " + describe(former.inputs());
+        var what =
+                "reads " + describe(current.inputs()) + ", but in the snapshot it reads " + describe(former.inputs());
         var formerSources = sources(former);
         if (areSwapped(former.inputs(), current.inputs())) {
             refuseUnlessAccepted(
