@@ -6,6 +6,7 @@
 module dev.gyre.stream {
     requires transitive dev.gyre.raft;
     requires java.management;
+    requires java.sql;
     requires jdk.httpserver;
     requires org.slf4j;
 

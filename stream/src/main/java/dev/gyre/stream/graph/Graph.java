@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -29,6 +30,7 @@ public final class Graph {
     private final TreeMap<String, Object> initialValues = new TreeMap<>();
     private final TreeSet<String> destinations = new TreeSet<>();
     private final ProgramBuilder program = new ProgramBuilder();
+    private final List<Consumer<Types>> awaitingTypes = new ArrayList<>();
     private boolean isFinished;
 
     /**
@@ -61,6 +63,11 @@ public final class Graph {
     /** Returns the types that operators have registered. */
     public List<Class<?>> types() {
         return List.copyOf(types);
+    }
+
+    /** Calls {@code action} with the job's types when the graph is finished, since types may be registered last. */
+    public void whenTypesAreKnown(Consumer<Types> action) {
+        awaitingTypes.add(action);
     }
 
     /** Declares that state stored under {@code name} is to be ignored on restore. */
@@ -211,6 +218,7 @@ public final class Graph {
                         + " rename the operator or remove the call of dropState");
             }
         }
+        awaitingTypes.forEach(action -> action.accept(serializable));
         return new Plan(vertices, serializable, program.build(job, vertices, groups, dropped));
     }
 }
