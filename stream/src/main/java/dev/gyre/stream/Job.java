@@ -11,6 +11,7 @@ import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.io.LogSource;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -50,14 +51,18 @@ public final class Job {
     private final SortedMap<String, Object> initialValues;
 
     private final Optional<Savepoint> savepoint;
+    /** The folder given to {@link #startingFrom}, if it did not exist. */
+    private final Optional<Path> missingFolder;
 
     private Job(
             String name,
             Plan plan,
             Types types,
             SortedMap<String, Object> initialValues,
-            Optional<Savepoint> savepoint) {
+            Optional<Savepoint> savepoint,
+            Optional<Path> missingFolder) {
         this.savepoint = savepoint;
+        this.missingFolder = missingFolder;
         this.name = name;
         this.plan = plan;
         this.types = types;
@@ -102,7 +107,7 @@ public final class Job {
         var flow = new Flow(graph);
         definition.accept(flow);
         var types = flow.types.with(graph.types().toArray(Class<?>[]::new));
-        return new Job(name, graph.finish(keyGroups, types), types, graph.initialValues(), Optional.empty());
+        return new Job(name, graph.finish(keyGroups, types), types, graph.initialValues(), Optional.empty(), Optional.empty());
     }
 
     /**
@@ -114,11 +119,12 @@ public final class Job {
      *
      * <p>The savepoint is used only for the first start: if the job finds a snapshot of its own, in its durable folder
      * or in its cluster, it resumes from that. Until it has one, every node must be able to read the savepoint at this
-     * path.
+     * path. After that the folder may be deleted while this call stays in the program. A folder that does not exist is
+     * therefore reported only when a job that needs it is started.
      *
      * @param folder a folder that {@link LocalJob#savepoint} or a cluster's savepoint request has written
-     * @throws IllegalArgumentException if the folder is not a savepoint or has a different number of key groups, or if
-     *     the job reads a {@link LogSource}, whose positions are meaningless in another cluster
+     * @throws IllegalArgumentException if the folder exists but is not a savepoint, or has a different number of key
+     *     groups, or if the job reads a {@link LogSource}, whose positions are meaningless in another cluster
      */
     public Job startingFrom(Path folder) {
         for (var vertex : plan.vertices()) {
@@ -129,12 +135,34 @@ public final class Job {
                                 + " are meaningless in another cluster");
             }
         }
-        return new Job(name, plan, types, initialValues, Optional.of(new SavepointFolder(folder).open(plan.groups())));
+        if (Files.notExists(folder)) {
+            return new Job(name, plan, types, initialValues, Optional.empty(), Optional.of(folder));
+        }
+        var opened = new SavepointFolder(folder).open(plan.groups());
+        return new Job(name, plan, types, initialValues, Optional.of(opened), Optional.empty());
     }
 
-    /** Returns the savepoint given to {@link #startingFrom}, if any. */
+    /**
+     * Returns the savepoint given to {@link #startingFrom}, if any.
+     *
+     * @throws IllegalArgumentException if its folder did not exist
+     */
     public Optional<Savepoint> savepoint() {
+        missingSavepoint().ifPresent(why -> {
+            throw new IllegalArgumentException(why);
+        });
         return savepoint;
+    }
+
+    /** Returns the savepoint given to {@link #startingFrom}, unless there is none or its folder did not exist. */
+    Optional<Savepoint> readableSavepoint() {
+        return savepoint;
+    }
+
+    /** Returns why the job cannot start without a snapshot of its own, if the folder of its savepoint did not exist. */
+    Optional<String> missingSavepoint() {
+        return missingFolder.map(folder -> folder + " is not a savepoint: the folder does not exist. Job \"" + name
+                + "\" needs it until it has a snapshot of its own: correct the path, or remove the call of startingFrom");
     }
 
     /**
