@@ -1,9 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesIn;
-import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.control.PartitionId;
@@ -15,19 +13,17 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
 import dev.gyre.stream.state.StateTypeSignature;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /**
  * What one worker has read from a snapshot: the state of its own key groups, and everything that belongs to no key,
@@ -44,28 +40,20 @@ public final class RestoredState {
     private static final TreeMap<String, Object> NOTHING = new TreeMap<>();
 
     private final Types types;
-    /** The serialized sections of each key group: the whole state, followed by changes. */
-    private final Map<Section, List<byte[]>> groups = new LinkedHashMap<>();
+    private final RestoredKeyGroups keyGroups;
 
     private final TreeMap<String, TreeMap<String, Object>> positions = new TreeMap<>();
     private final TreeMap<String, Long> watermarks = new TreeMap<>();
     private final TreeSet<PartitionId> finished = new TreeSet<>();
     private final TreeMap<String, List<Object>> prepared = new TreeMap<>();
-    /** One key group of each operator, from any worker. It reveals the types if the snapshot has no type signature. */
-    private final TreeMap<String, byte[]> samples = new TreeMap<>();
 
     private final RestoredLocations locations = new RestoredLocations();
     private boolean isFromEarlierRun;
-    /** The operators that check their types against those of a previous run. */
-    private final List<KeyedStateOperator<?>> expecting = new ArrayList<>();
-
-    private final ArrayDeque<Unopened> unopened = new ArrayDeque<>();
-
-    private record Unopened(KeyedStateOperator<?> operator, int group) {}
 
     /** Creates an empty state, as for a job that starts without a snapshot. */
     public RestoredState(Types types) {
         this.types = types;
+        this.keyGroups = new RestoredKeyGroups(types, locations, this::signature);
     }
 
     /** Returns the key of a stage in the watermarks section. */
@@ -83,8 +71,7 @@ public final class RestoredState {
      */
     public void add(Section section, byte[] bytes, boolean isMine) {
         if (section.group() != Section.NO_GROUP) {
-            groups.computeIfAbsent(section, first -> new ArrayList<>()).add(bytes);
-            addSample(section, bytes);
+            keyGroups.add(section, bytes);
             return;
         }
         var value = new ValueReader(types, new BytesIn(bytes, "state of \"" + section.operator() + "\"")).read();
@@ -116,14 +103,34 @@ public final class RestoredState {
         }
     }
 
-    /** Offers a key group, possibly another worker's, as a sample of an operator's types. */
-    void addSample(Section section, byte[] bytes) {
-        samples.putIfAbsent(section.operator(), bytes);
+    /** Returns the stored types of an operator's keys and state. All sections without a key must have been added. */
+    public StateTypeSignature signature(String operator) {
+        return StateTypeSignature.of(positions.getOrDefault(operator, NOTHING));
+    }
+
+    /**
+     * Returns whether a worker has to read a key group: its own, or any if the operator's state may have to be re-keyed.
+     * All sections without a key must have been added. A host that does not call this gets no re-keying, and state that
+     * needs it is refused.
+     */
+    public boolean needs(Section keyGroup, Assignment assignment, int worker) {
+        return keyGroups.needs(keyGroup, assignment, worker);
+    }
+
+    /** Has all state re-keyed, because the snapshot has another number of key groups. Call this before {@link #needs}. */
+    public void rekeyAll() {
+        keyGroups.rekeyAll();
+    }
+
+    /** Returns how many of an operator's entries, at all workers, have moved to another key group while it was loaded. */
+    public long movedKeys(String operator) {
+        return keyGroups.movedKeys(operator);
     }
 
     /** Marks the snapshot as written before this process ran the job, possibly by another version of the program. */
     void markFromEarlierRun() {
         isFromEarlierRun = true;
+        keyGroups.markFromEarlierRun();
     }
 
     /**
@@ -138,16 +145,7 @@ public final class RestoredState {
 
     /** Queues the key groups of {@code worker} to be loaded into the operators by {@link #openSome}. */
     public void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
-        if (isFromEarlierRun) {
-            operators.forEach(this::expect);
-        }
-        for (int group = 0; group < assignment.groups(); group++) {
-            if (assignment.owner(group) == worker) {
-                for (var operator : operators) {
-                    unopened.add(new Unopened(operator, group));
-                }
-            }
-        }
+        keyGroups.openLater(operators, assignment, worker);
     }
 
     /**
@@ -158,17 +156,7 @@ public final class RestoredState {
      * @throws PermanentFailure if some state cannot be decoded
      */
     public boolean openSome(long maxBytes) {
-        for (long bytes = 0; bytes < maxBytes && !unopened.isEmpty(); ) {
-            var next = unopened.remove();
-            bytes += open(next.operator, next.group);
-        }
-        return unopened.isEmpty();
-    }
-
-    private void expect(KeyedStateOperator<?> operator) {
-        var signature = StateTypeSignature.of(positions.getOrDefault(operator.name(), NOTHING));
-        operator.expect(signature.isEmpty() ? typesOfSample(operator) : signature, types);
-        expecting.add(operator);
+        return keyGroups.openSome(maxBytes);
     }
 
     /**
@@ -176,12 +164,7 @@ public final class RestoredState {
      * or an operator with state from a previous run has not had a record yet.
      */
     public boolean isUnverified() {
-        for (var operator : expecting) { // no stream: this is called on every step
-            if (operator.awaitsKeyCheck()) {
-                return true;
-            }
-        }
-        return !unopened.isEmpty();
+        return keyGroups.isUnverified();
     }
 
     /**
@@ -189,43 +172,7 @@ public final class RestoredState {
      * itself.
      */
     public RuntimeException explain(RuntimeException failure) {
-        return failure instanceof OperatorFailure && failure.getCause() instanceof ClassCastException cast
-                ? expecting.stream()
-                        .flatMap(operator -> operator.explain(cast).stream())
-                        .<RuntimeException>map(known -> known)
-                        .findFirst()
-                        .orElse(failure)
-                : failure;
-    }
-
-    private StateTypeSignature typesOfSample(KeyedStateOperator<?> operator) {
-        var bytes = samples.remove(operator.name());
-        return bytes == null
-                ? StateTypeSignature.of(NOTHING)
-                : read(operator, "a key group", bytes, in -> operator.typesOf(in, types));
-    }
-
-    /** Loads one key group into an operator, and returns the number of bytes read. */
-    private long open(KeyedStateOperator<?> operator, int group) {
-        var sections = groups.remove(new Section(operator.name(), group));
-        if (sections == null) {
-            operator.open(group);
-            return 0;
-        }
-        read(operator, "key group " + group, sections.getFirst(), in -> {
-            operator.restore(group, in);
-            return group;
-        });
-        for (var changes : sections.subList(1, sections.size())) {
-            read(operator, "changes of key group " + group, changes, in -> {
-                operator.restoreChanges(group, in);
-                return group;
-            });
-        }
-        if (!locations.claim(new Section(operator.name(), group)).isEmpty()) {
-            operator.markStored(group, sections.getFirst().length);
-        }
-        return sections.stream().mapToLong(bytes -> bytes.length).sum();
+        return keyGroups.explain(failure);
     }
 
     /** Records where the key groups of a part are stored, so that later snapshots can refer to them. */
@@ -241,28 +188,21 @@ public final class RestoredState {
     }
 
     /**
-     * Decodes state. A failure is permanent, because checksums have already confirmed the bytes. An operator of another
-     * kind than the one that wrote them may fail with a cast.
-     */
-    private <T> T read(KeyedStateOperator<?> operator, String what, byte[] bytes, Function<ValueReader, T> reading) {
-        try {
-            return reading.apply(new ValueReader(types, new BytesIn(bytes, what + " of \"" + operator.name() + "\"")));
-        } catch (CodecException | IllegalArgumentException | ClassCastException | NullPointerException e) {
-            throw new PermanentFailure(
-                    operator.name(),
-                    "cannot restore its state, because the snapshot has state of another kind or type: "
-                            + e.getMessage() + "; " + StateTypeSignature.advice(operator.name()),
-                    e);
-        }
-    }
-
-    /**
      * Returns the restored watermark of a stage. A stage that merges only local streams starts without one, like a
      * source: its watermark came from the worker's own partitions, which may have been reassigned.
      */
     public OptionalLong watermark(Plan.StagePlan stage) {
         var watermark = stage.kind() == IntakeKind.LOCAL ? null : watermarks.get(stageKey(stage));
         return watermark == null ? OptionalLong.empty() : OptionalLong.of(watermark);
+    }
+
+    /** Returns the lowest watermark that is stored under the name of one of {@code operators}. */
+    public OptionalLong watermark(Collection<String> operators) {
+        return operators.stream()
+                .map(watermarks::get)
+                .filter(Objects::nonNull)
+                .mapToLong(Long::longValue)
+                .min();
     }
 
     /** Records the partitions that were finished when the snapshot began. */

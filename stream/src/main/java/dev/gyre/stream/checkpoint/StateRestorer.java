@@ -20,8 +20,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The reader of a snapshot for one worker. From every part it reads the worker's own key groups, and all sections that
- * belong to no key. The snapshot may have been written by any number of workers.
+ * The reader of a snapshot for one worker. It first reads the sections that belong to no key from every part, and then
+ * the key groups that the worker {@linkplain RestoredState#needs needs}. The snapshot may have been written by any number
+ * of workers.
  */
 public final class StateRestorer {
     private final Plan plan;
@@ -29,8 +30,6 @@ public final class StateRestorer {
     private final int workerId;
     private final Decision.GenerationStarted started;
     private final RestoredState restored;
-    /** The operators for which another worker's key group is read as a sample; see {@link RestoredState#addSample}. */
-    private final Set<String> sampled = new TreeSet<>();
 
     private Optional<RuntimeException> incompatibility = Optional.empty();
 
@@ -62,28 +61,41 @@ public final class StateRestorer {
         var snapshot = started.snapshot().orElseThrow();
         var parts = snapshot.parts();
         var reads = new ArrayList<Promise<Boolean>>();
+        var opened = new ArrayList<SnapshotPart>();
         var workers = started.assignment().workers();
         for (int i = 0; i < parts.size(); i++) {
             boolean isMine = workers.get(i % workers.size()) == workerId;
             var stored =
                     new SnapshotStore.Stored(parts.get(i).object(), parts.get(i).bytes());
-            reads.add(SnapshotPart.open(store, stored)
-                    .then(opened -> opened instanceof Outcome.Ok<SnapshotPart>(var part)
-                            ? read(part, isMine)
-                            : Promise.of(opened.map(never -> true))));
+            reads.add(SnapshotPart.open(store, stored).then(outcome -> {
+                if (!(outcome instanceof Outcome.Ok<SnapshotPart>(var part))) {
+                    return Promise.of(outcome.map(never -> true));
+                }
+                opened.add(part);
+                return readUnkeyed(part, isMine);
+            }));
         }
+        Consumer<RpcError> onError = error ->
+                onFailed.accept(incompatibility.orElseGet(() -> new UnreadableSnapshot(snapshot.snapshot(), error)));
+        whenAll(
+                reads,
+                onError,
+                () -> whenAll(
+                        opened.stream().map(this::readKeyGroups).toList(), onError, () -> onDone.accept(restored)));
+    }
+
+    private static void whenAll(List<Promise<Boolean>> reads, Consumer<RpcError> onError, Runnable onDone) {
         Promise.all(reads).whenDone(all -> {
             var errors = Outcomes.errors(all.orThrow());
             if (errors.isEmpty()) {
-                onDone.accept(restored);
+                onDone.run();
             } else {
-                onFailed.accept(incompatibility.orElseGet(
-                        () -> new UnreadableSnapshot(snapshot.snapshot(), errors.getFirst())));
+                onError.accept(errors.getFirst());
             }
         });
     }
 
-    private Promise<Boolean> read(SnapshotPart part, boolean isMine) {
+    private Promise<Boolean> readUnkeyed(SnapshotPart part, boolean isMine) {
         restored.found(part.sections());
         var known = names();
         var reads = new BoundedReads();
@@ -99,14 +111,21 @@ public final class StateRestorer {
                 return Promise.of(new Outcome.Failed<>(
                         new RpcError(SnapshotStore.DAMAGED, String.valueOf(failure.getMessage()))));
             }
-            int group = ref.section().group();
-            if (group == Section.NO_GROUP || started.assignment().owner(group) == workerId) {
+            if (ref.section().group() == Section.NO_GROUP) {
                 reads.add(() -> read(part, chain, isMine));
-            } else if (part.find(new Section(name, Section.NO_GROUP)).isEmpty() && sampled.add(name)) {
-                reads.add(() -> part.read(ref).map(bytes -> {
-                    restored.addSample(ref.section(), bytes);
-                    return true;
-                }));
+            }
+        }
+        return reads.run();
+    }
+
+    private Promise<Boolean> readKeyGroups(SnapshotPart part) {
+        var reads = new BoundedReads();
+        for (var chain : IncrementalSnapshotIndex.chains(part.sections())) {
+            var section = chain.getFirst().section();
+            if (section.group() != Section.NO_GROUP
+                    && !plan.dropped().contains(section.operator())
+                    && restored.needs(section, started.assignment(), workerId)) {
+                reads.add(() -> read(part, chain, false));
             }
         }
         return reads.run();

@@ -7,9 +7,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.Period;
+import java.time.ZoneId;
 import java.time.temporal.TemporalAccessor;
+import java.util.Currency;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
@@ -18,8 +24,9 @@ import java.util.UUID;
  * {@link String}, whose hash code is specified.
  *
  * <p>A key may be a primitive wrapper, a {@code String}, {@code BigInteger}, {@code BigDecimal}, {@code UUID}, an enum
- * constant, a date, time, duration or period of {@code java.time}, or an {@code Optional}, a {@code List} or a record
- * of these. A record is hashed by all its components, even if it overrides {@code equals}.
+ * constant, a date, time, duration, period or zone of {@code java.time}, a {@code Currency}, a {@code Locale}, or an
+ * optional, a {@code List} or a record of these. A record is hashed by all its components, so it is rejected if its
+ * {@code equals} turns out to ignore a difference between them.
  */
 public final class KeyHash {
     private KeyHash() {}
@@ -27,7 +34,8 @@ public final class KeyHash {
     /**
      * Returns the hash of {@code key}, in which all 32 bits are well mixed.
      *
-     * @throws IllegalArgumentException if the key, or a part of it, has a type that is not allowed for keys
+     * @throws IllegalArgumentException if the key, or a part of it, has a type that is not allowed for keys, or
+     *     is a record whose {@code equals} disagrees with its components
      */
     public static int of(Object key) {
         return switch (key) {
@@ -86,15 +94,31 @@ public final class KeyHash {
             case Duration duration -> mix64(duration.getSeconds()) + duration.getNano();
             case TemporalAccessor time when isOfTheJdk(time) -> time.toString().hashCode(); // the text is specified
             case Period period -> period.toString().hashCode();
-            case Optional<?> optional ->
-                optional.map(value -> mix64(raw(value) + 1)).orElse(0L);
+            case ZoneId zone -> zone.getId().hashCode();
+            case Currency currency -> currency.getCurrencyCode().hashCode();
+            case Locale locale -> locale.toLanguageTag().hashCode();
+            case OptionalInt number -> number.isPresent() ? rawPresent(number.getAsInt()) : 0;
+            case OptionalLong number -> number.isPresent() ? rawPresent(number.getAsLong()) : 0;
+            case OptionalDouble number -> number.isPresent() ? rawPresent(number.getAsDouble()) : 0;
+            case Optional<?> optional -> optional.map(KeyHash::rawPresent).orElse(0L);
             case List<?> list -> rawList(list);
-            case Record tuple -> rawList(RecordComponents.of(tuple));
+            case Record tuple -> rawRecord(tuple);
             default ->
                 throw new IllegalArgumentException(key.getClass().getName()
                         + " cannot be used as a key, because its hash may differ between processes; use a number,"
                         + " a string, an enum, a UUID, a date or time, or a record or list of these");
         };
+    }
+
+    private static long rawPresent(Object value) {
+        return mix64(raw(value) + 1);
+    }
+
+    private static long rawRecord(Record key) {
+        var components = RecordComponents.of(key.getClass());
+        long hash = rawList(components.read(key));
+        components.equality().check(key, hash);
+        return hash;
     }
 
     private static boolean isOfTheJdk(TemporalAccessor time) {

@@ -6,14 +6,21 @@ import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.state.DisplayText;
 import dev.gyre.stream.state.GroupSnapshotOutput;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.state.KeyGroupOwner;
+import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
+import dev.gyre.stream.state.SizeEstimate;
+import dev.gyre.stream.state.SizedState;
+import dev.gyre.stream.state.StateTable;
 import dev.gyre.stream.state.StateTypeSignature;
+import dev.gyre.stream.state.TypeCheck;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +44,12 @@ import org.jspecify.annotations.Nullable;
  * through the slow path, where its type is checked against the snapshot. It also lets the JIT compiler see that path
  * before the first snapshot, which would otherwise deoptimize the record loop.
  *
+ * <p><b>Re-keying.</b> If the keys of a snapshot do not belong to the groups in which they are stored, each stored
+ * group is read on its own and {@linkplain #moveKeys emptied} into the owned groups.
+ *
  * @param <G> the state of one key group
  */
-public abstract class KeyedStateOperator<G extends GroupState> extends Operator implements KeyGroupOwner {
+public abstract class KeyedStateOperator<G extends GroupState> extends Operator implements KeyGroupOwner, SizedState {
     private final String name;
     /** The writable groups, by index. */
     private final @Nullable G[] groups;
@@ -66,15 +76,15 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     private int nextUnwritten;
 
     /** The types of all keys that were restored or written. */
-    private final ObservedTypes keyTypes = new ObservedTypes();
+    private final ObservedTypes keyTypes = ObservedTypes.ofKeys();
 
     private final ObservedTypes stateTypes = new ObservedTypes();
-    /** The types in the restored snapshot, if another version of the program may have written it. */
-    private @Nullable Expected expected;
-    /** Whether the first key has yet to be checked against {@link #expected}. */
+    /** The check against the restored snapshot, if another version of the program may have written it. */
+    private @Nullable TypeCheck typeCheck;
+    /** Whether the first key has yet to be checked. */
     private boolean awaitsKeyCheck;
-
-    private record Expected(StateTypeSignature signature, Types types) {}
+    /** The group that the first record has changed, until the types in it have been checked; otherwise -1. */
+    private int firstChanged = -1;
 
     /**
      * Creates an operator that owns no key group yet.
@@ -111,6 +121,29 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
                 name, 0, "the snapshot has an incremental section, which this operator does not support");
     }
 
+    /**
+     * Moves the entries of a stored group to the groups that their keys belong to. The stored group is not used
+     * afterwards. An operator whose state is not a {@link StateTable} has to override this.
+     */
+    @SuppressWarnings("unchecked") // the successor of a table is a table of the same operator
+    protected void moveKeys(G from, KeyMove<G> move) {
+        if (!(from instanceof StateTable table)) {
+            throw new PermanentFailure(
+                    name, "has state that cannot be moved to other key groups: " + StateTypeSignature.advice(name));
+        }
+        table.forEachEntry((key, hash, value) -> {
+            if (move.destination(hash) instanceof StateTable destination) {
+                if (destination.get(key, hash) != null) {
+                    throw move.collision(key);
+                }
+                sealed[hash >>> shift] = (G) destination.put(key, hash, value);
+            }
+        });
+    }
+
+    /** Completes an owned group, even an empty one, after the last call of {@link #moveKeys}. */
+    protected void keysMoved(G group) {}
+
     /** Returns a sample of the state that a new key starts with, if that is known before the first record. */
     protected Optional<Object> initialValue() {
         return Optional.empty();
@@ -134,11 +167,38 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
 
     /** Unseals a group for a record. Since all groups start out sealed, the worker's first key always passes here. */
     private G unseal(int group, Object key) {
-        if (awaitsKeyCheck && expected != null) {
-            expected.signature.checkKey(name, key, expected.types);
+        if (typeCheck != null) {
+            checkFirstChange();
+            typeCheck.checkKey(key);
+            firstChanged = awaitsKeyCheck ? group : -1;
             awaitsKeyCheck = false;
         }
         return unseal(group);
+    }
+
+    /**
+     * Checks the types in the group that the first record has changed. A snapshot would check them too, but by then a
+     * window may have fired and dropped them.
+     */
+    private void checkFirstChange() {
+        if (firstChanged >= 0) {
+            var state = owned(firstChanged);
+            firstChanged = -1;
+            if (state != null) {
+                state.observeTypes(keyTypes, stateTypes);
+                checkTypes();
+            }
+        }
+    }
+
+    private void checkTypes() {
+        if (typeCheck != null) {
+            typeCheck.checkState(keyTypes, stateTypes);
+        }
+    }
+
+    private @Nullable G owned(int group) {
+        return groups[group] == null ? sealed[group] : groups[group];
     }
 
     /** Returns the state of the hash's group if it is writable, or null if the caller has to use {@code own}. */
@@ -266,15 +326,17 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
             var changes = to.beginChanges(name, group);
             if (changes.isPresent()) {
                 changing.observeChangedTypes(keyTypes, stateTypes);
+                checkTypes();
                 changing.writeChanges(changes.get());
                 to.end();
                 return;
             }
         }
         state.observeTypes(keyTypes, stateTypes);
+        checkTypes();
         state.write(to.begin(name, group));
         int bytes = to.end();
-        if ((groups[group] == null ? sealed[group] : groups[group]) instanceof IncrementalState live) {
+        if (owned(group) instanceof IncrementalState live) {
             live.recordFullSize(bytes);
         }
     }
@@ -286,6 +348,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
 
     /** Passes every owned group to {@code action}, which may change it. All groups then count as changed. */
     protected final void forEachOwned(Consumer<G> action) {
+        checkFirstChange();
         for (int group = 0; group < groups.length; group++) {
             if (sealed[group] != null && !awaitsKeyCheck) {
                 unseal(group);
@@ -341,6 +404,69 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         sealed[group] = changed;
     }
 
+    /** Reads a key group from a full section and the incremental sections after it, without taking ownership. */
+    public final GroupState read(List<ValueReader> sections) {
+        var state = read(sections.getFirst());
+        for (var changes : sections.subList(1, sections.size())) {
+            state = readChanges(state, changes);
+        }
+        return state;
+    }
+
+    /** Records the types in a key group that was read from a snapshot. */
+    public final void observeStored(GroupState state) {
+        state.observeTypes(keyTypes, stateTypes);
+    }
+
+    /**
+     * Takes over those entries of a stored group whose keys belong to this worker. All owned groups must have been opened.
+     *
+     * @return the number of entries that belong to another group than {@code storedGroup}, at any worker
+     * @throws PermanentFailure if two stored keys are equal
+     */
+    @SuppressWarnings("unchecked") // this operator has read it
+    public final long rekey(int storedGroup, GroupState state) {
+        var move = new Move(storedGroup);
+        moveKeys((G) state, move);
+        return move.moved;
+    }
+
+    private final class Move implements KeyMove<G> {
+        private final int from;
+        private long moved;
+
+        Move(int from) {
+            this.from = from;
+        }
+
+        @Override
+        public @Nullable G destination(int hash) {
+            moved += hash >>> shift == from ? 0 : 1;
+            return sealed[hash >>> shift];
+        }
+
+        @Override
+        public RuntimeException collision(Object key) {
+            return new PermanentFailure(
+                    name,
+                    "cannot restore its state, because the snapshot has two states for the key " + DisplayText.of(key)
+                            + ", which were stored under different hashes: " + StateTypeSignature.advice(name));
+        }
+    }
+
+    /** Ends a restore, after all groups have been opened and any {@linkplain #rekey re-keying} is done. */
+    public final void endRestore(boolean wasRekeyed) {
+        for (var state : sealed) {
+            if (wasRekeyed && state != null) {
+                keysMoved(state);
+            }
+        }
+        if (typeCheck != null) {
+            typeCheck.restored(keyTypes, stateTypes);
+            awaitsKeyCheck = typeCheck.awaitsKey();
+        }
+    }
+
     /**
      * Marks a {@linkplain #restore restored} group as stored, so that later snapshots can refer to it until it changes.
      *
@@ -367,16 +493,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     public final StateTypeSignature types(Types types) {
         var initialTypes = new ObservedTypes();
         initialValue(types).ifPresent(initialTypes::observe);
-        return new StateTypeSignature(keyTypes.names(types), stateTypes.names(types), initialTypes.names(types));
-    }
-
-    /** Reads a key group only to determine its types, for snapshots that store no signature. */
-    public final StateTypeSignature typesOf(ValueReader in, Types types) {
-        var groupKeyTypes = new ObservedTypes();
-        var groupStateTypes = new ObservedTypes();
-        read(in).observeTypes(groupKeyTypes, groupStateTypes);
-        return new StateTypeSignature(
-                groupKeyTypes.names(types), groupStateTypes.names(types), Collections.emptySortedSet());
+        return StateTypeSignature.of(keyTypes, stateTypes, initialTypes, !awaitsKeyCheck, types);
     }
 
     /**
@@ -387,9 +504,9 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
      * @throws PermanentFailure if the operator's initial value does not fit
      */
     public final void expect(StateTypeSignature stored, Types types) {
-        expected = new Expected(stored, types);
-        awaitsKeyCheck = !stored.isEmpty();
-        initialValue(types).ifPresent(value -> stored.checkInitialValue(name, value, types));
+        var check = new TypeCheck(name, stored, types);
+        typeCheck = check;
+        initialValue(types).ifPresent(check::checkInitialValue);
     }
 
     /**
@@ -405,7 +522,19 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
      * expect.
      */
     public final Optional<PermanentFailure> explain(ClassCastException failure) {
-        return expected == null ? Optional.empty() : expected.signature.explain(name, failure, stateTypes);
+        return typeCheck == null ? Optional.empty() : typeCheck.explain(failure, stateTypes);
+    }
+
+    @Override
+    public final long estimateBytes(Types types) {
+        var states = new ArrayList<GroupState>();
+        for (int group = 0; group < groups.length; group++) {
+            var state = owned(group);
+            if (state != null) {
+                states.add(state);
+            }
+        }
+        return SizeEstimate.of(states, types);
     }
 
     @Override

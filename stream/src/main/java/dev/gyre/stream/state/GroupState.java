@@ -9,8 +9,8 @@ public interface GroupState {
     boolean isEmpty();
 
     /**
-     * Reports the types of the keys, and of those values whose type the user chose. At least one object of each class
-     * must be passed on.
+     * Reports the types of the keys, and of those values whose type the user chose. A table of plain numbers or strings
+     * may pass on just one of its entries; any other state passes on all of them.
      */
     void observeTypes(ObservedTypes keys, ObservedTypes states);
 

@@ -6,9 +6,9 @@ import dev.gyre.stream.codec.ValueWriter;
  * A key group's state that tracks which keys have changed since it was last written, so that a snapshot can write only
  * those.
  *
- * <p>Changes have the same form as a whole table: a count, and then each key with its value. On restore, a key in a
- * later section replaces the same key in an earlier one. The format cannot express a removal, so a removal forces a
- * full write.
+ * <p>The changes of a table have the same form as a whole table: a count, and then each key with its value. On restore, a
+ * key in a later section replaces the same key in an earlier one. That form cannot express a removal, so a removal from a
+ * table forces a full write. Other states may define a form of their own.
  */
 public interface IncrementalState {
     /**

@@ -187,9 +187,19 @@ public final class LongLongTable implements StateTable {
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
         if (size() > 0) {
-            keys.observe(0L);
+            keys.observe(anyKey());
             states.observe(0L);
         }
+    }
+
+    /** Returns one of the keys of a table that is not empty. */
+    private long anyKey() {
+        for (int i = 0; i + 1 < cells.length; i += 2) {
+            if (cells[i] != 0) {
+                return cells[i];
+            }
+        }
+        return 0;
     }
 
     @Override

@@ -319,12 +319,12 @@ public final class ObjectTable implements SlotTable, IncrementalState {
 
     @Override
     public void observeKeyTypes(ObservedTypes keyTypes) {
-        if (!hasObjectKeys && size > 0) {
-            keyTypes.observe(0L);
-        }
-        for (var key : keys) {
-            if (key != null) {
-                keyTypes.observe(key);
+        for (int slot = 0; slot < values.length; slot++) {
+            if (valueOrNull(slot) != null) {
+                keyTypes.observe(keyAt(slot));
+                if (!hasObjectKeys) {
+                    return;
+                }
             }
         }
     }

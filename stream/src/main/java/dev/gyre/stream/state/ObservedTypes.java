@@ -2,29 +2,82 @@ package dev.gyre.stream.state;
 
 import dev.gyre.stream.api.SubKey;
 import dev.gyre.stream.codec.Types;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A collector of the classes that occur among an operator's keys or values. It keeps one sample object of each class.
+ * A collector of the classes that occur among an operator's keys or values, and inside them. Erasure hides type
+ * arguments, so they are inferred from the contents of collections, optionals and records. Values are observed when they
+ * are written to a snapshot or read from one, never for each record.
  */
 public final class ObservedTypes {
-    private Class<?> last = Void.class;
-    private final List<Object> samples = new ArrayList<>();
+    /** The deepest position that is told apart. It bounds the work for recursive and cyclic values. */
+    private static final int MAX_DEPTH = 6;
 
-    /** Creates an empty collector. */
-    public ObservedTypes() {}
+    /** The most positions that are told apart. It bounds the size of the signature of a tree-shaped state. */
+    private static final int MAX_POSITIONS = 256;
 
-    /** Records the class of {@code value}. This is cheap if it is the same as that of the previous value. */
+    /** The number of leading elements of a list key that have positions of their own. The others share one. */
+    private static final int TUPLE_LENGTH = 8;
+
+    private static final List<String> TUPLE_POSITIONS =
+            IntStream.rangeClosed(0, TUPLE_LENGTH).mapToObj(TypeTree::index).toList();
+
+    private final boolean isOfKeys;
+    private final Consumer<Object> listener;
+    private final Position root = new Position(0);
+    /** Stands for all positions in keys beyond the limits, since every record class affects a key's hash. */
+    private final Position beyondLimits = new Position(MAX_DEPTH);
+
+    /** What has occurred at any position. */
+    private final List<Occurrence> occurrences = new ArrayList<>();
+
+    private int positions;
+
+    /** Creates an empty collector for values. */
+    public ObservedTypes() {
+        this(false, value -> {});
+    }
+
+    private ObservedTypes(boolean isOfKeys, Consumer<Object> listener) {
+        this.isOfKeys = isOfKeys;
+        this.listener = listener;
+    }
+
+    /** Returns an empty collector for keys, which treats a list as a tuple. */
+    public static ObservedTypes ofKeys() {
+        return ofKeys(key -> {});
+    }
+
+    /** Returns an empty collector for keys that also passes each key to {@code listener}. */
+    public static ObservedTypes ofKeys(Consumer<Object> listener) {
+        return new ObservedTypes(true, listener);
+    }
+
+    /** Records the classes in {@code value}. This is cheap if they are the same as those of the previous value. */
     public void observe(Object value) {
-        if (value.getClass() != last) {
-            last = value.getClass();
-            if (samples.stream().noneMatch(each -> each.getClass() == last)) {
-                samples.add(value);
-            }
-        }
+        listener.accept(value);
+        root.observe(value);
+    }
+
+    /** Returns a number that rises whenever a class occurs at a position for the first time. */
+    int version() {
+        return occurrences.size();
+    }
+
+    Position root() {
+        return root;
     }
 
     /**
@@ -32,22 +85,165 @@ public final class ObservedTypes {
      * class.
      */
     boolean isSourceOf(String failedCast) {
-        return samples.stream()
-                .anyMatch(
-                        each -> failedCast.startsWith("class " + each.getClass().getName() + " cannot be cast"));
+        return occurrences.stream()
+                .anyMatch(each -> failedCast.startsWith("class " + each.type.getName() + " cannot be cast"));
     }
 
-    /** Returns the serialized names of the observed types. */
+    /** Returns the serialized names of the observed types, without their type arguments. */
     public SortedSet<String> names(Types types) {
-        var names = new TreeSet<String>();
-        samples.forEach(value -> names.add(name(value, types)));
-        return names;
+        return tree(types).names();
     }
 
-    /** Returns the serialized name of a value's type. For a {@link SubKey}, the names of both parts are joined. */
-    static String name(Object value, Types types) {
-        return value instanceof SubKey<?, ?>(var outer, var inner)
-                ? name(outer, types) + " and " + name(inner, types)
-                : types.nameOf(value);
+    /** Returns the serialized names of the observed types, at all positions. */
+    TypeTree tree(Types types) {
+        var tree = new TypeTree();
+        root.addTo(tree, types);
+        return tree;
+    }
+
+    /** Returns the number of components of each observed record class, by its serialized name. */
+    SortedMap<String, Integer> records(Types types) {
+        var records = new TreeMap<String, Integer>();
+        for (var each : occurrences) {
+            if (each.type.isRecord() && each.type != SubKey.class) {
+                records.put(types.nameOf(each.sample), each.type.getRecordComponents().length);
+            }
+        }
+        return records;
+    }
+
+    /** A place in a key or a value at which objects of several classes may occur. */
+    final class Position {
+        private final int depth;
+        private final List<Occurrence> seen = new ArrayList<>();
+        private @Nullable Occurrence last;
+
+        private Position(int depth) {
+            this.depth = depth;
+        }
+
+        List<Occurrence> occurrences() {
+            return seen;
+        }
+
+        private void observe(Object value) {
+            var occurrence = last;
+            if (occurrence == null || occurrence.type != value.getClass()) {
+                occurrence = occurrenceOf(value);
+                last = occurrence;
+            }
+            if (occurrence.hasParts) {
+                occurrence.observeParts(value);
+            }
+        }
+
+        private Occurrence occurrenceOf(Object value) {
+            for (var each : seen) {
+                if (each.type == value.getClass()) {
+                    return each;
+                }
+            }
+            var first = new Occurrence(value, depth);
+            seen.add(first);
+            occurrences.add(first);
+            return first;
+        }
+
+        private void addTo(TypeTree tree, Types types) {
+            for (var each : seen) {
+                var name = each.name(types);
+                tree.add(name);
+                each.parts.forEach((position, inner) -> inner.addTo(tree.add(name, position), types));
+            }
+        }
+    }
+
+    /** One class at one position, with the first object of it and the positions inside it. */
+    final class Occurrence {
+        private static final Method[] NO_ACCESSORS = {};
+
+        private final Object sample;
+        private final Class<?> type;
+        private final int depth;
+        private final Method[] accessors;
+        private final boolean hasParts;
+        private final SortedMap<String, Position> parts = new TreeMap<>();
+
+        private Occurrence(Object sample, int depth) {
+            this.sample = sample;
+            this.type = sample.getClass();
+            this.depth = depth;
+            this.accessors = type.isRecord() ? OpenComponents.of(type) : NO_ACCESSORS;
+            // A program's own collection class has a codec, which is responsible for its content.
+            boolean isContainer = (isOfKeys || type.getClassLoader() == null)
+                    && (sample instanceof Collection || sample instanceof Map || sample instanceof Optional);
+            this.hasParts = isContainer || accessors.length > 0;
+        }
+
+        Object sample() {
+            return sample;
+        }
+
+        SortedMap<String, Position> parts() {
+            return parts;
+        }
+
+        String name(Types types) {
+            return sample instanceof SubKey ? TypeTree.SUB_KEY : types.nameOf(sample);
+        }
+
+        private void observeParts(Object value) {
+            switch (value) {
+                case Record record -> {
+                    for (var accessor : accessors) {
+                        observePart(accessor.getName(), OpenComponents.read(accessor, record));
+                    }
+                }
+                case Optional<?> optional -> observePart(TypeTree.ELEMENT, optional.orElse(null));
+                case List<?> tuple
+                when isOfKeys -> {
+                    int index = 0;
+                    for (var part : tuple) {
+                        observePart(TUPLE_POSITIONS.get(Math.min(index++, TUPLE_LENGTH)), part);
+                    }
+                }
+                case Set<?> set -> observeAll(TypeTree.MEMBER, set);
+                case Collection<?> elements -> observeAll(TypeTree.ELEMENT, elements);
+                case Map<?, ?> map -> {
+                    observeAll(TypeTree.MEMBER, map.keySet());
+                    observeAll(TypeTree.VALUE, map.values());
+                }
+                default -> {}
+            }
+        }
+
+        private void observePart(String name, @Nullable Object part) {
+            var position = position(name);
+            if (position != null && part != null) {
+                position.observe(part);
+            }
+        }
+
+        private void observeAll(String name, Collection<?> elements) {
+            var position = position(name);
+            if (position != null) {
+                for (var element : elements) {
+                    if (element != null) {
+                        position.observe(element);
+                    }
+                }
+            }
+        }
+
+        /** Returns a position inside this class, or null if what is there need not be observed. */
+        private @Nullable Position position(String name) {
+            var position = parts.get(name);
+            if (position == null && depth < MAX_DEPTH && positions < MAX_POSITIONS) {
+                positions++;
+                position = new Position(depth + 1);
+                parts.put(name, position);
+            }
+            return position == null && isOfKeys ? beyondLimits : position;
+        }
     }
 }

@@ -1,59 +1,162 @@
 package dev.gyre.stream.state;
 
-import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.codec.RecordShapes;
 import dev.gyre.stream.codec.Types;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
- * The types of an operator's keys and state, by their serialized names.
+ * The types of an operator's keys and state, with their type arguments, by their serialized names. A snapshot stores
+ * this beside the state, and a {@link TypeCheck} compares it with the program that resumes from the snapshot.
  *
- * <p>A snapshot stores this beside the state. Erasure hides the types of a job's functions until they are called, so
- * comparing the signature with the first key and the initial value is how a new version of a program finds out that its
- * types have changed.
- *
- * @param keys the types of the keys
- * @param states the types of the values kept per key
- * @param initialValues the type of the initial value, if the operator knows it before the first record
+ * <p>The stored form is a map in which each fact is a key of its own, so that the maps of several workers can be merged.
+ * Snapshots before format 9 have only the outermost types, and those of format 1 have no signature.
  */
-public record StateTypeSignature(SortedSet<String> keys, SortedSet<String> states, SortedSet<String> initialValues) {
+public final class StateTypeSignature {
     private static final String KEYS = "key ";
     private static final String STATES = "state ";
     private static final String INITIAL_VALUES = "first ";
+    private static final String KEY_RECORDS = "record ";
+    private static final String DETAILED = "detailed";
+    private static final String CONFIRMED = "confirmed";
+
+    /** Joins the two types of a sub-key in a signature that is not detailed. */
+    private static final String AND = " and ";
+
+    /** The types of keys whose hash no allowed change affects, among those that keys commonly have. */
+    private static final List<String> SCALARS =
+            List.of("Long", "String", "Integer", "Short", "Byte", "Character", "Boolean", "Double", "Float", "UUID");
+
+    private final TypeTree keys;
+    private final TypeTree states;
+    private final TypeTree initialValues;
+    /** The number of components of each record that is a key or a part of one. */
+    private final SortedMap<String, Integer> keyRecords;
+
+    private final boolean isDetailed;
+    private final boolean isConfirmed;
+
+    private StateTypeSignature(
+            TypeTree keys,
+            TypeTree states,
+            TypeTree initialValues,
+            SortedMap<String, Integer> keyRecords,
+            boolean isDetailed,
+            boolean isConfirmed) {
+        this.keys = keys;
+        this.states = states;
+        this.initialValues = initialValues;
+        this.keyRecords = keyRecords;
+        this.isDetailed = isDetailed;
+        this.isConfirmed = isConfirmed;
+    }
+
+    /**
+     * Returns the signature of what an operator has observed.
+     *
+     * @param isConfirmed see {@link #isConfirmed()}
+     */
+    public static StateTypeSignature of(
+            ObservedTypes keys, ObservedTypes states, ObservedTypes initialValues, boolean isConfirmed, Types types) {
+        return new StateTypeSignature(
+                keys.tree(types),
+                states.tree(types),
+                initialValues.tree(types),
+                keys.records(types),
+                true,
+                isConfirmed);
+    }
 
     /**
      * Reads a signature from the merged {@linkplain #toMap maps} of all workers. Other entries of the map are ignored.
      */
     public static StateTypeSignature of(Map<String, Object> stored) {
-        return new StateTypeSignature(named(KEYS, stored), named(STATES, stored), named(INITIAL_VALUES, stored));
+        boolean isDetailed = stored.containsKey(DETAILED);
+        var keys = new TypeTree();
+        var states = new TypeTree();
+        var initialValues = new TypeTree();
+        var keyRecords = new TreeMap<String, Integer>();
+        stored.forEach((fact, value) -> {
+            if (fact.startsWith(KEYS) && !isDetailed) {
+                addJoined(keys, fact.substring(KEYS.length()));
+            } else if (fact.startsWith(KEYS)) {
+                keys.addPath(fact.substring(KEYS.length()));
+            } else if (fact.startsWith(STATES)) {
+                states.addPath(fact.substring(STATES.length()));
+            } else if (fact.startsWith(INITIAL_VALUES)) {
+                initialValues.addPath(fact.substring(INITIAL_VALUES.length()));
+            } else if (fact.startsWith(KEY_RECORDS) && value instanceof Integer components) {
+                keyRecords.put(fact.substring(KEY_RECORDS.length()), components);
+            }
+        });
+        return new StateTypeSignature(
+                keys, states, initialValues, keyRecords, isDetailed, stored.containsKey(CONFIRMED));
     }
 
-    private static SortedSet<String> named(String prefix, Map<String, Object> stored) {
-        var names = new TreeSet<String>();
-        stored.keySet().stream()
-                .filter(name -> name.startsWith(prefix))
-                .forEach(name -> names.add(name.substring(prefix.length())));
-        return names;
+    private static void addJoined(TypeTree tree, String name) {
+        int and = name.lastIndexOf(AND);
+        if (and < 0) {
+            tree.add(name);
+        } else {
+            addJoined(tree.add(TypeTree.SUB_KEY, TypeTree.OUTER), name.substring(0, and));
+            tree.add(TypeTree.SUB_KEY, TypeTree.INNER).add(name.substring(and + AND.length()));
+        }
     }
 
-    /**
-     * Returns the stored form. Each type name is a key of its own, so that the maps of several workers can be merged.
-     */
+    /** Returns the stored form. */
     public Map<String, Object> toMap() {
         var map = new TreeMap<String, Object>();
-        keys.forEach(name -> map.put(KEYS + name, true));
-        states.forEach(name -> map.put(STATES + name, true));
-        initialValues.forEach(name -> map.put(INITIAL_VALUES + name, true));
+        keys.paths().forEach(path -> map.put(KEYS + path, true));
+        states.paths().forEach(path -> map.put(STATES + path, true));
+        initialValues.paths().forEach(path -> map.put(INITIAL_VALUES + path, true));
+        keyRecords.forEach((name, components) -> map.put(KEY_RECORDS + name, components));
+        if (isDetailed) {
+            map.put(DETAILED, true);
+        }
+        if (isConfirmed) {
+            map.put(CONFIRMED, true);
+        }
         return map;
     }
 
-    /** Returns whether a serialization error's message names one of these types as unregistered. */
-    public boolean isNamedIn(String message) {
-        return Stream.concat(keys.stream(), states.stream()).anyMatch(name -> message.contains(name + " is not among"));
+    /** Returns the names of the outermost types of the keys. */
+    public SortedSet<String> keys() {
+        return keys.names();
+    }
+
+    TypeTree keyTree() {
+        return keys;
+    }
+
+    TypeTree stateTree() {
+        return states;
+    }
+
+    TypeTree initialValueTree() {
+        return initialValues;
+    }
+
+    /** Returns the types of the keys for a reader, such as {@code List<String, Integer>}; empty if there are none. */
+    public String describeKeys() {
+        return keys.toString();
+    }
+
+    /** Returns the types of the state for a reader, such as {@code Set<Long>}; empty if they are unknown. */
+    public String describeStates() {
+        return states.toString();
+    }
+
+    /** Returns the names of all types in keys and state, at any depth. */
+    public SortedSet<String> typeNames() {
+        var names = new TreeSet<String>();
+        keys.collectNames(names);
+        states.collectNames(names);
+        return names;
     }
 
     /** Returns whether no key has been observed. */
@@ -61,68 +164,43 @@ public record StateTypeSignature(SortedSet<String> keys, SortedSet<String> state
         return keys.isEmpty();
     }
 
-    /** Returns whether {@code value} is of one of the named types, or shares a user-defined supertype with one. */
-    private static boolean fits(SortedSet<String> names, Object value, Types types) {
-        return names.isEmpty()
-                || names.contains(ObservedTypes.name(value, types))
-                || names.stream().anyMatch(name -> types.areAkin(name, value));
+    /**
+     * Returns whether the program that wrote the snapshot has produced keys of these types itself. Otherwise it has only
+     * carried over the state of another program, and has yet to be checked against it.
+     */
+    public boolean isConfirmed() {
+        return isConfirmed;
+    }
+
+    /** Returns whether a serialization error's message names one of these types as unregistered. */
+    public boolean isNamedIn(String message) {
+        return typeNames().stream().anyMatch(name -> message.contains(name + " is not among"));
     }
 
     /**
-     * Checks the first key that arrives after a restore.
-     *
-     * @throws PermanentFailure if the restored keys are of another type, so that their state would never be found
+     * Describes the records in keys that have another number of components in {@code types}. If there are any, the
+     * hashes of keys have changed.
      */
-    public void checkKey(String operator, Object key, Types types) {
-        if (!fits(keys, key, types)) {
-            throw mismatch(
-                    operator, "has keys of type " + ObservedTypes.name(key, types), "keys of type " + names(keys));
-        }
+    public List<String> changedKeyRecords(Types types) {
+        var changes = new ArrayList<String>();
+        keyRecords.forEach((name, stored) -> RecordShapes.componentCount(types, name)
+                .ifPresent(current -> {
+                    if (current != stored) {
+                        changes.add(name + " had " + stored + (stored == 1 ? " component" : " components") + " and has "
+                                + current);
+                    }
+                }));
+        return changes;
     }
 
-    /**
-     * Checks the operator's initial value against the stored initial value and state. It may match either, since a fold
-     * can turn an initial value of one type into a state of another. If the snapshot has no initial value, as in the
-     * oldest format, the check passes.
-     *
-     * @throws PermanentFailure if it matches neither
-     */
-    public void checkInitialValue(String operator, Object value, Types types) {
-        if (!fits(initialValues, value, types) && !fits(states, value, types)) {
-            throw mismatch(
-                    operator,
-                    "has an initial value of type " + ObservedTypes.name(value, types),
-                    "state of type " + names(states.isEmpty() ? initialValues : states));
-        }
-    }
-
-    /**
-     * Turns a failed cast into an explanation, if the object that was cast is of a type found in the restored state.
-     */
-    public Optional<PermanentFailure> explain(String operator, ClassCastException failure, ObservedTypes restored) {
-        var text = String.valueOf(failure.getMessage());
-        return restored.isSourceOf(text)
-                ? Optional.of(new PermanentFailure(
-                        operator,
-                        "resumes from a snapshot with state of type " + names(states)
-                                + ", but its function expects another type: " + text + "; " + advice(operator),
-                        failure))
-                : Optional.empty();
-    }
-
-    private static PermanentFailure mismatch(String operator, String current, String stored) {
-        return new PermanentFailure(
-                operator,
-                current + ", but the snapshot that the job resumes from has " + stored + ": " + advice(operator));
+    /** Returns whether only the keys themselves can show whether their hashes have changed. */
+    public boolean hidesChangedHashes() {
+        return !isDetailed && (keys.isEmpty() || !SCALARS.containsAll(keys.names()));
     }
 
     /** Returns the advice that ends every message about state that does not fit the program. */
     public static String advice(String operator) {
         return "change the type back, or rename the operator and drop the old state with flow.dropState(\"" + operator
                 + "\"), or start in a new folder";
-    }
-
-    private static String names(SortedSet<String> names) {
-        return String.join(" or ", names);
     }
 }

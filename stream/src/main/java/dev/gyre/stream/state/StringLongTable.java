@@ -178,9 +178,12 @@ public final class StringLongTable implements StateTable {
 
     @Override
     public void observeTypes(ObservedTypes keyTypes, ObservedTypes stateTypes) {
-        if (size > 0) {
-            keyTypes.observe("");
-            stateTypes.observe(0L);
+        for (var key : keys) {
+            if (key != null) {
+                keyTypes.observe(key);
+                stateTypes.observe(0L);
+                return;
+            }
         }
     }
 

@@ -16,6 +16,11 @@
  *   <li>{@link dev.gyre.stream.state.ObjectTable} for everything else.
  * </ul>
  *
+ * <p>{@link dev.gyre.stream.state.ObservedTypes} collects the types in keys and values, a
+ * {@link dev.gyre.stream.state.StateTypeSignature} stores them, and a {@link dev.gyre.stream.state.TypeCheck} compares
+ * them with a later version of the program. {@link dev.gyre.stream.state.HeapWatch} fails a job whose state outgrows the
+ * heap.
+ *
  * <p>All tables write the same bytes for the same entries, apart from their order, so any table can restore what any
  * other has written. Nothing here is thread-safe: a table is used by the worker that owns its key group.
  */

@@ -1,0 +1,287 @@
+package dev.gyre.stream.checkpoint;
+
+import dev.gyre.stream.api.OperatorFailure;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.codec.BytesIn;
+import dev.gyre.stream.codec.CodecException;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.exchange.KeyHash;
+import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.snapshot.Section;
+import dev.gyre.stream.state.DisplayText;
+import dev.gyre.stream.state.GroupState;
+import dev.gyre.stream.state.ObservedTypes;
+import dev.gyre.stream.state.StateTypeSignature;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The key groups that one worker has read from a snapshot. They stay serialized until they are loaded into their
+ * operators, which is done in portions.
+ *
+ * <p><b>Re-keying.</b> The hash of a key changes if a record in it gains a component, and its group also changes with the
+ * number of groups. A worker's keys may then be in any stored group, so every worker reads all groups of the operator
+ * and keeps the entries that are its own. Workers need not coordinate for this, because they decide by the same
+ * {@link StateTypeSignature}. The snapshot is left as it is, and the next one is written in full.
+ *
+ * <p>The signature of an older snapshot does not show whether hashes have changed. All groups are then scanned first, and
+ * re-keyed only if some key is in the wrong group.
+ */
+final class RestoredKeyGroups {
+    private final Types types;
+    private final RestoredLocations locations;
+    private final Function<String, StateTypeSignature> signatures;
+    /** By operator and key group, the serialized sections: the whole state, followed by changes. */
+    private final TreeMap<String, NavigableMap<Integer, List<byte[]>>> sections = new TreeMap<>();
+
+    private final TreeMap<String, Mode> modes = new TreeMap<>();
+    private final TreeMap<String, Long> movedKeys = new TreeMap<>();
+    private final ArrayDeque<Loader> loaders = new ArrayDeque<>();
+    /** The operators that check their types against those of the snapshot. */
+    private final List<KeyedStateOperator<?>> expecting = new ArrayList<>();
+
+    private boolean isFromEarlierRun;
+    private boolean rekeysAll;
+
+    /** What is done with the stored groups of an operator. */
+    private enum Mode {
+        /** The worker's own groups are loaded as they are. */
+        LOAD,
+        /** All groups are searched for a key that belongs to another group. */
+        SCAN,
+        /** The entries of all groups are distributed by their current hashes. */
+        REKEY
+    }
+
+    RestoredKeyGroups(Types types, RestoredLocations locations, Function<String, StateTypeSignature> signatures) {
+        this.types = types;
+        this.locations = locations;
+        this.signatures = signatures;
+    }
+
+    void markFromEarlierRun() {
+        isFromEarlierRun = true;
+    }
+
+    void rekeyAll() {
+        rekeysAll = true;
+    }
+
+    /** Returns whether a worker has to read a key group. The caller must then {@link #add} every such group. */
+    boolean needs(Section section, Assignment assignment, int worker) {
+        return modes.computeIfAbsent(section.operator(), this::chooseMode) != Mode.LOAD
+                || section.group() >= assignment.groups()
+                || assignment.owner(section.group()) == worker;
+    }
+
+    private Mode chooseMode(String operator) {
+        var signature = signatures.apply(operator);
+        if (rekeysAll || !signature.changedKeyRecords(types).isEmpty()) {
+            return Mode.REKEY;
+        }
+        return isFromEarlierRun && signature.hidesChangedHashes() ? Mode.SCAN : Mode.LOAD;
+    }
+
+    void add(Section section, byte[] bytes) {
+        sectionsOf(section.operator())
+                .computeIfAbsent(section.group(), first -> new ArrayList<>())
+                .add(bytes);
+    }
+
+    private NavigableMap<Integer, List<byte[]>> sectionsOf(String operator) {
+        return sections.computeIfAbsent(operator, first -> new TreeMap<>());
+    }
+
+    void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
+        for (var operator : operators) {
+            var signature = signatures.apply(operator.name());
+            if (isFromEarlierRun || !(signature.isEmpty() || signature.isConfirmed())) {
+                operator.expect(signature, types);
+                expecting.add(operator);
+            }
+            loaders.add(new Loader(operator, assignment, worker));
+        }
+    }
+
+    boolean openSome(long maxBytes) {
+        for (long bytes = 0; bytes < maxBytes && !loaders.isEmpty(); ) {
+            var loader = loaders.element();
+            bytes += loader.step();
+            if (loader.isDone) {
+                loaders.remove();
+            }
+        }
+        return loaders.isEmpty();
+    }
+
+    long movedKeys(String operator) {
+        return movedKeys.getOrDefault(operator, 0L);
+    }
+
+    boolean isUnverified() {
+        for (var operator : expecting) { // no stream: this is called on every step
+            if (operator.awaitsKeyCheck()) {
+                return true;
+            }
+        }
+        return !loaders.isEmpty();
+    }
+
+    RuntimeException explain(RuntimeException failure) {
+        return failure instanceof OperatorFailure && failure.getCause() instanceof ClassCastException cast
+                ? expecting.stream()
+                        .flatMap(operator -> operator.explain(cast).stream())
+                        .<RuntimeException>map(known -> known)
+                        .findFirst()
+                        .orElse(failure)
+                : failure;
+    }
+
+    /** The loading of one operator's state, one key group at a time. */
+    private final class Loader {
+        private final KeyedStateOperator<?> operator;
+        private final String name;
+        private final Assignment assignment;
+        private final int worker;
+        private final NavigableMap<Integer, List<byte[]>> stored;
+        private Mode mode;
+        /** The lowest group that has not been scanned. */
+        private int unscanned;
+        /** The lowest group that has not been opened. */
+        private int unopened;
+
+        private boolean isDone;
+
+        Loader(KeyedStateOperator<?> operator, Assignment assignment, int worker) {
+            this.operator = operator;
+            this.name = operator.name();
+            this.assignment = assignment;
+            this.worker = worker;
+            this.stored = sectionsOf(name);
+            this.mode = modes.getOrDefault(name, Mode.LOAD);
+        }
+
+        /** Processes at most one key group, and returns the number of bytes read. */
+        long step() {
+            if (mode == Mode.SCAN) {
+                return scanNext();
+            }
+            if (unopened < assignment.groups()) {
+                return open(unopened++);
+            }
+            if (mode == Mode.REKEY && !stored.isEmpty()) {
+                return rekeyNext();
+            }
+            if (!stored.isEmpty()) {
+                throw cannotRekey("in key group " + stored.lastKey());
+            }
+            operator.endRestore(mode == Mode.REKEY);
+            isDone = true;
+            return 0;
+        }
+
+        private long scanNext() {
+            var next = stored.ceilingEntry(unscanned);
+            if (next == null) {
+                mode = Mode.LOAD;
+                return 0;
+            }
+            unscanned = next.getKey() + 1;
+            var state = decode(next.getKey(), next.getValue());
+            operator.observeStored(state);
+            if (misplacedKey(next.getKey(), state).isPresent()) {
+                mode = Mode.REKEY;
+            }
+            return size(next.getValue());
+        }
+
+        private long open(int group) {
+            var chain = mode == Mode.LOAD ? stored.remove(group) : null;
+            if (assignment.owner(group) != worker) {
+                return 0;
+            }
+            if (chain == null) {
+                operator.open(group);
+                return 0;
+            }
+            var state = decode(group, chain);
+            operator.observeStored(state);
+            operator.adopt(group, state);
+            if (locations.claim(new Section(name, group)).isEmpty()) { // another program may have written it
+                misplacedKey(group, state).ifPresent(key -> {
+                    throw cannotRekey("for the key " + DisplayText.of(key) + " in key group " + group);
+                });
+            } else {
+                operator.markStored(group, chain.getFirst().length);
+            }
+            return size(chain);
+        }
+
+        private long rekeyNext() {
+            var next = stored.pollFirstEntry();
+            var state = decode(next.getKey(), next.getValue());
+            operator.observeStored(state);
+            movedKeys.merge(name, operator.rekey(next.getKey(), state), Long::sum);
+            return size(next.getValue());
+        }
+
+        /** Returns a key that does not belong to the group in which it is stored. */
+        private Optional<Object> misplacedKey(int group, GroupState state) {
+            var found = new ArrayList<>();
+            var keys = ObservedTypes.ofKeys(key -> {
+                if (found.isEmpty() && assignment.group(KeyHash.of(key)) != group) {
+                    found.add(key);
+                }
+            });
+            state.observeTypes(keys, new ObservedTypes());
+            return found.stream().findFirst();
+        }
+
+        private PermanentFailure cannotRekey(String where) {
+            return new PermanentFailure(
+                    name,
+                    "has stored state " + where + ", where this job with its " + assignment.groups()
+                            + " key groups would not find it, and cannot move it: the number of key groups, the"
+                            + " components of a key, or what its constructor makes of them have changed. Undo that"
+                            + " change, or rename the operator and drop the old state with flow.dropState(\"" + name
+                            + "\")");
+        }
+
+        private GroupState decode(int group, List<byte[]> chain) {
+            var readers = new ArrayList<ValueReader>();
+            for (var bytes : chain) {
+                var what = (readers.isEmpty() ? "key group " : "changes of key group ") + group;
+                readers.add(new ValueReader(types, new BytesIn(bytes, what + " of \"" + name + "\"")));
+            }
+            return permanently(() -> operator.read(readers));
+        }
+
+        /**
+         * Decodes state. A failure is permanent, because checksums have already confirmed the bytes. An operator of
+         * another kind than the one that wrote them may fail with a cast.
+         */
+        private GroupState permanently(Supplier<GroupState> decoding) {
+            try {
+                return decoding.get();
+            } catch (CodecException | IllegalArgumentException | ClassCastException | NullPointerException e) {
+                throw new PermanentFailure(
+                        name,
+                        "cannot restore its state, because the snapshot has state of another kind or type: "
+                                + e.getMessage() + "; " + StateTypeSignature.advice(name),
+                        e);
+            }
+        }
+
+        private static long size(List<byte[]> chain) {
+            return chain.stream().mapToLong(bytes -> bytes.length).sum();
+        }
+    }
+}
