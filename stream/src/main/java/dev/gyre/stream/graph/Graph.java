@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -86,6 +87,11 @@ public final class Graph {
      */
     public void declare(String name, Declaration declaration) {
         program.declare(name, declaration);
+    }
+
+    /** Returns the declaration of a source, a sink or a stateful operator; other vertices have none. */
+    Optional<Declaration> declarationOf(Vertex vertex) {
+        return program.declarationOf(vertex);
     }
 
     /** Records the settings of a vertex that assigns timestamps, as a parameter of its sources that may change. */

@@ -36,6 +36,11 @@ final class ProgramBuilder {
         declarations.put(name, declaration);
     }
 
+    Optional<Declaration> declarationOf(Vertex vertex) {
+        return Optional.ofNullable(declarations.get(vertex.name()))
+                .filter(declared -> vertex.equals(named.get(vertex.name())));
+    }
+
     void declareTimestamps(Vertex vertex, String settings) {
         timestamps.put(vertex, settings);
     }
