@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The {@code java.time} types that are serialized as their ISO-8601 text. */
 final class CalendarTimes {
@@ -22,7 +23,7 @@ final class CalendarTimes {
             new Kind(ZonedDateTime.class, ZonedDateTime::parse),
             new Kind(OffsetDateTime.class, OffsetDateTime::parse),
             new Kind(OffsetTime.class, OffsetTime::parse),
-            new Kind(YearMonth.class, YearMonth::parse),
+            new Kind(YearMonth.class, CalendarTimes::parseYearMonth),
             new Kind(Year.class, text -> Year.of(Integer.parseInt(text))),
             new Kind(MonthDay.class, MonthDay::parse),
             new Kind(Period.class, Period::parse),
@@ -31,6 +32,15 @@ final class CalendarTimes {
     private record Kind(Class<?> type, Function<String, Object> parse) {}
 
     private CalendarTimes() {}
+
+    /** {@link YearMonth#parse} rejects the text of a year above 9999, which has no sign. */
+    private static YearMonth parseYearMonth(String text) {
+        return YearMonth.parse(text.indexOf('-') > "9999".length() ? "+" + text : text);
+    }
+
+    static Stream<Class<?>> classes() {
+        return KINDS.stream().map(Kind::type);
+    }
 
     static boolean has(Class<?> type) {
         return kind(type) >= 0;

@@ -4,32 +4,36 @@ package dev.gyre.stream.codec;
  * A serializer for a class that {@link Types} does not support by itself, like Flink's {@code TypeSerializer}.
  *
  * <pre>{@code
- * static final class UriCodec implements Codec<URI> {
+ * static final class CharsetCodec implements Codec<Charset> {
  *     @Override
- *     public void write(URI uri, BytesOut out) {
- *         out.writeString(uri.toString());
+ *     public void write(Charset charset, BytesOut out) {
+ *         out.writeString(charset.name());
  *     }
  *
  *     @Override
- *     public URI read(BytesIn in) {
- *         return URI.create(in.readString());
+ *     public Charset read(BytesIn in) {
+ *         return Charset.forName(in.readString());
  *     }
  * }
  * }</pre>
  *
- * <p>Register it where the job is built, before any record type that contains the class:
+ * <p>Register it where the job is built, before any type that contains the class:
  *
  * <pre>{@code
- * flow.types(URI.class, new UriCodec()).types(Visit.class);
+ * flow.types(Charset.class, new CharsetCodec()).types(Upload.class);
  * }</pre>
  *
- * <p>A codec applies to instances of exactly the registered class, not to subclasses. It is never given null. It is
- * used for snapshots and, in a cluster, for records and state that travel between nodes. One instance is shared by all
- * workers of a process, so it must be thread-safe.
+ * <p>The codec of an interface or an abstract class applies to all its subclasses, and must restore each as the class
+ * that it had. The codec of a concrete class applies to exactly that class, unless it {@link #handlesSubclasses}.
+ *
+ * <p>A codec is never given null. It is used for snapshots, for {@linkplain #copy copies} and, in a cluster, for
+ * records and state that travel between nodes. One instance is shared by all workers of a process, so it must be
+ * thread-safe.
  *
  * <p>Snapshots outlive versions of a program, and the job does not check the bytes of a codec. {@link #read} must
  * therefore understand everything that earlier versions of {@link #write} have produced; starting each value with a
- * version byte makes that possible. The page {@code docs/codecs.md} shows this, and a codec for JSON.
+ * version byte makes that possible. The page {@code docs/codecs.md} shows this, and codecs for JSON, Protobuf
+ * and Avro.
  *
  * @param <T> the class that this codec serializes
  */
@@ -48,4 +52,23 @@ public interface Codec<T> {
      * @return the value, not null
      */
     T read(BytesIn in);
+
+    /**
+     * Returns a value equivalent to {@code value} that shares no mutable state with it. The job calls this method where
+     * {@linkplain Types two parties could otherwise modify one object}, which may be for every record.
+     *
+     * <p>The default writes the value and reads it back. If the class is immutable, override this method to return
+     * {@code value} itself.
+     */
+    default T copy(T value) {
+        return CodecRoundTrip.of(this, value);
+    }
+
+    /**
+     * Returns whether this codec also applies to the subclasses of the concrete class for which it is registered. The
+     * default is false, because a codec that is unaware of a subclass would lose its fields.
+     */
+    default boolean handlesSubclasses() {
+        return false;
+    }
 }

@@ -15,7 +15,7 @@ record RecordComponentDecoder(RegisteredRecord form, int index) {
                             "component " + form.names().get(index) + " of "
                                     + form.type().getName() + " is declared as " + form.declared(index)
                                     + ", but was serialized as "
-                                    + (value == null ? "null" : value.getClass().getName())
+                                    + (value == null ? "null" : value.getClass().getTypeName())
                                     + "; the type of a component cannot be changed");
         }
         return value;

@@ -1,10 +1,7 @@
 package dev.gyre.stream.codec;
 
-import java.lang.annotation.Annotation;
 import java.lang.invoke.MethodType;
-import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Constructor;
-import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
@@ -12,13 +9,26 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A registered record class, with the means to read its components and to construct it. */
 final class RegisteredRecord implements RegisteredType {
     /** Compiling a codec takes a few milliseconds, about as much as reflection wastes on this many records. */
     static final int COMPILED_AFTER_USES = 100_000;
+
+    private static final ClassValue<Optional<RegisteredRecord>> UNREGISTERED = new ClassValue<>() {
+        @Override
+        protected Optional<RegisteredRecord> computeValue(Class<?> type) {
+            try {
+                return type.isRecord()
+                        ? Optional.of(new RegisteredRecord(type.getSimpleName(), type, 0))
+                        : Optional.empty();
+            } catch (IllegalArgumentException e) {
+                return Optional.empty(); // its package is not open
+            }
+        }
+    };
 
     private final String name;
     private final Class<?> type;
@@ -27,6 +37,7 @@ final class RegisteredRecord implements RegisteredType {
     private final List<String> names;
     private final String layout;
     private final Class<?>[] boxed;
+    private final int[] possiblyMutable;
     private final Method[] accessors;
     private final Constructor<?> constructor;
 
@@ -48,6 +59,9 @@ final class RegisteredRecord implements RegisteredType {
         this.boxed = Arrays.stream(components)
                 .map(component -> boxed(component.getType()))
                 .toArray(Class<?>[]::new);
+        this.possiblyMutable = IntStream.range(0, components.length)
+                .filter(i -> !Unchanging.isDeclared(components[i].getType()))
+                .toArray();
         this.accessors =
                 Arrays.stream(components).map(RecordComponent::getAccessor).toArray(Method[]::new);
         try {
@@ -56,19 +70,13 @@ final class RegisteredRecord implements RegisteredType {
         } catch (NoSuchMethodException e) {
             throw new IllegalArgumentException(type.getName() + " has no canonical constructor", e);
         }
-        Arrays.stream(accessors).forEach(this::open);
-        open(constructor);
+        Arrays.stream(accessors).forEach(accessor -> RegisteredType.open(accessor, type));
+        RegisteredType.open(constructor, type);
     }
 
-    private void open(AccessibleObject member) {
-        try {
-            member.setAccessible(true);
-        } catch (InaccessibleObjectException e) {
-            throw new IllegalArgumentException(
-                    type.getName() + " is not accessible by reflection; open its package"
-                            + " to dev.gyre.stream in module-info.java",
-                    e);
-        }
+    /** Returns the form of a class that need not be registered; empty unless it is a record that is open. */
+    static Optional<RegisteredRecord> ofAny(Class<?> type) {
+        return UNREGISTERED.get(type);
     }
 
     private static Class<?> boxed(Class<?> type) {
@@ -163,6 +171,20 @@ final class RegisteredRecord implements RegisteredType {
         return known;
     }
 
+    /** Returns the indexes of the components whose declared types allow mutable values. */
+    int[] possiblyMutable() {
+        return possiblyMutable;
+    }
+
+    /** Returns the values of all components. */
+    @Nullable Object[] values(Object instance) {
+        var values = new @Nullable Object[components.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = value(instance, i);
+        }
+        return values;
+    }
+
     /** Returns the value of a component. */
     @Nullable Object value(Object instance, int component) {
         try {
@@ -214,18 +236,8 @@ final class RegisteredRecord implements RegisteredType {
                 && Arrays.stream(components).skip(count).allMatch(RegisteredRecord::isOptional);
     }
 
-    private static boolean isOptional(RecordComponent component) {
-        if (component.getType().isPrimitive()) {
-            return false;
-        }
-        return component.getType() == Optional.class
-                || Stream.of(
-                                component.getAnnotations(),
-                                component.getAnnotatedType().getAnnotations())
-                        .flatMap(Stream::of)
-                        .map(Annotation::annotationType)
-                        // Accept the annotation of any library.
-                        .anyMatch(annotation -> annotation.getSimpleName().equals("Nullable"));
+    static boolean isOptional(RecordComponent component) {
+        return RegisteredType.isOptional(component, component.getAnnotatedType());
     }
 
     /** Returns the default for a component that the serialized record lacks. */

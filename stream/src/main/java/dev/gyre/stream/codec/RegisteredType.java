@@ -1,10 +1,20 @@
 package dev.gyre.stream.codec;
 
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.AnnotatedType;
+import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.ParameterizedType;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A record, enum or class with a codec that has been registered with {@link Types}. */
-sealed interface RegisteredType permits RegisteredRecord, RegisteredType.Constants, RegisteredType.Coded {
+/** A record, enum, bean or class with a codec that has been registered with {@link Types}. */
+sealed interface RegisteredType permits RegisteredRecord, RegisteredBean, RegisteredType.Constants, RegisteredType.Coded {
     /** Returns the name under which values are serialized. */
     String name();
 
@@ -30,8 +40,67 @@ sealed interface RegisteredType permits RegisteredRecord, RegisteredType.Constan
         }
     }
 
-    /** A class with a user-defined codec. */
-    record Coded(String name, Class<?> type, int id, Codec<Object> codec) implements RegisteredType {}
+    /**
+     * A class with a user-defined codec.
+     *
+     * @param verified the subclasses for which the codec has been seen to restore the class
+     */
+    record Coded(String name, Class<?> type, int id, Codec<Object> codec, Set<Class<?>> verified)
+            implements RegisteredType {
+        Coded(String name, Class<?> type, int id, Codec<Object> codec) {
+            this(name, type, id, codec, ConcurrentHashMap.newKeySet());
+        }
+
+        boolean coversSubclasses() {
+            return Modifier.isAbstract(type.getModifiers()) || codec.handlesSubclasses();
+        }
+
+        /**
+         * Checks, for the first value of each subclass, that the codec restores that subclass. Otherwise a snapshot
+         * would be committed from which the job cannot resume. No program can depend on a non-public class of a library
+         * that it knows by a public supertype, so such a class may be restored as another.
+         */
+        void verify(Object value, String where) {
+            var subclass = value.getClass();
+            if (subclass == type || verified.contains(subclass)) {
+                return;
+            }
+            var restored = CodecRoundTrip.of(codec, value).getClass();
+            boolean isVisible =
+                    Modifier.isPublic(subclass.getModifiers()) || !Modifier.isPublic(type.getModifiers());
+            if (isVisible && !subclass.isAssignableFrom(restored)) {
+                throw new IllegalArgumentException(where + ": the codec of " + type.getName() + " restores a "
+                        + subclass.getName() + " as a " + restored.getName()
+                        + "; make it restore the same class, or register a codec for the subclass");
+            }
+            verified.add(subclass);
+        }
+    }
+
+    /** Makes a member of {@code owner} accessible by reflection. */
+    static void open(AccessibleObject member, Class<?> owner) {
+        try {
+            member.setAccessible(true);
+        } catch (InaccessibleObjectException e) {
+            throw new IllegalArgumentException(
+                    owner.getName() + " is not accessible by reflection; open its package"
+                            + " to dev.gyre.stream in module-info.java, or register a codec for it",
+                    e);
+        }
+    }
+
+    /** Returns whether a component or field is an {@code Optional}, or has the {@code Nullable} of any library. */
+    static boolean isOptional(AnnotatedElement member, AnnotatedType declared) {
+        var type = declared.getType() instanceof ParameterizedType generic ? generic.getRawType() : declared.getType();
+        if (type instanceof Class<?> plain && plain.isPrimitive()) {
+            return false;
+        }
+        return type.equals(Optional.class)
+                || Stream.of(member.getAnnotations(), declared.getAnnotations())
+                        .flatMap(Stream::of)
+                        .anyMatch(annotation ->
+                                annotation.annotationType().getSimpleName().equals("Nullable"));
+    }
 
     /** Unwraps the exception that the user's code threw. */
     static Throwable cause(InvocationTargetException e) {

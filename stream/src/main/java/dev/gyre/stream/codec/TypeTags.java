@@ -36,17 +36,35 @@ final class TypeTags {
     /** An unmodifiable list. It is restored as one, so that it still counts as {@linkplain Unchanging immutable}. */
     static final byte FIXED_LIST = 28;
 
+    /** See {@link JdkValues}. */
+    static final byte JDK_VALUE = 29;
+
+    /** An array of objects, preceded by its {@linkplain ClassNames element class}. */
+    static final byte ARRAY = 30;
+
+    /** A collection or map, preceded by its {@linkplain Container kind} and by what it was created with. */
+    static final byte CONTAINER = 31;
+
     /** The first value of a registered type. Its name and shape precede it, and the type gets the next number. */
     static final byte DEFINE = 32;
 
     /** A further value of a registered type, preceded by the type's number. */
     static final byte USE = 33;
 
-    /** This constant and the next two are the shapes of registered types. */
+    /** See {@link JsonTrees}. */
+    static final byte JSON = 34;
+
+    static final byte MODIFIABLE_ENTRY = 35;
+
+    /** A result of {@code Collections.newSetFromMap}, as the map that backs it. */
+    static final byte SET_FROM_MAP = 36;
+
+    /** This constant and the next three are the shapes of registered types. */
     static final int RECORD = 0;
 
     static final int ENUM = 1;
     static final int CODED = 2;
+    static final int BEAN = 3;
 
     /**
      * The maximum nesting depth of values; a list in a record has depth 2. Deeper nesting indicates a cycle or

@@ -1,15 +1,24 @@
 package dev.gyre.stream.codec;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.lang.reflect.Modifier;
+import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,52 +30,78 @@ import org.jspecify.annotations.Nullable;
  * that values survive a round trip:
  *
  * <pre>{@code
- * Types types = Types.builtIn().with(URI.class, new UriCodec()).with(Visit.class);
- * var visits = List.of(new Visit(URI.create("/cart"), 3));
- * assertThat(types.fromBytes(types.toBytes(visits, "visits"), "visits")).isEqualTo(visits);
+ * Types types = Types.builtIn().with(Charset.class, new CharsetCodec()).with(Upload.class);
+ * var uploads = List.of(new Upload(StandardCharsets.UTF_8, 3));
+ * assertThat(types.fromBytes(types.toBytes(uploads, "uploads"), "uploads")).isEqualTo(uploads);
  * }</pre>
  *
  * <p>Instances are immutable and thread-safe. All processes of a job must register the same types.
  *
  * <h2>Built-in types</h2>
  * <ul>
- *   <li>null, the eight primitive wrappers, {@code String}, {@code BigInteger}, {@code BigDecimal} and {@code UUID};
- *   <li>{@code byte[]} and {@code long[]}, but no other arrays;
- *   <li>{@code Instant}, {@code Duration}, {@code Period}, {@code LocalDate}, {@code LocalTime}, {@code LocalDateTime},
- *       {@code ZonedDateTime}, {@code OffsetDateTime}, {@code OffsetTime}, {@code Year}, {@code YearMonth},
- *       {@code MonthDay} and {@code ZoneOffset};
- *   <li>{@code Optional} and {@code Map.Entry};
- *   <li>{@code ArrayList}, {@code HashMap}, {@code LinkedHashMap}, {@code HashSet} and {@code LinkedHashSet};
- *       {@code TreeMap} and {@code TreeSet} without a comparator; and the JDK's non-public lists, sets and maps, such
- *       as those of {@code List.of}.
+ *   <li>null, the eight primitive wrappers, {@code String}, {@code BigInteger}, {@code BigDecimal}, {@code UUID},
+ *       {@code URI}, {@code Currency}, {@code Locale}, {@code BitSet} and {@code RoundingMode};
+ *   <li>arrays of primitives and of any supported type;
+ *   <li>the dates, times, durations and zones of {@code java.time}; {@code DayOfWeek}, {@code Month},
+ *       {@code ChronoUnit} and {@code TimeUnit}; {@code java.util.Date} and its subclasses in {@code java.sql};
+ *   <li>{@code Optional} and its primitive forms, and {@code Map.Entry};
+ *   <li>the lists, sets, maps and queues of {@code java.util} and {@code java.util.concurrent}, except for blocking
+ *       queues, {@code IdentityHashMap}, {@code WeakHashMap} and {@code Properties};
+ *   <li>Jackson's {@code JsonNode}.
  * </ul>
  *
- * <p>Collections keep their elements and iteration order, but not always their class. A list is restored as an
- * {@code ArrayList}, except that one from {@code List.of} stays unmodifiable. A map is restored as a
- * {@code LinkedHashMap} in insertion order, or as a {@code TreeMap} if it was sorted, and a set likewise.
+ * <p>A collection keeps its class, its order and its {@linkplain #withComparator comparator}, with two exceptions. A
+ * {@code HashMap} or {@code HashSet} is restored as its linked subclass, which keeps the iteration order. A non-public
+ * collection, such as a view, is restored as a plain modifiable one, unless it comes from {@code List.of}.
  *
  * <h2>Registered types</h2>
  *
- * <p>{@linkplain #with(Class...) Records, enums and sealed interfaces of these} only need to be registered. Any other
- * class needs a {@linkplain #with(Class, Codec) codec}. Values are serialized under the simple name of their class, so
- * a class may move to another package, but must keep its name.
+ * <p>{@linkplain #with(Class...) Records, enums, JavaBeans and sealed interfaces of these} only need to be registered.
+ * Any other class needs a {@linkplain #with(Class, Codec) codec}. Values are serialized under the simple name of their
+ * class unless it is {@linkplain #with(String, Class) given another}, so a class may move to another package.
+ *
+ * <h2>Copies</h2>
+ *
+ * <p>A job copies a mutable value of any of these types where two parties could otherwise modify one object: for each
+ * branch of a stream, each window of a {@code reduce}, each key that starts from an initial or default value, and each
+ * call under {@code onError}. Immutable values are never copied.
  *
  * <h2>Evolution</h2>
  *
- * <p>An enum may gain constants and reorder them. A record may gain components at its end if they are {@code Optional}
- * or annotated {@code Nullable}; in older values they are empty or null. Do not do this to a record that is used as a
- * key: its hash changes, so existing keys silently start with empty state. Other changes to a record are rejected with
- * a {@link CodecException} when an old value is read. See {@code docs/codecs.md}.
+ * <p>An enum may gain constants and reorder them. A record may gain components at its end, and a bean may gain fields,
+ * if they are {@code Optional} or annotated {@code Nullable}; in older values they are empty or null. If the record is
+ * a key, its state is re-keyed at the next start. Other changes are rejected with a {@link CodecException} when an old
+ * value is read. See {@code docs/codecs.md}.
  */
 public final class Types {
-    private static final Types BUILT_IN = new Types(new LinkedHashMap<>(), new TreeMap<>());
+    private static final Types BUILT_IN = new Types(new LinkedHashMap<>(), new TreeMap<>(), new TreeMap<>());
 
     private final Map<Class<?>, RegisteredType> byClass;
     private final Map<String, RegisteredType> byName;
+    private final SortedMap<String, Comparator<?>> comparators;
+    private final ClassNames classNames;
+    private final Map<Copier.Unknown, Copier> copiers = new EnumMap<>(Copier.Unknown.class);
 
-    Types(Map<Class<?>, RegisteredType> byClass, Map<String, RegisteredType> byName) {
+    /** The codecs that apply to subclasses. */
+    private final List<RegisteredType> hierarchies;
+
+    /** The one of those that applies to each class that has been looked up. */
+    private final Map<Class<?>, Optional<RegisteredType>> inherited = new ConcurrentHashMap<>();
+
+    Types(
+            Map<Class<?>, RegisteredType> byClass,
+            Map<String, RegisteredType> byName,
+            SortedMap<String, Comparator<?>> comparators) {
         this.byClass = byClass;
         this.byName = byName;
+        this.comparators = comparators;
+        this.classNames = new ClassNames(byName.values());
+        this.hierarchies = byName.values().stream()
+                .filter(form -> form instanceof RegisteredType.Coded coded && coded.coversSubclasses())
+                .toList();
+        for (var unknown : Copier.Unknown.values()) {
+            copiers.put(unknown, new Copier(this, unknown));
+        }
     }
 
     /** Returns the set that contains only the built-in types. */
@@ -75,16 +110,20 @@ public final class Types {
     }
 
     /**
-     * Returns a set that also contains the given records, enums and sealed interfaces, each under its simple name. The
-     * permitted subtypes of a sealed interface are added too, and so are the records, enums and sealed interfaces that
-     * a record declares as components, including type arguments. What a component of type {@code Object}, of another
-     * interface or of a type variable holds is checked only when it is serialized.
+     * Returns a set that also contains the given records, enums, JavaBeans and sealed interfaces, each under its simple
+     * name. The permitted subtypes of a sealed interface are added too, and so are the types of these kinds that a
+     * component or field declares, including type arguments. What a member of type {@code Object}, of another interface
+     * or of a type variable holds is checked only when it is serialized.
      *
-     * @throws IllegalArgumentException if a class is of another kind, if a record has a component of an unsupported
+     * <p>A JavaBean is a concrete class with a constructor without parameters. Its state is its fields and those of its
+     * superclasses, whatever their visibility, except for static and transient ones; getters and setters are not
+     * called. It must not extend a class of the JDK, be a collection, or customize Java serialization.
+     *
+     * @throws IllegalArgumentException if a class is of another kind, if a component or field has an unsupported
      *     class, or if two classes have the same simple name
      */
     public Types with(Class<?>... types) {
-        var registry = new TypeRegistryBuilder(byClass, byName);
+        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
         for (var type : types) {
             registry.add(type, null);
         }
@@ -92,43 +131,112 @@ public final class Types {
     }
 
     /**
-     * Returns a set that also contains a record or an enum under an explicit name, which then does not depend on the
-     * name of the class. {@code Job.Flow} has no equivalent of this method.
+     * Returns a set that also contains a record, an enum or a JavaBean under an explicit name, which then does not
+     * depend on the name of the class.
      *
      * @param name the name in serialized data: 1 to 200 characters, and unique in this set
      * @throws IllegalArgumentException in the cases listed at {@link #with(Class...)}, if the name is invalid, or if
      *     the class is already registered under another name
      */
     public Types with(String name, Class<?> type) {
-        var registry = new TypeRegistryBuilder(byClass, byName);
+        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
         registry.add(type, name);
         return registry.types();
     }
 
     /**
-     * Returns a set that also contains {@code type}, serialized by {@code codec} under its simple name. The codec does
-     * not apply to subclasses.
+     * Returns a set that also contains {@code type}, serialized by {@code codec} under its simple name.
      *
-     * @throws IllegalArgumentException if the class is an interface, abstract, primitive, an array or already
-     *     registered, or if its name is taken
+     * <p>The codec of an interface or an abstract class applies to all its subclasses, and so does one that
+     * {@linkplain Codec#handlesSubclasses says so}. A class that is registered itself keeps its own form, and of
+     * several codecs that apply, the one for the most specific type is used. A codec also replaces a built-in form.
+     *
+     * @throws IllegalArgumentException if the class is primitive, an array or already registered, or if its name is
+     *     taken
      */
     public <T> Types with(Class<T> type, Codec<T> codec) {
         return with(type.getSimpleName(), type, codec);
     }
 
     /**
-     * Returns a set that also contains {@code type}, serialized by {@code codec} under an explicit name. The codec does
-     * not apply to subclasses.
+     * Returns a set that also contains {@code type}, serialized by {@code codec} under an explicit name; otherwise
+     * like {@link #with(Class, Codec)}.
      *
      * @param name the name in serialized data: 1 to 200 characters, and unique in this set
-     * @throws IllegalArgumentException if the class is an interface, abstract, primitive, an array or already
-     *     registered, or if the name is invalid or taken
+     * @throws IllegalArgumentException if the class is primitive, an array or already registered, or if the name is
+     *     invalid or taken
      */
     @SuppressWarnings("unchecked") // the codec is only given values of this class
     public <T> Types with(String name, Class<T> type, Codec<T> codec) {
-        var registry = new TypeRegistryBuilder(byClass, byName);
+        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
         registry.add(type, name, (Codec<Object>) codec);
         return registry.types();
+    }
+
+    /**
+     * Returns a set in which sorted collections and priority queues may use {@code comparator}, or its reverse. A
+     * collection is stored with the name, and restored with the comparator that then has this name.
+     *
+     * <p>Comparators are matched with {@code equals}, so keep a lambda in a constant and use that instance everywhere.
+     * Natural order, reverse order, {@link String#CASE_INSENSITIVE_ORDER} and comparators of a registered type, such as
+     * an enum, need no name.
+     *
+     * @param name the name in serialized data: 1 to 200 characters, and unique among the comparators of this set
+     * @throws IllegalArgumentException if the name is invalid or taken
+     */
+    public Types withComparator(String name, Comparator<?> comparator) {
+        var registry = new TypeRegistryBuilder(byClass, byName, comparators);
+        registry.add(name, comparator);
+        return registry.types();
+    }
+
+    /** Internal. Returns the declarations of the registered types, by their names. */
+    public SortedMap<String, TypeShape> shapes() {
+        var shapes = new TreeMap<String, TypeShape>();
+        byName.forEach((name, form) -> shapes.put(name, TypeShape.of(form, this)));
+        return shapes;
+    }
+
+    /**
+     * Internal. Passes the values that {@code value} directly contains to {@code action}, except for nulls. Each has a
+     * label: the name of its component or field, {@code key} or {@code value} in a map or an entry, and otherwise
+     * {@code element}. A JSON tree and a value with a codec have no parts.
+     */
+    public void forEachPart(Object value, BiConsumer<String, Object> action) {
+        BiConsumer<String, @Nullable Object> part = (label, content) -> {
+            if (content != null) {
+                action.accept(label, content);
+            }
+        };
+        var form = form(value.getClass());
+        switch (form == null ? RegisteredRecord.ofAny(value.getClass()).orElse(null) : form) {
+            case null -> forEachElement(value, part);
+            case RegisteredRecord record -> {
+                for (int i = 0; i < record.names().size(); i++) {
+                    part.accept(record.names().get(i), record.value(value, i));
+                }
+            }
+            case RegisteredBean bean -> {
+                for (int i = 0; i < bean.names().size(); i++) {
+                    part.accept(bean.names().get(i), bean.value(value, i));
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private static void forEachElement(Object value, BiConsumer<String, @Nullable Object> part) {
+        switch (value) {
+            case Collection<?> elements -> elements.forEach(element -> part.accept("element", element));
+            case Object[] elements -> forEachElement(Arrays.asList(elements), part);
+            case Optional<?> optional -> part.accept("element", optional.orElse(null));
+            case Map<?, ?> map -> map.entrySet().forEach(entry -> forEachElement(entry, part));
+            case Map.Entry<?, ?> entry -> {
+                part.accept("key", entry.getKey());
+                part.accept("value", entry.getValue());
+            }
+            default -> {}
+        }
     }
 
     /** Returns the number of registered types, not counting the built-in ones. */
@@ -136,8 +244,44 @@ public final class Types {
         return byName.size();
     }
 
+    /** Returns the registered form that applies to instances of exactly this class, or null if there is none. */
     @Nullable RegisteredType form(Class<?> type) {
-        return byClass.get(type);
+        var form = byClass.get(type);
+        if (form != null || hierarchies.isEmpty()) {
+            return form;
+        }
+        var known = inherited.get(type);
+        return (known == null ? inherited.computeIfAbsent(type, this::mostSpecificCodec) : known).orElse(null);
+    }
+
+    private Optional<RegisteredType> mostSpecificCodec(Class<?> type) {
+        if (BuiltIn.of(type) == BuiltIn.SCALAR) {
+            return Optional.empty(); // the engine itself stores these, and a codec for Comparable would cover them
+        }
+        var candidates = hierarchies.stream()
+                .filter(form -> form.type().isAssignableFrom(type))
+                .toList();
+        var best = candidates.stream()
+                .filter(form -> candidates.stream().allMatch(other -> other.type().isAssignableFrom(form.type())))
+                .findFirst();
+        if (best.isEmpty() && !candidates.isEmpty()) {
+            throw new IllegalArgumentException("the codecs of "
+                    + candidates.stream().map(form -> form.type().getName()).collect(Collectors.joining(" and "))
+                    + " all apply to " + type.getName() + "; register a codec for that class itself");
+        }
+        return best;
+    }
+
+    SortedMap<String, Comparator<?>> comparators() {
+        return comparators;
+    }
+
+    ClassNames classNames() {
+        return classNames;
+    }
+
+    Copier copier(Copier.Unknown unknown) {
+        return Objects.requireNonNull(copiers.get(unknown));
     }
 
     Optional<RegisteredType> named(String name) {
@@ -150,36 +294,39 @@ public final class Types {
 
     /** Returns whether instances of exactly this class can be serialized, provided that their content can be. */
     public boolean has(Class<?> type) {
-        return byClass.containsKey(type) || BuiltInTypeCheck.has(type);
+        return switch (BuiltIn.of(type)) {
+            case NONE -> form(type) != null;
+            case ARRAY -> classNames.nameOf(type) != null;
+            default -> true;
+        };
     }
 
     /**
      * Returns the name by which snapshots record the type of {@code value}. This is the registered name of a registered
-     * type; {@code List}, {@code Set}, {@code SortedSet}, {@code Map}, {@code SortedMap} or {@code Entry} for a
-     * built-in collection; the simple name of any other built-in class; and the full name of an unsupported class.
+     * type; {@code List}, {@code Queue}, {@code Set}, {@code SortedSet}, {@code Map}, {@code SortedMap} or
+     * {@code Entry} for a built-in collection; {@code JsonNode} for any JSON tree; the simple name of any other
+     * built-in class; and the full name of an unsupported class.
      */
     public String nameOf(Object value) {
-        var form = byClass.get(value.getClass());
+        var type = value.getClass();
+        var form = form(type);
         if (form != null) {
             return form.name();
         }
+        if (!has(type)) {
+            return type.getTypeName();
+        }
         return switch (value) {
-            case Collection<?> collection when has(value.getClass()) -> nameOf(collection);
-            case SortedMap<?, ?> map when has(value.getClass()) -> "SortedMap";
-            case Map<?, ?> map when has(value.getClass()) -> "Map";
-            case Map.Entry<?, ?> entry when has(value.getClass()) -> "Entry";
-            default ->
-                BuiltInTypeCheck.has(value.getClass())
-                        ? value.getClass().getSimpleName()
-                        : value.getClass().getTypeName();
-        };
-    }
-
-    private static String nameOf(Collection<?> collection) {
-        return switch (collection) {
             case SortedSet<?> set -> "SortedSet";
             case Set<?> set -> "Set";
-            default -> "List";
+            case List<?> list -> "List";
+            case Collection<?> queue -> "Queue";
+            case SortedMap<?, ?> map -> "SortedMap";
+            case Map<?, ?> map -> "Map";
+            case Map.Entry<?, ?> entry -> "Entry";
+            case JsonNode tree -> "JsonNode";
+            case ZoneId zone when type == JdkValues.ZONE_REGION -> "ZoneId";
+            default -> Objects.requireNonNull(classNames.nameOf(type));
         };
     }
 
@@ -213,15 +360,22 @@ public final class Types {
     }
 
     private static String remedy(Class<?> type) {
+        if (type.isArray()) {
+            return "for its elements, " + remedy(type.getComponentType());
+        }
+        if (Enum.class.isAssignableFrom(type) && type.isAnonymousClass()) {
+            return remedy(type.getSuperclass()); // a constant with a body
+        }
         if (type.isRecord() || type.isEnum()) {
             return "register it where the job is built, with flow.types(" + type.getSimpleName() + ".class)";
         }
-        if (type.isArray()) {
-            return "use a List, byte[] or long[], or wrap the array in a class that has a codec";
+        if (RegisteredBean.obstacle(type).isEmpty() && !type.isHidden()) {
+            return "register it where the job is built: as a JavaBean with flow.types(" + type.getSimpleName()
+                    + ".class), or with flow.types(" + type.getSimpleName() + ".class, codec)";
         }
         boolean isHiddenInJdk = type.getClassLoader() == null && !Modifier.isPublic(type.getModifiers());
         if (isHiddenInJdk || type.isAnonymousClass() || type.isHidden()) { // a program cannot name the class
-            return "use a record or a built-in type instead, or wrap the value in a class that has a codec";
+            return "use a record or a built-in type instead, or register a codec for a supertype or a wrapper class";
         }
         return "use a record or a built-in type instead, or register a codec where the job is built, with flow.types("
                 + type.getSimpleName() + ".class, codec)";

@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
@@ -7,6 +8,7 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,6 +49,13 @@ public final class Unchanging {
         }
     };
 
+    private static final ClassValue<Boolean> BY_FIELDS = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return hasImmutableFields(type, List.of());
+        }
+    };
+
     private Unchanging() {}
 
     /** Returns whether all instances of exactly this class are known to be deeply immutable. */
@@ -84,7 +93,9 @@ public final class Unchanging {
      */
     private static boolean isImmutable(Class<?> type, List<Class<?>> enclosing) {
         return type.isPrimitive()
-                || type.isEnum()
+                || Enum.class.isAssignableFrom(type)
+                || type == ZoneId.class
+                || JdkValues.isImmutable(type)
                 || KNOWN.contains(type)
                 || CalendarTimes.has(type)
                 || (type.isRecord() && !enclosing.contains(type) && hasImmutableComponents(type, enclosing));
@@ -96,7 +107,45 @@ public final class Unchanging {
         path.add(type);
         return Arrays.stream(type.getRecordComponents())
                 .map(RecordComponent::getType)
-                .allMatch(component -> (Modifier.isFinal(component.getModifiers()) || component.isEnum())
-                        && isImmutable(component, path));
+                .allMatch(component -> isClosed(component) && isImmutable(component, path));
+    }
+
+    /** Returns whether no program can define a subclass. */
+    private static boolean isClosed(Class<?> type) {
+        return Modifier.isFinal(type.getModifiers()) || type.isEnum() || type == ZoneId.class;
+    }
+
+    /** Returns whether a variable of this type can hold only immutable values. */
+    static boolean isDeclared(Class<?> type) {
+        return isClosed(type) && is(type);
+    }
+
+    /** Returns whether exactly this class, which may be of any kind, has only final fields of immutable classes. */
+    static boolean byFields(Class<?> type) {
+        return BY_FIELDS.get(type);
+    }
+
+    private static boolean hasImmutableFields(Class<?> type, List<Class<?>> enclosing) {
+        if (is(type) || type.getPackageName().equals("java.time")) {
+            return true;
+        }
+        if (type.isArray() || enclosing.contains(type)) {
+            return false;
+        }
+        var path = new ArrayList<>(enclosing);
+        path.add(type);
+        for (Class<?> each = type; each != null; each = each.getSuperclass()) {
+            if (!Arrays.stream(each.getDeclaredFields()).allMatch(field -> isImmutable(field, path))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isImmutable(Field field, List<Class<?>> enclosing) {
+        return Modifier.isStatic(field.getModifiers())
+                || (Modifier.isFinal(field.getModifiers())
+                        && isClosed(field.getType())
+                        && hasImmutableFields(field.getType(), enclosing));
     }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -40,6 +41,9 @@ public final class ValueReader {
         /** A record that was written with the first {@code components} of its current components. */
         record OfRecord(RegisteredRecord form, int components) implements Written {}
 
+        /** A bean, with the indexes of the written fields among its current ones. */
+        record OfBean(RegisteredBean form, List<Integer> fields) implements Written {}
+
         /** An enum, with its constants by their number in the input. A constant that has been removed is null. */
         record OfEnum(RegisteredType.Constants form, List<String> names, List<@Nullable Enum<?>> constants)
                 implements Written {}
@@ -76,7 +80,7 @@ public final class ValueReader {
             case TypeTags.CHARACTER -> (char) in.readVarint(0, Character.MAX_VALUE, "a character");
             case TypeTags.STRING -> in.readString();
             case TypeTags.BYTES -> in.readBytes();
-            case TypeTags.LONGS -> longs();
+            case TypeTags.LONGS -> PrimitiveArrays.readLongs(in);
             case TypeTags.BIG_INTEGER -> bigInteger();
             case TypeTags.BIG_DECIMAL -> {
                 int scale = (int) in.readZigzag(Integer.MIN_VALUE, Integer.MAX_VALUE, "a scale");
@@ -85,6 +89,7 @@ public final class ValueReader {
             case TypeTags.UUID -> new UUID(in.readLong(), in.readLong());
             case TypeTags.INSTANT, TypeTags.DURATION, TypeTags.LOCAL_DATE, TypeTags.CALENDAR_TIME -> time(tag, at);
             case TypeTags.EMPTY -> Optional.empty();
+            case TypeTags.JDK_VALUE -> JdkValues.read(in);
             default -> nested(tag, at);
         };
     }
@@ -96,14 +101,6 @@ public final class ValueReader {
 
     BytesIn bytes() {
         return in;
-    }
-
-    private long[] longs() {
-        var longs = new long[in.readCount(Long.BYTES)];
-        for (int i = 0; i < longs.length; i++) {
-            longs[i] = in.readLong();
-        }
-        return longs;
     }
 
     private BigInteger bigInteger() {
@@ -146,10 +143,21 @@ public final class ValueReader {
             case TypeTags.FIXED_LIST -> list().stream().toList(); // unlike List.copyOf, allows null
             case TypeTags.MAP -> map(new LinkedHashMap<>(), at);
             case TypeTags.SORTED_MAP -> map(new TreeMap<>(), at);
-            case TypeTags.SET -> set(new LinkedHashSet<>(), at);
-            case TypeTags.SORTED_SET -> set(new TreeSet<>(), at);
+            case TypeTags.SET -> fill(new LinkedHashSet<>(), at);
+            case TypeTags.SORTED_SET -> fill(new TreeSet<>(), at);
             case TypeTags.ENTRY ->
                 new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(read(), read());
+            case TypeTags.MODIFIABLE_ENTRY ->
+                new AbstractMap.SimpleEntry<@Nullable Object, @Nullable Object>(read(), read());
+            case TypeTags.ARRAY -> array(at);
+            case TypeTags.CONTAINER -> container(at);
+            case TypeTags.SET_FROM_MAP -> {
+                if (!(read() instanceof Map<?, ?> map)) {
+                    throw in.malformed(at, "a set is backed by a value that is not a map");
+                }
+                yield CollectionProbes.setBackedBy(map);
+            }
+            case TypeTags.JSON -> JsonTrees.read(this);
             case TypeTags.DEFINE -> registered(define(), at);
             case TypeTags.USE -> registered(used(at), at);
             default -> throw in.malformed(at, "unknown type tag " + (tag & 0xff));
@@ -167,6 +175,41 @@ public final class ValueReader {
         return list;
     }
 
+    private Object array(int at) {
+        var type = types.classNames().read(in);
+        if (type.isPrimitive()) {
+            throw in.malformed(at, "an array of objects has the element type " + type);
+        }
+        var elements = list();
+        for (var element : elements) {
+            if (element != null && !type.isInstance(element)) {
+                throw in.malformed(
+                        at,
+                        "an array of " + type.getTypeName() + " contains a "
+                                + element.getClass().getTypeName());
+            }
+        }
+        return elements.toArray((Object[]) Array.newInstance(type, elements.size()));
+    }
+
+    @SuppressWarnings("unchecked") // it is empty, and rejects the elements that do not fit
+    private Object container(int at) {
+        var kind = Container.read(in);
+        Object argument = switch (kind.parameter()) {
+            case NONE -> null;
+            case COMPARATOR -> Comparators.read(types, this);
+            case ENUM_CLASS -> types.classNames().read(in);
+        };
+        if (argument instanceof Class<?> type && !type.isEnum()) {
+            throw in.malformed(at, "an " + kind.type().getSimpleName() + " has the element type " + type.getTypeName()
+                    + ", which is not an enum");
+        }
+        var empty = kind.create(argument);
+        return empty instanceof Map<?, ?> map
+                ? map((Map<@Nullable Object, @Nullable Object>) map, at)
+                : fill((Collection<@Nullable Object>) empty, at);
+    }
+
     private Map<@Nullable Object, @Nullable Object> map(Map<@Nullable Object, @Nullable Object> map, int at) {
         int count = in.readCount(2);
         for (int i = 0; i < count; i++) {
@@ -174,32 +217,33 @@ public final class ValueReader {
             var value = read();
             try {
                 map.put(key, value);
-            } catch (ClassCastException | NullPointerException e) {
-                throw new CodecException(
-                        in.what(), at, "the keys of a sorted map cannot be compared: " + e.getMessage(), e);
+            } catch (RuntimeException e) {
+                throw rejected(map, at, e);
             }
-            checkSize(map.size(), i, at);
         }
+        checkSize(map.size(), count, at);
         return map;
     }
 
-    private Collection<@Nullable Object> set(Collection<@Nullable Object> set, int at) {
-        int count = in.readCount(1);
-        for (int i = 0; i < count; i++) {
-            var value = read();
-            try {
-                set.add(value);
-            } catch (ClassCastException | NullPointerException e) {
-                throw new CodecException(
-                        in.what(), at, "the elements of a sorted set cannot be compared: " + e.getMessage(), e);
-            }
-            checkSize(set.size(), i, at);
+    private Collection<@Nullable Object> fill(Collection<@Nullable Object> collection, int at) {
+        var elements = list();
+        try {
+            collection.addAll(elements);
+        } catch (RuntimeException e) {
+            throw rejected(collection, at, e);
         }
-        return set;
+        checkSize(collection.size(), elements.size(), at);
+        return collection;
     }
 
-    private void checkSize(int size, int index, int at) {
-        if (size != index + 1) {
+    /** Adding to a collection calls the program's comparators and hash functions, which may throw anything. */
+    private CodecException rejected(Object collection, int at, RuntimeException e) {
+        return new CodecException(
+                in.what(), at, "a " + collection.getClass().getName() + " rejected its serialized content: " + e, e);
+    }
+
+    private void checkSize(int size, int count, int at) {
+        if (size != count) {
             throw in.malformed(at, "a map or set contains a duplicate");
         }
     }
@@ -223,9 +267,11 @@ public final class ValueReader {
                 .orElseThrow(() -> in.malformed(
                         at,
                         "\"" + name + "\" is not among the types that this job has registered (" + types.names()
-                                + "); register it with flow.types(…), or restore the previous name of its class"));
+                                + "); register it with flow.types(…), or if its class has been renamed,"
+                                + " with flow.types(\"" + name + "\", …)"));
         var written = switch (shape) {
             case TypeTags.RECORD -> record(names(), as(RegisteredRecord.class, "a record", form, at), at);
+            case TypeTags.BEAN -> bean(names(), as(RegisteredBean.class, "a JavaBean", form, at), at);
             case TypeTags.ENUM -> constants(names(), as(RegisteredType.Constants.class, "an enum", form, at));
             case TypeTags.CODED ->
                 new Written.OfCodec(as(RegisteredType.Coded.class, "a class with a codec", form, at));
@@ -255,6 +301,17 @@ public final class ValueReader {
                         + "; a record may only gain components at its end, and they must be Optional or @Nullable");
     }
 
+    private Written bean(List<String> names, RegisteredBean form, int at) {
+        if (form.canRead(names)) {
+            return new Written.OfBean(form, names.stream().map(form.names()::indexOf).toList());
+        }
+        throw in.malformed(
+                at,
+                "JavaBean \"" + form.name() + "\" was written with the fields " + names + ", but "
+                        + form.type().getName() + " has " + form.names()
+                        + "; a bean may only gain fields, and they must be Optional or @Nullable");
+    }
+
     private static Written constants(List<String> names, RegisteredType.Constants form) {
         var constants = new ArrayList<@Nullable Enum<?>>();
         names.forEach(name -> constants.add(form.find(name)));
@@ -271,6 +328,7 @@ public final class ValueReader {
                 "\"" + form.name() + "\" was " + was + " when it was written, but is "
                         + switch (form) {
                             case RegisteredRecord record -> "a record";
+                            case RegisteredBean bean -> "a JavaBean";
                             case RegisteredType.Constants constants -> "an enum";
                             case RegisteredType.Coded coded -> "a class with a codec";
                         }
@@ -281,6 +339,7 @@ public final class ValueReader {
     private Object registered(Written written, int at) {
         return switch (written) {
             case Written.OfRecord(var form, int components) -> readRecord(form, components, at);
+            case Written.OfBean(var form, var fields) -> readBean(form, fields, at);
             case Written.OfEnum(var form, var names, var constants) -> {
                 int number = in.readVarint(0, Integer.MAX_VALUE, "a constant");
                 var constant = number < constants.size() ? constants.get(number) : null;
@@ -300,13 +359,43 @@ public final class ValueReader {
         try {
             return form.read(this, components);
         } catch (InvocationTargetException e) {
-            var cause = RegisteredType.cause(e);
-            throw new CodecException(
-                    in.what(),
-                    at,
-                    "the constructor of " + form.type().getName() + " rejected the serialized values: " + cause,
-                    cause);
+            throw constructorFailed(form, at, e);
         }
+    }
+
+    private Object readBean(RegisteredBean form, List<Integer> fields, int at) {
+        var values = new @Nullable Object[form.names().size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = form.absent(i);
+        }
+        for (int field : fields) {
+            int from = in.offset();
+            var value = read();
+            if (!form.fits(field, value)) {
+                throw in.malformed(
+                        from,
+                        "field " + form.names().get(field) + " of " + form.type().getName() + " is declared as "
+                                + form.fields().get(field).getGenericType().getTypeName()
+                                + ", but was serialized as "
+                                + (value == null ? "null" : value.getClass().getTypeName())
+                                + "; the type of a field cannot be changed");
+            }
+            values[field] = value;
+        }
+        try {
+            return form.create(values);
+        } catch (InvocationTargetException e) {
+            throw constructorFailed(form, at, e);
+        }
+    }
+
+    private CodecException constructorFailed(RegisteredType form, int at, InvocationTargetException e) {
+        var cause = RegisteredType.cause(e);
+        return new CodecException(
+                in.what(),
+                at,
+                "the constructor of " + form.type().getName() + " rejected the serialized values: " + cause,
+                cause);
     }
 
     private Object coded(RegisteredType.Coded form) {

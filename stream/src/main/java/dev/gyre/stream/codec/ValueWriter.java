@@ -1,18 +1,19 @@
 package dev.gyre.stream.codec;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.AbstractMap;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,10 @@ public final class ValueWriter {
         out.writeZigzag(number);
     }
 
+    BytesOut bytes() {
+        return out;
+    }
+
     void writeInt(int number) {
         writeNumber(TypeTags.INTEGER, number);
     }
@@ -132,8 +137,14 @@ public final class ValueWriter {
         }
         switch (form) {
             case RegisteredRecord record -> record.write(this, value);
+            case RegisteredBean bean -> {
+                for (int i = 0; i < bean.names().size(); i++) {
+                    write(bean.value(value, i));
+                }
+            }
             case RegisteredType.Constants constants -> out.writeVarint(((Enum<?>) value).ordinal());
             case RegisteredType.Coded coded -> {
+                coded.verify(value, where);
                 int at = out.size();
                 out.writeInt(0);
                 coded.codec().write(value, out);
@@ -147,6 +158,10 @@ public final class ValueWriter {
             case RegisteredRecord record -> {
                 out.writeByte(TypeTags.RECORD);
                 writeNames(record.names());
+            }
+            case RegisteredBean bean -> {
+                out.writeByte(TypeTags.BEAN);
+                writeNames(bean.names());
             }
             case RegisteredType.Constants constants -> {
                 out.writeByte(TypeTags.ENUM);
@@ -182,18 +197,18 @@ public final class ValueWriter {
             }
             case long[] numbers -> {
                 out.writeByte(TypeTags.LONGS);
-                out.writeVarint(numbers.length);
-                for (long number : numbers) {
-                    out.writeLong(number);
-                }
+                PrimitiveArrays.writeLongs(numbers, out);
             }
             default -> {
-                if (!BuiltInTypeCheck.has(value.getClass())) {
-                    throw Types.unknown(value.getClass(), where);
-                }
                 enter(value.getClass());
-                if (!writeScalar(value)) {
-                    writeCollection(value);
+                switch (BuiltIn.of(value.getClass())) {
+                    case SCALAR -> writeScalar(value);
+                    case VALUE -> JdkValues.write(value, out);
+                    case ARRAY -> writeArray((Object[]) value);
+                    case JSON -> JsonTrees.write((JsonNode) value, this);
+                    case COLLECTION -> writeCollection(value);
+                    case VIEW -> writeView(value);
+                    case NONE -> throw Types.unknown(value.getClass(), where);
                 }
                 depth--;
             }
@@ -205,7 +220,7 @@ public final class ValueWriter {
         out.writeZigzag(number);
     }
 
-    private boolean writeScalar(Object value) {
+    private void writeScalar(Object value) {
         switch (value) {
             case BigInteger number -> {
                 out.writeByte(TypeTags.BIG_INTEGER);
@@ -229,30 +244,51 @@ public final class ValueWriter {
                 out.writeVarint(duration.getNano());
             }
             case LocalDate date -> writeNumber(TypeTags.LOCAL_DATE, date.toEpochDay());
-            case Object time when CalendarTimes.has(time.getClass()) -> CalendarTimes.write(time, out);
-            default -> {
-                return false;
-            }
+            default -> CalendarTimes.write(value, out);
         }
-        return true;
+    }
+
+    private void writeArray(Object[] array) {
+        out.writeByte(TypeTags.ARRAY);
+        if (!types.classNames().write(array.getClass().getComponentType(), out)) {
+            throw Types.unknown(array.getClass(), where);
+        }
+        writeElements(Arrays.asList(array));
+    }
+
+    /** Writes the collection behind a view, which determines its behavior. A lock or a type check is not kept. */
+    private void writeView(Object view) {
+        var backing = CollectionProbes.backingOf(view);
+        if (backing == null) {
+            writeCollection(view);
+            return;
+        }
+        if (view instanceof Set && backing instanceof Map) {
+            out.writeByte(TypeTags.SET_FROM_MAP);
+        }
+        write(backing);
     }
 
     private void writeCollection(Object value) {
+        var kind = Container.of(value);
+        if (kind != null && !kind.isNaturalTree(value)) {
+            writeContainer(kind, value);
+            return;
+        }
         switch (value) {
+            case List<?> list -> writeAll(Unchanging.isFixed(list) ? TypeTags.FIXED_LIST : TypeTags.LIST, list);
             case Optional<?> optional when optional.isEmpty() -> out.writeByte(TypeTags.EMPTY);
             case Optional<?> optional -> {
                 out.writeByte(TypeTags.PRESENT);
                 write(optional.get());
             }
-            case List<?> list -> writeAll(Unchanging.isFixed(list) ? TypeTags.FIXED_LIST : TypeTags.LIST, list);
-            case SortedMap<?, ?> map when map.comparator() == null -> writeMap(TypeTags.SORTED_MAP, map);
-            case SortedSet<?> set when set.comparator() == null -> writeAll(TypeTags.SORTED_SET, set);
-            case SortedMap<?, ?> map -> throw hasComparator(map);
-            case SortedSet<?> set -> throw hasComparator(set);
-            case Map<?, ?> map -> writeMap(TypeTags.MAP, map);
-            case Set<?> set -> writeAll(TypeTags.SET, set);
+            case Map<?, ?> map -> {
+                out.writeByte(kind == null ? TypeTags.MAP : TypeTags.SORTED_MAP);
+                writeEntries(map);
+            }
+            case Set<?> set -> writeAll(kind == null ? TypeTags.SET : TypeTags.SORTED_SET, set);
             case Map.Entry<?, ?> entry -> {
-                out.writeByte(TypeTags.ENTRY);
+                out.writeByte(entry instanceof AbstractMap.SimpleEntry ? TypeTags.MODIFIABLE_ENTRY : TypeTags.ENTRY);
                 write(entry.getKey());
                 write(entry.getValue());
             }
@@ -260,23 +296,40 @@ public final class ValueWriter {
         }
     }
 
-    private IllegalArgumentException hasComparator(Object value) {
-        return new IllegalArgumentException(where + ": a " + value.getClass().getName()
-                + " has a comparator, which cannot be serialized; use the"
-                + " natural order, or wrap the collection in a class"
-                + " that has a codec");
+    private void writeContainer(Container kind, Object value) {
+        out.writeByte(TypeTags.CONTAINER);
+        out.writeVarint(kind.number());
+        var argument = kind.argumentOf(value);
+        if (argument instanceof Class<?> constants && !types.classNames().write(constants, out)) {
+            throw Types.unknown(constants, where);
+        }
+        if (kind.parameter() == Container.Parameter.COMPARATOR
+                && !Comparators.write((Comparator<?>) argument, types, this)) {
+            throw new IllegalArgumentException(where + ": a " + value.getClass().getName()
+                    + " has a comparator that this job has not registered; keep the comparator in a constant and"
+                    + " register it with flow.comparator(\"name\", comparator), or wrap the collection in a class"
+                    + " that has a codec");
+        }
+        if (value instanceof Map<?, ?> map) {
+            writeEntries(map);
+        } else {
+            writeElements((Collection<?>) value);
+        }
     }
 
     private void writeAll(byte tag, Collection<?> values) {
         out.writeByte(tag);
+        writeElements(values);
+    }
+
+    private void writeElements(Collection<?> values) {
         out.writeVarint(values.size());
         for (var value : values) {
             write(value);
         }
     }
 
-    private void writeMap(byte tag, Map<?, ?> map) {
-        out.writeByte(tag);
+    private void writeEntries(Map<?, ?> map) {
         out.writeVarint(map.size());
         for (var entry : map.entrySet()) {
             write(entry.getKey());

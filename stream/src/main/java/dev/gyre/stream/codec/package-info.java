@@ -5,7 +5,7 @@
  * class, implement a {@link Codec}, using {@link BytesOut} and {@link BytesIn}, and register it where the job is built:
  *
  * <pre>{@code
- * flow.types(URI.class, new UriCodec()).types(Visit.class);
+ * flow.types(Charset.class, new CharsetCodec()).types(Upload.class);
  * }</pre>
  *
  * <p>{@link CodecException} reports bytes that cannot be read. The other public classes are internal: they are exported

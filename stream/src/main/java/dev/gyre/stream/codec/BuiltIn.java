@@ -1,0 +1,91 @@
+package dev.gyre.stream.codec;
+
+import java.lang.reflect.Modifier;
+import java.util.AbstractMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The families of classes that can be serialized without registration.
+ *
+ * <p>A collection class is accepted only if it is restored as itself or as a subclass, or if it is one of the JDK's
+ * non-public implementations, which no variable can be declared as. Accepting any other class would cause a
+ * {@link ClassCastException} during recovery, the worst time to find out.
+ */
+enum BuiltIn {
+    /** The class is not built in. */
+    NONE,
+    /** A class that has a tag of its own, or is one of the {@link CalendarTimes}. */
+    SCALAR,
+    /** One of the {@link JdkValues}. */
+    VALUE,
+    /** An array of objects. Whether it can be serialized depends on the {@link ClassNames} of the job. */
+    ARRAY,
+    /** One of the {@link JsonTrees}. */
+    JSON,
+    /** A collection, a map, a map entry or an {@code Optional}. */
+    COLLECTION,
+    /** A {@linkplain CollectionProbes#isView view} of another collection. */
+    VIEW;
+
+    private static final List<Class<?>> PLAIN_COLLECTIONS = List.of(
+            Optional.class,
+            ArrayList.class,
+            HashMap.class,
+            HashSet.class,
+            LinkedHashSet.class,
+            AbstractMap.SimpleEntry.class,
+            AbstractMap.SimpleImmutableEntry.class);
+
+    private static final ClassValue<BuiltIn> FAMILIES = new ClassValue<>() {
+        @Override
+        protected BuiltIn computeValue(Class<?> type) {
+            if (scalars().anyMatch(type::equals)) {
+                return SCALAR;
+            } else if (JdkValues.has(type)) {
+                return VALUE;
+            } else if (type.isArray()) {
+                return ARRAY;
+            } else if (JsonTrees.CLASSES.contains(type)) {
+                return JSON;
+            } else if (collections().anyMatch(type::equals) || isHiddenCollection(type)) {
+                return CollectionProbes.isView(type) ? VIEW : COLLECTION;
+            }
+            return NONE;
+        }
+    };
+
+    /** Returns the family of exactly this class. */
+    static BuiltIn of(Class<?> type) {
+        return FAMILIES.get(type);
+    }
+
+    /** Returns all built-in classes, except for arrays of objects and the JDK's non-public collections. */
+    static Stream<Class<?>> classes() {
+        return Stream.of(scalars(), JdkValues.classes(), JsonTrees.CLASSES.stream(), collections())
+                .flatMap(family -> family);
+    }
+
+    private static Stream<Class<?>> scalars() {
+        return Stream.of(Unchanging.KNOWN.stream(), CalendarTimes.classes(), Stream.<Class<?>>of(byte[].class, long[].class))
+                .flatMap(group -> group);
+    }
+
+    private static Stream<Class<?>> collections() {
+        return Stream.concat(PLAIN_COLLECTIONS.stream(), Container.classes());
+    }
+
+    private static boolean isHiddenCollection(Class<?> type) {
+        return type.getPackageName().startsWith("java.util")
+                && (type.isInterface() || !Modifier.isPublic(type.getModifiers()))
+                && Stream.of(List.class, Set.class, Map.class, Map.Entry.class)
+                        .anyMatch(kind -> kind.isAssignableFrom(type));
+    }
+}

@@ -1,0 +1,108 @@
+package dev.gyre.stream.codec;
+
+import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the properties of JDK collections that have no getter. Their fields are closed to reflection, so most probes
+ * watch Java serialization visit them. Its output is discarded, and nothing is ever deserialized.
+ */
+final class CollectionProbes {
+    /** The views that pass modifications on to another collection, and therefore behave as that one does. */
+    private static final List<String> VIEWS = List.of(
+            "java.util.Collections$Synchronized",
+            "java.util.Collections$Checked",
+            "java.util.Collections$SetFromMap",
+            "java.util.Collections$SequencedSetFromMap");
+
+    private CollectionProbes() {}
+
+    static boolean isView(Class<?> type) {
+        return VIEWS.stream().anyMatch(type.getName()::startsWith);
+    }
+
+    /** Tries the order on a clone, because other threads may be reading the map. */
+    @SuppressWarnings("unchecked") // the clone is emptied first
+    static boolean isAccessOrdered(LinkedHashMap<?, ?> map) {
+        var clone = (LinkedHashMap<Boolean, Boolean>) map.clone();
+        clone.clear();
+        clone.put(false, true);
+        clone.put(true, true);
+        clone.put(false, true);
+        return clone.firstEntry().getKey();
+    }
+
+    /** Returns the class of the constants that an empty {@code EnumSet} or {@code EnumMap} accepts. */
+    static Class<?> enumClassOfEmpty(Object container) {
+        return Visit.of(container).classes.stream()
+                .filter(Class::isEnum)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /**
+     * Returns the collection or map behind a {@linkplain #isView view}. The result is null if that hides behind a
+     * serialization proxy, as the immutable collections and {@code EnumSet} do.
+     */
+    static @Nullable Object backingOf(Object view) {
+        return Visit.of(view).objects.stream()
+                .skip(1)
+                .filter(object -> object instanceof Collection || object instanceof Map)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns a set that is backed by {@code map}, and has its keys as elements. */
+    @SuppressWarnings("unchecked") // the map is emptied first
+    static Set<Object> setBackedBy(Map<?, ?> map) {
+        var elements = new ArrayList<Object>(map.keySet());
+        map.clear();
+        Set<Object> set = map instanceof SequencedMap<?, ?> sequenced
+                ? Collections.newSequencedSetFromMap((SequencedMap<Object, Boolean>) sequenced)
+                : Collections.newSetFromMap((Map<Object, Boolean>) map);
+        set.addAll(elements);
+        return set;
+    }
+
+    /** The objects and classes that an object refers to directly. The first of the objects is that object itself. */
+    private static final class Visit extends ObjectOutputStream {
+        final List<Object> objects = new ArrayList<>();
+        final List<Class<?>> classes = new ArrayList<>();
+
+        private Visit() throws IOException {
+            super(OutputStream.nullOutputStream());
+            enableReplaceObject(true);
+        }
+
+        static Visit of(Object root) {
+            try (var visit = new Visit()) {
+                visit.writeObject(root);
+                return visit;
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot inspect a " + root.getClass().getName(), e);
+            }
+        }
+
+        @Override
+        protected @Nullable Object replaceObject(Object object) {
+            objects.add(object);
+            return objects.size() == 1 ? object : null;
+        }
+
+        @Override
+        protected void annotateClass(Class<?> type) {
+            classes.add(type);
+        }
+    }
+}
