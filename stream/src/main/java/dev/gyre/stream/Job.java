@@ -13,6 +13,7 @@ import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.io.LogSource;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -343,6 +344,21 @@ public final class Job {
          */
         public <T> Flow types(Class<T> type, Codec<T> codec) {
             types = types.with(type, codec);
+            return this;
+        }
+
+        /**
+         * Registers a comparator, so that sorted collections and priority queues that use this instance can be
+         * serialized. Natural and reverse order and {@link String#CASE_INSENSITIVE_ORDER} need no registration; see
+         * {@link Types#withComparator}.
+         *
+         * @param name the name by which stored collections refer to it: 1 to 200 characters, and unique among the job's
+         *     comparators
+         * @return this flow
+         * @throws IllegalArgumentException if the name is invalid or taken
+         */
+        public Flow comparator(String name, Comparator<?> comparator) {
+            types = types.withComparator(name, comparator);
             return this;
         }
     }

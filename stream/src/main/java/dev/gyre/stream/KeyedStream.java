@@ -15,6 +15,7 @@ import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.operator.GuardedFunctions;
 import dev.gyre.stream.operator.InitialValues;
 import dev.gyre.stream.operator.Stateless;
@@ -114,10 +115,10 @@ public final class KeyedStream<K, T> {
      *         orders.onError().fold("total", 0L, (total, order) -> charge(total, order));
      * }</pre>
      *
-     * <p>To make this possible, mutable state is copied before every record, so it should be small. State that cannot
-     * be copied (see {@link #fold}) keeps any change that the function made in place before it threw. Exceptions from a
-     * timer, or from merging accumulators or computing a window's result, belong to no single record and still restart
-     * the job.
+     * <p>To make this possible, mutable state is copied before every record, so it should be small. Everything that
+     * the job can serialize can be copied. An object of another class (see {@link #fold}) keeps any change that the
+     * function made in place before it threw. Exceptions from a timer, or from merging accumulators or computing a
+     * window's result, belong to no single record and still restart the job.
      *
      * <p>{@link #values}, {@link #entries} and {@link #join} cannot follow this call; for joins, use
      * {@link Joined.Pairs#onError()}.
@@ -214,17 +215,18 @@ public final class KeyedStream<K, T> {
      * example with {@code map(List::copyOf)}, before it is kept or sent to another worker. Immutable aggregates avoid
      * this and make snapshots cheaper.
      *
-     * <p>A mutable initial value is copied for each key. Arrays, the built-in collections, records of such values and
-     * classes with a public {@code clone} method can be copied; for anything else use {@link #foldFrom}.
+     * <p>A mutable initial value is copied for each key. Values of {@linkplain Job.Flow#types(Class[]) types that the
+     * job can serialize}, records of such values and classes with a public {@code clone} method can be copied; for
+     * anything else use {@link #foldFrom}.
      *
      * @param name the name of the state; unique in the job
      * @param initial the aggregate of a key before its first record; not null
      * @param function computes the new aggregate from the current one and a record; it must not return null
-     * @throws IllegalArgumentException if {@code initial} is mutable and cannot be copied
+     * @throws IllegalArgumentException from {@link Job#named}, if {@code initial} is mutable and cannot be copied
      */
     public <S> KeyedStream<K, S> fold(String name, S initial, BiFunction<? super S, ? super T, ? extends S> function) {
-        var initialValues = InitialValues.supplier(name, initial);
-        graph.registerInitialValue(name, initialValues.get());
+        var initialValues = new InitialValues(name, initial);
+        graph.whenTypesAreKnown(initialValues::useTypes);
         return addFold(name, initialValues, function);
     }
 
@@ -242,7 +244,7 @@ public final class KeyedStream<K, T> {
      *
      * @param name the name of the state; unique in the job
      * @param initial returns a new, non-null aggregate on each call. It is called on the threads of all workers, for
-     *     each new key and a few more times to determine the aggregate's type
+     *     each new key, and a few more times to check the aggregate's type, first when the job is built
      * @param function computes the new aggregate from the current one and a record; it must not return null
      */
     public <S> KeyedStream<K, S> foldFrom(
@@ -251,6 +253,7 @@ public final class KeyedStream<K, T> {
     }
 
     private <S> KeyedStream<K, S> addFold(String name, Supplier<?> initial, BiFunction<?, ?, ?> function) {
+        graph.whenTypesAreKnown(types -> graph.registerInitialValue(name, initial.get()));
         var factory = Operators.fold(name, initial, errors.wrap(function, GuardedFunctions::fold));
         return derive(addStateful(name, factory, partitioned()));
     }
@@ -351,6 +354,7 @@ public final class KeyedStream<K, T> {
      * @throws IllegalArgumentException if records of some source reach this operator without timestamps
      */
     public <S, O> KeyedStream<K, O> stateful(String name, TimedFunction<K, T, S, O> function) {
+        graph.declare(name, Declaration.of("keyed state with timers"));
         var factory = Operators.timers(name, errors.wrap(function, GuardedFunctions::timed));
         return derive(addStateful(name, factory, partitionedWithEventTime(name)));
     }
@@ -379,7 +383,10 @@ public final class KeyedStream<K, T> {
             throw new IllegalArgumentException(
                     "ttlMap \"" + name + "\": the time to live must be positive, but was " + timeToLive);
         }
-        return stateful(name, new TtlFunction<>(EventTime.nanos(timeToLive), asKeyedFunction(function)));
+        KeyedStream<K, O> mapped =
+                stateful(name, new TtlFunction<>(EventTime.nanos(timeToLive), asKeyedFunction(function)));
+        graph.declare(name, Declaration.of("keyed state with a time to live").free("time to live", timeToLive));
+        return mapped;
     }
 
     /**

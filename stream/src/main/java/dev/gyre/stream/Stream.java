@@ -52,8 +52,10 @@ import java.util.stream.IntStream;
  *       before it.
  * </ul>
  *
- * <p>Records must not be null, and must not be modified once they have been emitted. The {@linkplain dev.gyre.stream
- * package documentation} has the details of these rules. For state, windows and joins, first partition the stream with
+ * <p>Records must not be null, and must not be modified by a function that has emitted them. If a stream is used more
+ * than once, each use gets its own copy of a mutable record whose type the job can
+ * {@linkplain dev.gyre.stream.codec.Types serialize}; other objects are shared. The {@linkplain dev.gyre.stream package
+ * documentation} has the details of these rules. For state, windows and joins, first partition the stream with
  * {@link #keyBy}.
  *
  * @param <T> the type of the records

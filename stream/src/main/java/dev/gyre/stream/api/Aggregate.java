@@ -51,12 +51,13 @@ public interface Aggregate<T, A, R> {
     A add(A accumulator, T value);
 
     /**
-     * Combines two accumulators of the same key. This method is called when a record joins two session windows, and to
-     * combine partial aggregates of a tumbling window. The final result must not depend on how the records were divided
-     * between accumulators. Neither argument is used again, so either may be modified and returned.
+     * Combines two accumulators of the same key. This method is called when a record joins two session windows, to
+     * combine partial aggregates of a tumbling window, and to combine copies of the slices of a sliding window. The
+     * final result must not depend on how the records were divided between accumulators. Neither argument is used
+     * again, so either may be modified and returned.
      *
-     * @param earlier the accumulator of the earlier session, or the partial aggregate that arrived first
-     * @param later the accumulator of the later session, or the partial aggregate that arrived second
+     * @param earlier the accumulator of the earlier session or slice, or the partial aggregate that arrived first
+     * @param later the accumulator of the later session or slice, or the partial aggregate that arrived second
      * @return an accumulator that represents the records of both
      */
     A merge(A earlier, A later);

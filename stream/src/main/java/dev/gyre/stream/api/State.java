@@ -25,9 +25,9 @@ public interface State<S> {
      * Returns the state of the current key, or a default value if it has none. The default is not stored until it is
      * passed to {@link #set}.
      *
-     * <p>A mutable default is copied, so that keys do not share it, if it consists of collections, arrays, records and
-     * objects with a public {@code clone} method. Any other object is returned as it is, even if its class has a codec.
-     * For such a class, use {@code get().orElseGet(...)} to create a new object for each key.
+     * <p>A mutable default is copied, so that keys do not share it. That works for every type that the job can
+     * {@linkplain dev.gyre.stream.codec.Types serialize}, for records, and for objects with a public {@code clone}
+     * method. Any other object is returned as it is; use {@code get().orElseGet(...)} to create one for each key.
      */
     S orElse(S other);
 

@@ -361,7 +361,7 @@ public final class Types {
 
     private static String remedy(Class<?> type) {
         if (type.isArray()) {
-            return "for its elements, " + remedy(type.getComponentType());
+            return remedy(type.getComponentType());
         }
         if (Enum.class.isAssignableFrom(type) && type.isAnonymousClass()) {
             return remedy(type.getSuperclass()); // a constant with a body

@@ -1,8 +1,9 @@
 package dev.gyre.stream.graph;
 
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.operator.Copying;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.SpecialisedClass;
-import java.util.Arrays;
 
 /**
  * Creates each worker's operator for one vertex, from a {@linkplain SpecialisedClass copy} of its class that no other
@@ -16,33 +17,38 @@ final class SpecialisedFactory implements Vertex.OperatorFactory {
     static final Object BACKEND = new Object();
 
     private final SpecialisedClass copy;
+    private final Class<?>[] parameters;
     private final Object[] arguments;
 
     /**
      * Defines the copy of {@code type}.
      *
-     * @param arguments the constructor's arguments except for the last, which is the next operator. Placeholders are
-     *     resolved for each worker, and {@link FunctionCopies} are replaced by that worker's function
+     * @param arguments the constructor's arguments, except for the job's {@link Types} if it takes them, and for the
+     *     last, which is the next operator. Placeholders are resolved for each worker, and {@link FunctionCopies} are
+     *     replaced by that worker's function
      */
     SpecialisedFactory(Class<? extends Operator> type, Object... arguments) {
         this.copy = SpecialisedClass.of(type);
+        this.parameters = type.getConstructors()[0].getParameterTypes();
         this.arguments = arguments;
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // placeholders are compared by identity
     public Operator create(Vertex.Site site, Operator next) {
-        var resolved = Arrays.copyOf(arguments, arguments.length + 1);
-        for (int i = 0; i < arguments.length; i++) {
-            if (resolved[i] instanceof FunctionCopies functions) {
-                resolved[i] = functions.forWorker(site.worker());
-            } else if (resolved[i] == GROUPS) {
-                resolved[i] = site.groups();
-            } else if (resolved[i] == BACKEND) {
-                resolved[i] = site.backend();
-            }
+        var resolved = new Object[parameters.length];
+        int given = 0;
+        for (int i = 0; i < resolved.length - 1; i++) {
+            resolved[i] = parameters[i] == Types.class ? site.types() : resolve(arguments[given++], site);
         }
-        resolved[arguments.length] = next;
+        resolved[resolved.length - 1] = next;
         return (Operator) copy.create(resolved);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // placeholders are compared by identity
+    private static Object resolve(Object argument, Vertex.Site site) {
+        if (argument instanceof FunctionCopies functions) {
+            return Copying.bind(functions.forWorker(site.worker()), site.types());
+        }
+        return argument == GROUPS ? site.groups() : argument == BACKEND ? site.backend() : argument;
     }
 }

@@ -6,6 +6,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.state.DisplayText;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /**
  * The implementation of {@code onError}: an operator that precedes a guarded operator and catches the failures of its
@@ -166,7 +167,7 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
     }
 
     /** The branch that passes on only the failed records, each as a {@link FailedRecord}. */
-    public static final class FailureBranch extends Operator {
+    public static final class FailureBranch extends Operator implements FanOut.Selective {
         public FailureBranch(Operator next) {
             super(next);
         }
@@ -176,6 +177,12 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
             if (value instanceof Failed(var failed)) {
                 next.record(key, hash, failed, time);
             }
+        }
+
+        /** Copies nothing, because no other branch passes a failed record on. */
+        @Override
+        public void offer(Object key, int hash, Object value, long time, UnaryOperator<Object> copier) {
+            record(key, hash, value, time);
         }
 
         @Override

@@ -7,6 +7,7 @@ import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
 import dev.gyre.stream.codec.Copies;
+import dev.gyre.stream.codec.Types;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
@@ -24,17 +25,17 @@ public final class GuardedFunctions {
 
     /** Wraps the function of a fold. */
     public static BiFunction<?, ?, ?> fold(BiFunction<?, ?, ?> function) {
-        return new GuardedFold((BiFunction<Object, Object, Object>) function);
+        return new GuardedFold((BiFunction<Object, Object, Object>) function, Types.builtIn());
     }
 
     /** Wraps a keyed function, whose state changes and output take effect only if it returns normally. */
     public static KeyedFunction<?, ?, ?, ?> keyed(KeyedFunction<?, ?, ?, ?> function) {
-        return new GuardedKeyed((KeyedFunction<Object, Object, Object, Object>) function);
+        return new GuardedKeyed((KeyedFunction<Object, Object, Object, Object>) function, Types.builtIn());
     }
 
     /** Wraps a function with a timer. A firing timer has no record to skip, so its exceptions still restart the job. */
     public static TimedFunction<?, ?, ?, ?> timed(TimedFunction<?, ?, ?, ?> function) {
-        return new GuardedTimed((TimedFunction<Object, Object, Object, Object>) function);
+        return new GuardedTimed((TimedFunction<Object, Object, Object, Object>) function, Types.builtIn());
     }
 
     /**
@@ -45,24 +46,34 @@ public final class GuardedFunctions {
         return new GuardedJoin((BiFunction<Object, Object, Object>) function);
     }
 
-    private record GuardedFold(BiFunction<Object, Object, Object> function)
-            implements BiFunction<Object, Object, Object> {
+    private record GuardedFold(BiFunction<Object, Object, Object> function, Types types)
+            implements BiFunction<Object, Object, Object>, Copying {
+        @Override
+        public Object withTypes(Types jobTypes) {
+            return new GuardedFold(function, jobTypes);
+        }
+
         @Override
         public Object apply(Object state, Object value) {
             try {
                 return Objects.requireNonNull(
-                        function.apply(Copies.orSame(state), value), "the state must not be null");
+                        function.apply(Copies.orSame(state, types), value), "the state must not be null");
             } catch (Exception | Error e) {
                 throw RecordFailure.ofGuardedFunction(value, e);
             }
         }
     }
 
-    private record GuardedKeyed(KeyedFunction<Object, Object, Object, Object> function)
-            implements KeyedFunction<Object, Object, Object, Object> {
+    private record GuardedKeyed(KeyedFunction<Object, Object, Object, Object> function, Types types)
+            implements KeyedFunction<Object, Object, Object, Object>, Copying {
+        @Override
+        public Object withTypes(Types jobTypes) {
+            return new GuardedKeyed(function, jobTypes);
+        }
+
         @Override
         public void apply(Object key, Object value, State<Object> state, Output<Object> out) {
-            var pending = new PendingEffects(state);
+            var pending = new PendingEffects(state, types);
             try {
                 function.apply(key, value, pending, pending);
             } catch (Exception | Error e) {
@@ -72,11 +83,16 @@ public final class GuardedFunctions {
         }
     }
 
-    private record GuardedTimed(TimedFunction<Object, Object, Object, Object> function)
-            implements TimedFunction<Object, Object, Object, Object> {
+    private record GuardedTimed(TimedFunction<Object, Object, Object, Object> function, Types types)
+            implements TimedFunction<Object, Object, Object, Object>, Copying {
+        @Override
+        public Object withTypes(Types jobTypes) {
+            return new GuardedTimed(function, jobTypes);
+        }
+
         @Override
         public void apply(Object key, Object value, TimedState<Object> state, Output<Object> out) {
-            var pending = new PendingEffects.Timed(state);
+            var pending = new PendingEffects.Timed(state, types);
             try {
                 function.apply(key, value, pending, pending);
             } catch (Exception | Error e) {

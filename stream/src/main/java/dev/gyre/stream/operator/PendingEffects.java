@@ -4,6 +4,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.TimedState;
 import dev.gyre.stream.codec.Copies;
+import dev.gyre.stream.codec.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -17,14 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 class PendingEffects implements State<Object>, Output<Object> {
     private final State<Object> state;
+    private final Types types;
     private final @Nullable Object original;
     private final List<Consumer<Output<Object>>> emitted = new ArrayList<>();
     private @Nullable Object current;
 
-    PendingEffects(State<Object> state) {
+    PendingEffects(State<Object> state, Types types) {
+        this.types = types;
         this.state = state;
         this.original = state.get().orElse(null);
-        this.current = original == null ? null : Copies.orSame(original);
+        this.current = original == null ? null : Copies.orSame(original, types);
     }
 
     /** Applies the state changes and emits the output. */
@@ -49,7 +52,7 @@ class PendingEffects implements State<Object>, Output<Object> {
 
     @Override
     public Object orElse(Object other) {
-        return current == null ? Copies.orSame(other) : current;
+        return current == null ? Copies.orSame(other, types) : current;
     }
 
     @Override
@@ -77,8 +80,8 @@ class PendingEffects implements State<Object>, Output<Object> {
         private final TimedState<Object> state;
         private OptionalLong timer;
 
-        Timed(TimedState<Object> state) {
-            super(state);
+        Timed(TimedState<Object> state, Types types) {
+            super(state, types);
             this.state = state;
             this.timer = state.timer();
         }

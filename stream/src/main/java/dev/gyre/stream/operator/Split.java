@@ -2,11 +2,12 @@ package dev.gyre.stream.operator;
 
 import java.util.function.BiConsumer;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * One branch of {@code Stream.split}: it calls the router for each record, and passes on those routed to this branch.
  */
-public final class Split extends Operator implements IntConsumer {
+public final class Split extends Operator implements IntConsumer, FanOut.Selective {
     private final int branches;
     private final int branch;
     private final BiConsumer<Object, IntConsumer> router;
@@ -27,15 +28,26 @@ public final class Split extends Operator implements IntConsumer {
 
     @Override
     public void record(Object key, int hash, Object value, long time) {
+        if (selects(value)) {
+            next.record(key, hash, value, time);
+        }
+    }
+
+    @Override
+    public void offer(Object key, int hash, Object value, long time, UnaryOperator<Object> copier) {
+        if (selects(value)) {
+            next.record(key, hash, copier.apply(value), time);
+        }
+    }
+
+    private boolean selects(Object value) {
         isSelected = false;
         try {
             router.accept(value, this);
         } catch (Exception | Error e) {
             throw RecordFailure.of(this, value, e);
         }
-        if (isSelected) {
-            next.record(key, hash, value, time);
-        }
+        return isSelected;
     }
 
     @Override

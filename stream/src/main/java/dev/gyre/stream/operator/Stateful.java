@@ -4,6 +4,7 @@ import dev.gyre.stream.api.KeyedFunction;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.codec.Copies;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.SlotTable;
@@ -18,6 +19,7 @@ public final class Stateful extends KeyedStateOperator<SlotTable> implements Sta
     private static final SlotTable NONE = HeapBackend.INSTANCE.newTable();
 
     private final StateBackend backend;
+    private final Types types;
     private final KeyedFunction<Object, Object, Object, Object> function;
     private SlotTable table = NONE;
     private int slot;
@@ -29,10 +31,12 @@ public final class Stateful extends KeyedStateOperator<SlotTable> implements Sta
             String name,
             int groups,
             StateBackend backend,
+            Types types,
             KeyedFunction<Object, Object, Object, Object> function,
             Operator next) {
         super(name, groups, next);
         this.backend = backend;
+        this.types = types;
         this.function = function;
     }
 
@@ -53,7 +57,7 @@ public final class Stateful extends KeyedStateOperator<SlotTable> implements Sta
 
     @Override
     public Object orElse(Object other) {
-        return slot < 0 ? Copies.orSame(other) : table.value(slot);
+        return slot < 0 ? Copies.orSame(other, types) : table.value(slot);
     }
 
     @Override

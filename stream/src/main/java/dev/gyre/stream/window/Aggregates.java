@@ -2,6 +2,8 @@ package dev.gyre.stream.window;
 
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.codec.Copies;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.operator.Copying;
 import dev.gyre.stream.operator.RecordFailure;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,11 +22,17 @@ public final class Aggregates {
     public static Aggregate<?, ?, ?> guarded(Aggregate<?, ?, ?> aggregate) {
         return aggregate instanceof Count<?> || aggregate instanceof Collect<?>
                 ? aggregate
-                : new Guarded((Aggregate<Object, Object, Object>) aggregate);
+                : new Guarded((Aggregate<Object, Object, Object>) aggregate, Types.builtIn());
     }
 
     /** An aggregate that adds each record to a copy of the accumulator. */
-    record Guarded(Aggregate<Object, Object, Object> aggregate) implements Aggregate<Object, Object, Object> {
+    record Guarded(Aggregate<Object, Object, Object> aggregate, Types types) implements Aggregate<Object, Object, Object>, Copying {
+        @Override
+        @SuppressWarnings("unchecked") // binding keeps the class
+        public Object withTypes(Types jobTypes) {
+            return new Guarded((Aggregate<Object, Object, Object>) Copying.bind(aggregate, jobTypes), jobTypes);
+        }
+
         @Override
         public Object create() {
             return aggregate.create();
@@ -34,7 +42,7 @@ public final class Aggregates {
         public Object add(Object accumulator, Object value) {
             try {
                 return Objects.requireNonNull(
-                        aggregate.add(Copies.orSame(accumulator), value), "the accumulator must not be null");
+                        aggregate.add(Copies.orSame(accumulator, types), value), "the accumulator must not be null");
             } catch (Exception | Error e) {
                 throw RecordFailure.ofGuardedFunction(value, e);
             }
@@ -102,10 +110,21 @@ public final class Aggregates {
 
     /**
      * Combines records pairwise. The accumulator is the partial result, or {@link #NONE} until the first record is
-     * added.
+     * added. The function may modify the accumulator, so it is never a record that other windows share, nor a result
+     * that has been emitted.
      */
-    public record Reduce<T>(BinaryOperator<T> function) implements Aggregate<T, Object, T> {
+    public record Reduce<T>(BinaryOperator<T> function, Types types) implements Aggregate<T, Object, T>, Copying {
         private static final Object NONE = new Object();
+
+        /** Creates an aggregate that copies values of the built-in types until it is given others. */
+        public Reduce(BinaryOperator<T> function) {
+            this(function, Types.builtIn());
+        }
+
+        @Override
+        public Object withTypes(Types jobTypes) {
+            return new Reduce<>(function, jobTypes);
+        }
 
         @Override
         public Object create() {
@@ -115,8 +134,8 @@ public final class Aggregates {
         @Override
         @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the accumulator is a record or the NONE marker
         public Object add(Object accumulator, T value) {
-            // The first record is copied: the function may modify it, and other windows and branches share it.
-            return accumulator == NONE ? Copies.orSame(value) : function.apply((T) accumulator, value);
+            Object reduced = accumulator == NONE ? value : function.apply((T) accumulator, value);
+            return reduced == value ? Copies.orSame(value, types) : reduced;
         }
 
         @Override
@@ -128,12 +147,22 @@ public final class Aggregates {
         @Override
         @SuppressWarnings("unchecked") // only windows with records fire
         public T result(Object accumulator) {
-            return (T) accumulator;
+            return (T) Copies.orSame(accumulator, types);
         }
     }
 
-    /** Collects all records in a list. */
-    public static final class Collect<T> implements Aggregate<T, List<T>, List<T>> {
+    /** Collects all records in a list. Each result has its own copies of the mutable ones. */
+    public record Collect<T>(Types types) implements Aggregate<T, List<T>, List<T>>, Copying {
+        /** Creates an aggregate that copies records of the built-in types until it is given others. */
+        public Collect() {
+            this(Types.builtIn());
+        }
+
+        @Override
+        public Object withTypes(Types jobTypes) {
+            return new Collect<>(jobTypes);
+        }
+
         @Override
         public List<T> create() {
             return new ArrayList<>();
@@ -152,8 +181,12 @@ public final class Aggregates {
         }
 
         @Override
+        @SuppressWarnings("unchecked") // a copy has the type of its record
         public List<T> result(List<T> accumulator) {
-            return List.copyOf(accumulator);
+            // Unlike List.copyOf, this unmodifiable list may contain null.
+            return accumulator.stream()
+                    .map(value -> (T) Copies.ofRecord(value, types))
+                    .toList();
         }
     }
 }

@@ -3,9 +3,7 @@ package dev.gyre.stream.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Keyed;
@@ -14,31 +12,34 @@ import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.time.ZoneId;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
 import org.junit.jupiter.api.Test;
 
 /** Runs the examples of docs/codecs.md and of this package's Javadoc. */
 class CodecExamplesTest {
     record Totals(long orders, long cents) {}
 
-    record Visit(URI page, long millis) {}
+    record Upload(Charset encoding, long bytes) {}
 
-    static final class UriCodec implements Codec<URI> {
+    static final class CharsetCodec implements Codec<Charset> {
         @Override
-        public void write(URI uri, BytesOut out) {
-            out.writeString(uri.toString());
+        public void write(Charset charset, BytesOut out) {
+            out.writeString(charset.name());
         }
 
         @Override
-        public URI read(BytesIn in) {
-            return URI.create(in.readString());
+        public Charset read(BytesIn in) {
+            return Charset.forName(in.readString());
         }
     }
+
+    static final Comparator<Totals> BY_CENTS = Comparator.comparingLong(Totals::cents);
 
     record JsonCodec<T>(ObjectMapper mapper, Class<T> type) implements Codec<T> {
         @Override
@@ -59,8 +60,6 @@ class CodecExamplesTest {
             }
         }
     }
-
-    record Document(JsonNode json) {}
 
     record Price(long cents, String currency) {}
 
@@ -120,36 +119,63 @@ class CodecExamplesTest {
 
     @Test
     void codecIsRegisteredBeforeTheRecordThatContainsItsClass() {
-        var job = Job.named("visits", flow -> {
-            flow.types(URI.class, new UriCodec()).types(Visit.class);
+        var job = Job.named("uploads", flow -> {
+            flow.types(Charset.class, new CharsetCodec()).types(Upload.class);
             flow.source("none", Sources.range(0, 0)).discard();
         });
-        var visit = new Visit(URI.create("https://example.com/"), 12);
-        byte[] bytes = job.types().toBytes(visit, "a test");
-        assertThat(job.types().fromBytes(bytes, "a test")).isEqualTo(visit);
-        assertThatThrownBy(() -> Types.builtIn().with(Visit.class)).hasMessageContaining("java.net.URI");
+        var upload = new Upload(StandardCharsets.UTF_16, 12);
+        byte[] bytes = job.types().toBytes(upload, "a test");
+        assertThat(job.types().fromBytes(bytes, "a test")).isEqualTo(upload);
     }
 
     @Test
     void typesRoundTripAValue() {
-        Types types = Types.builtIn().with(URI.class, new UriCodec()).with(Visit.class);
-        var visits = List.of(new Visit(URI.create("/cart"), 3));
-        assertThat(types.fromBytes(types.toBytes(visits, "visits"), "visits")).isEqualTo(visits);
+        Types types = Types.builtIn().with(Charset.class, new CharsetCodec()).with(Upload.class);
+        var uploads = List.of(new Upload(StandardCharsets.UTF_8, 3));
+        assertThat(types.fromBytes(types.toBytes(uploads, "uploads"), "uploads")).isEqualTo(uploads);
     }
 
     @Test
-    void jsonCodecWritesATreeOrAWrapper() throws IOException {
-        var mapper = new ObjectMapper();
-        var job = Job.named("json", flow -> {
-            flow.types(ObjectNode.class, new JsonCodec<>(mapper, ObjectNode.class));
-            flow.types(Document.class, new JsonCodec<>(mapper, Document.class));
+    void comparatorIsRegisteredUnderAName() throws InterruptedException {
+        var smallest = new ArrayList<Long>();
+        var job = Job.named("smallest", flow -> {
+            flow.types(Totals.class).comparator("by cents", BY_CENTS);
+            flow.source("totals", Sources.of(new Totals(1, 20), new Totals(2, 10)))
+                    .keyBy("shop", totals -> "main")
+                    .fold("queue", new PriorityQueue<>(BY_CENTS), (queue, totals) -> {
+                        queue.add(totals);
+                        return queue;
+                    })
+                    .map(queue -> queue.element().cents())
+                    .sink("output", Sinks.collecting(smallest));
+        });
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+            running.await();
+        }
+        assertThat(smallest).containsExactly(20L, 10L);
+        var restored = job.types().fromBytes(job.types().toBytes(new PriorityQueue<>(BY_CENTS), "queue"), "queue");
+        assertThat(restored).isInstanceOfSatisfying(PriorityQueue.class, queue -> assertThat(queue.comparator()).isSameAs(BY_CENTS));
+    }
+
+    @Test
+    void twoClassesOfOneSimpleNameAreGivenNames() {
+        var job = Job.named("names", flow -> {
+            flow.types("Totals v2", Next.Totals.class).types(Totals.class);
             flow.source("none", Sources.range(0, 0)).discard();
         });
-        var values = List.of(mapper.readTree("{\"a\":[1,{\"b\":null}]}"), new Document(mapper.readTree("[1,\"x\"]")));
-        assertThat(job.types().fromBytes(job.types().toBytes(values, "json"), "json"))
-                .isEqualTo(values);
-        assertThatThrownBy(() -> Types.builtIn().with(JsonNode.class, new JsonCodec<>(mapper, JsonNode.class)))
-                .isInstanceOf(IllegalArgumentException.class);
+        var both = List.of(new Totals(1, 2), new Next.Totals(1, 2, Optional.empty()));
+        assertThat(job.types().fromBytes(job.types().toBytes(both, "both"), "both")).isEqualTo(both);
+    }
+
+    @Test
+    void jsonCodecWritesAnyClassThatJacksonCanMap() {
+        var mapper = new ObjectMapper();
+        var job = Job.named("json", flow -> {
+            flow.types(Price.class, new JsonCodec<>(mapper, Price.class));
+            flow.source("none", Sources.range(0, 0)).discard();
+        });
+        var price = new Price(250, "EUR");
+        assertThat(job.types().fromBytes(job.types().toBytes(price, "json"), "json")).isEqualTo(price);
     }
 
     @Test
@@ -172,15 +198,13 @@ class CodecExamplesTest {
 
     @Test
     void unknownTypeIsNamedWithTheRemedy() {
-        assertThatThrownBy(() -> Types.builtIn().toBytes(new double[1], "state"))
-                .hasMessageStartingWith("state: double[] is not among")
-                .hasMessageContaining("wrap the array in a class that has a codec");
+        assertThatThrownBy(() -> Types.builtIn().toBytes(new Totals[1][1], "state"))
+                .hasMessageStartingWith("state: " + Totals.class.getName() + "[][] is not among")
+                .hasMessageEndingWith("flow.types(Totals.class)");
         assertThatThrownBy(() -> Types.builtIn().with(double[].class, codecThatIsNeverUsed()))
                 .hasMessageStartingWith("double[] cannot have a codec");
-        assertThatThrownBy(() -> Types.builtIn().toBytes(new BitSet(), "state"))
-                .hasMessageContaining("flow.types(BitSet.class, codec)");
-        assertThatThrownBy(() -> Types.builtIn().toBytes(ZoneId.of("Europe/Berlin"), "state"))
-                .hasMessageEndingWith("wrap the value in a class that has a codec");
+        assertThatThrownBy(() -> Types.builtIn().toBytes(new StringBuilder(), "state"))
+                .hasMessageContaining("flow.types(StringBuilder.class, codec)");
         assertThat(Types.builtIn().has(Keyed.class)).isFalse();
         assertThat(Types.builtIn().has(WindowResult.class)).isFalse();
     }

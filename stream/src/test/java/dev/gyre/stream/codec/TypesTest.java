@@ -3,17 +3,17 @@ package dev.gyre.stream.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.LinkedList;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ArrayBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +68,9 @@ class TypesTest {
 
     sealed interface Open {}
 
-    static final class Unwritable implements Open {}
+    static final class Unwritable implements Open {
+        Unwritable(int unused) {}
+    }
 
     @Test
     void recordsBringAlongWhatTheyHold() {
@@ -88,7 +90,8 @@ class TypesTest {
         assertThatThrownBy(() -> Types.builtIn().with(Open.class))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(
-                        "Unwritable is not a record, an enum or a sealed interface of these, so it needs a codec");
+                        "Unwritable is not a record, an enum, a sealed interface or a JavaBean"
+ + " (it has no constructor without parameters), so it needs a codec");
     }
 
     @Test
@@ -118,25 +121,35 @@ class TypesTest {
         assertThatThrownBy(() -> Types.builtIn().toBytes(List.of(new Text("a")), "op"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(".types(Text.class)");
-        assertThatThrownBy(() -> checker.check(new ArrayDeque<>()))
+        assertThatThrownBy(() -> checker.check(new StringBuilder()))
                 .hasMessageContaining("use a record or a built-in type");
     }
 
     @Test
-    @SuppressWarnings("JdkObsolete") // that is why it is refused
-    void collectionsThatWouldComeBackAsAnotherClassAreRefused() {
-        for (var value : List.of(
-                new LinkedList<>(),
-                new ArrayDeque<>(),
-                new ConcurrentHashMap<>(),
-                new EnumMap<>(Kind.class),
-                EnumSet.of(Kind.A))) {
-            assertThatThrownBy(() -> Types.builtIn().with(Kind.class).toBytes(value, "op"))
-                    .as(value.getClass().getName())
-                    .isInstanceOf(IllegalArgumentException.class);
+    @SuppressWarnings("serial") // never serialized by Java
+    void collectionsThatWouldBehaveDifferentlyAreRefused() {
+        class Bounded extends LinkedHashMap<Object, Boolean> {
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<Object, Boolean> eldest) {
+                return size() > 2;
+            }
         }
-        assertThatThrownBy(() -> Types.builtIn().toBytes(new TreeMap<>(Comparator.reverseOrder()), "op"))
-                .hasMessageContaining("has a comparator");
+        for (var value : List.of(
+                new Bounded(),
+                Collections.newSetFromMap(new Bounded()),
+                Collections.synchronizedMap(new Bounded()),
+                Collections.synchronizedSet(Collections.newSetFromMap(new IdentityHashMap<>())),
+                new Properties(),
+                new ArrayBlockingQueue<>(2))) {
+            assertThatThrownBy(() -> Types.builtIn().toBytes(value, "op"))
+                    .as(value.getClass().getName())
+                    .isInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("is not among the types")
+                    .hasMessageContaining("codec");
+        }
+        assertThatThrownBy(() -> Types.builtIn().toBytes(new TreeMap<>(Comparator.comparing(String::length)), "op"))
+                .hasMessageContaining("has a comparator")
+.hasMessageContaining("flow.comparator(");
         for (var value : List.of(List.of(1), List.of(1, 2, 3), new HashMap<>(Map.of(1, 2)), Map.entry(1, 2))) {
             var types = Types.builtIn();
             assertThat(types.fromBytes(types.toBytes(value, "op"), "part")).isEqualTo(value);
