@@ -108,7 +108,8 @@ public final class Job {
         var flow = new Flow(graph);
         definition.accept(flow);
         var types = flow.types.with(graph.types().toArray(Class<?>[]::new));
-        return new Job(name, graph.finish(keyGroups, types), types, graph.initialValues(), Optional.empty(), Optional.empty());
+        return new Job(
+                name, graph.finish(keyGroups, types), types, graph.initialValues(), Optional.empty(), Optional.empty());
     }
 
     /**
@@ -162,8 +163,9 @@ public final class Job {
 
     /** Returns why the job cannot start without a snapshot of its own, if the folder of its savepoint did not exist. */
     Optional<String> missingSavepoint() {
-        return missingFolder.map(folder -> folder + " is not a savepoint: the folder does not exist. Job \"" + name
-                + "\" needs it until it has a snapshot of its own: correct the path, or remove the call of startingFrom");
+        return missingFolder.map(
+                folder -> folder + " is not a savepoint: the folder does not exist. Job \"" + name
+                        + "\" needs it until it has a snapshot of its own: correct the path, or remove the call of startingFrom");
     }
 
     /**

@@ -74,7 +74,10 @@ enum BuiltIn {
     }
 
     private static Stream<Class<?>> scalars() {
-        return Stream.of(Unchanging.KNOWN.stream(), CalendarTimes.classes(), Stream.<Class<?>>of(byte[].class, long[].class))
+        return Stream.of(
+                        Unchanging.KNOWN.stream(),
+                        CalendarTimes.classes(),
+                        Stream.<Class<?>>of(byte[].class, long[].class))
                 .flatMap(group -> group);
     }
 

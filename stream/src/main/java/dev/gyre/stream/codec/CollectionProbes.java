@@ -90,7 +90,8 @@ final class CollectionProbes {
                 visit.writeObject(root);
                 return visit;
             } catch (IOException e) {
-                throw new UncheckedIOException("cannot inspect a " + root.getClass().getName(), e);
+                throw new UncheckedIOException(
+                        "cannot inspect a " + root.getClass().getName(), e);
             }
         }
 

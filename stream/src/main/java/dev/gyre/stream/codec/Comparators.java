@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Comparators {
     /** The index of each is stored in snapshots, so add new ones at the end only. */
-    private static final List<Comparator<?>> CONSTANTS =
-            List.of(Comparator.<String>naturalOrder(), Comparator.<String>reverseOrder(), String.CASE_INSENSITIVE_ORDER);
+    private static final List<Comparator<?>> CONSTANTS = List.of(
+            Comparator.<String>naturalOrder(), Comparator.<String>reverseOrder(), String.CASE_INSENSITIVE_ORDER);
 
     // The kinds of references, which are stored in snapshots.
     private static final int NONE = 0;

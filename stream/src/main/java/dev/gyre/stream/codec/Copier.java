@@ -63,7 +63,8 @@ final class Copier {
     }
 
     /** Returns a copy, the value itself if it needs none, or null if it cannot be copied. */
-    @Nullable Object tryCopy(Object value) {
+    @Nullable
+    Object tryCopy(Object value) {
         try {
             return copy(value, 0);
         } catch (Impossible e) {
@@ -99,7 +100,9 @@ final class Copier {
         }
         if (value instanceof WindowResult<?> result) {
             var copy = part(result.value(), depth);
-            return copy == null || copy == result.value() ? value : new WindowResult<>(result.start(), result.end(), copy);
+            return copy == null || copy == result.value()
+                    ? value
+                    : new WindowResult<>(result.start(), result.end(), copy);
         }
         return switch (types.form(value.getClass())) {
             case null -> unregistered(value, depth);
@@ -111,6 +114,7 @@ final class Copier {
         };
     }
 
+    @SuppressWarnings("JavaUtilDate") // programs have such values
     private Object unregistered(Object value, int depth) throws Impossible {
         return switch (BuiltIn.of(value.getClass())) {
             case SCALAR, VALUE, ARRAY ->
@@ -223,7 +227,9 @@ final class Copier {
         }
         var kind = Container.of(value);
         try {
-            return value instanceof Map<?, ?> map ? map(map, kind, depth) : elements((Collection<?>) value, kind, depth);
+            return value instanceof Map<?, ?> map
+                    ? map(map, kind, depth)
+                    : elements((Collection<?>) value, kind, depth);
         } catch (Impossible e) {
             // A queue, for example, of objects that cannot be copied still has a clone that shares them.
             var clone = kind == null || depth > 0 ? null : cloneOf(value);

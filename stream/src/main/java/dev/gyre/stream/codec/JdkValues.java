@@ -79,7 +79,8 @@ final class JdkValues {
     }
 
     private static <E extends Enum<E>> Kind constants(Class<E> type) {
-        return immutable(type, (value, out) -> out.writeString(value.name()), in -> Enum.valueOf(type, in.readString()));
+        return immutable(
+                type, (value, out) -> out.writeString(value.name()), in -> Enum.valueOf(type, in.readString()));
     }
 
     static Stream<Class<?>> classes() {

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A record, enum, bean or class with a codec that has been registered with {@link Types}. */
-sealed interface RegisteredType permits RegisteredRecord, RegisteredBean, RegisteredType.Constants, RegisteredType.Coded {
+sealed interface RegisteredType
+        permits RegisteredRecord, RegisteredBean, RegisteredType.Constants, RegisteredType.Coded {
     /** Returns the name under which values are serialized. */
     String name();
 
@@ -30,7 +31,8 @@ sealed interface RegisteredType permits RegisteredRecord, RegisteredBean, Regist
             return (Enum<?>[]) type.getEnumConstants();
         }
 
-        @Nullable Enum<?> find(String constant) {
+        @Nullable
+        Enum<?> find(String constant) {
             for (var each : all()) {
                 if (each.name().equals(constant)) {
                     return each;
@@ -66,8 +68,7 @@ sealed interface RegisteredType permits RegisteredRecord, RegisteredBean, Regist
                 return;
             }
             var restored = CodecRoundTrip.of(codec, value).getClass();
-            boolean isVisible =
-                    Modifier.isPublic(subclass.getModifiers()) || !Modifier.isPublic(type.getModifiers());
+            boolean isVisible = Modifier.isPublic(subclass.getModifiers()) || !Modifier.isPublic(type.getModifiers());
             if (isVisible && !subclass.isAssignableFrom(restored)) {
                 throw new IllegalArgumentException(where + ": the codec of " + type.getName() + " restores a "
                         + subclass.getName() + " as a " + restored.getName()

@@ -245,7 +245,8 @@ public final class Types {
     }
 
     /** Returns the registered form that applies to instances of exactly this class, or null if there is none. */
-    @Nullable RegisteredType form(Class<?> type) {
+    @Nullable
+    RegisteredType form(Class<?> type) {
         var form = byClass.get(type);
         if (form != null || hierarchies.isEmpty()) {
             return form;
@@ -262,7 +263,8 @@ public final class Types {
                 .filter(form -> form.type().isAssignableFrom(type))
                 .toList();
         var best = candidates.stream()
-                .filter(form -> candidates.stream().allMatch(other -> other.type().isAssignableFrom(form.type())))
+                .filter(form ->
+                        candidates.stream().allMatch(other -> other.type().isAssignableFrom(form.type())))
                 .findFirst();
         if (best.isEmpty() && !candidates.isEmpty()) {
             throw new IllegalArgumentException("the codecs of "

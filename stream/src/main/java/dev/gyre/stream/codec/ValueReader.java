@@ -201,8 +201,10 @@ public final class ValueReader {
             case ENUM_CLASS -> types.classNames().read(in);
         };
         if (argument instanceof Class<?> type && !type.isEnum()) {
-            throw in.malformed(at, "an " + kind.type().getSimpleName() + " has the element type " + type.getTypeName()
-                    + ", which is not an enum");
+            throw in.malformed(
+                    at,
+                    "an " + kind.type().getSimpleName() + " has the element type " + type.getTypeName()
+                            + ", which is not an enum");
         }
         var empty = kind.create(argument);
         return empty instanceof Map<?, ?> map
@@ -303,7 +305,8 @@ public final class ValueReader {
 
     private Written bean(List<String> names, RegisteredBean form, int at) {
         if (form.canRead(names)) {
-            return new Written.OfBean(form, names.stream().map(form.names()::indexOf).toList());
+            return new Written.OfBean(
+                    form, names.stream().map(form.names()::indexOf).toList());
         }
         throw in.malformed(
                 at,
@@ -374,7 +377,8 @@ public final class ValueReader {
             if (!form.fits(field, value)) {
                 throw in.malformed(
                         from,
-                        "field " + form.names().get(field) + " of " + form.type().getName() + " is declared as "
+                        "field " + form.names().get(field) + " of "
+                                + form.type().getName() + " is declared as "
                                 + form.fields().get(field).getGenericType().getTypeName()
                                 + ", but was serialized as "
                                 + (value == null ? "null" : value.getClass().getTypeName())

@@ -26,7 +26,8 @@ public final class Aggregates {
     }
 
     /** An aggregate that adds each record to a copy of the accumulator. */
-    record Guarded(Aggregate<Object, Object, Object> aggregate, Types types) implements Aggregate<Object, Object, Object>, Copying {
+    record Guarded(Aggregate<Object, Object, Object> aggregate, Types types)
+            implements Aggregate<Object, Object, Object>, Copying {
         @Override
         @SuppressWarnings("unchecked") // binding keeps the class
         public Object withTypes(Types jobTypes) {

@@ -132,7 +132,8 @@ class CodecExamplesTest {
     void typesRoundTripAValue() {
         Types types = Types.builtIn().with(Charset.class, new CharsetCodec()).with(Upload.class);
         var uploads = List.of(new Upload(StandardCharsets.UTF_8, 3));
-        assertThat(types.fromBytes(types.toBytes(uploads, "uploads"), "uploads")).isEqualTo(uploads);
+        assertThat(types.fromBytes(types.toBytes(uploads, "uploads"), "uploads"))
+                .isEqualTo(uploads);
     }
 
     @Test
@@ -154,7 +155,10 @@ class CodecExamplesTest {
         }
         assertThat(smallest).containsExactly(20L, 10L);
         var restored = job.types().fromBytes(job.types().toBytes(new PriorityQueue<>(BY_CENTS), "queue"), "queue");
-        assertThat(restored).isInstanceOfSatisfying(PriorityQueue.class, queue -> assertThat(queue.comparator()).isSameAs(BY_CENTS));
+        assertThat(restored)
+                .isInstanceOfSatisfying(
+                        PriorityQueue.class,
+                        queue -> assertThat(queue.comparator()).isSameAs(BY_CENTS));
     }
 
     @Test
@@ -164,7 +168,8 @@ class CodecExamplesTest {
             flow.source("none", Sources.range(0, 0)).discard();
         });
         var both = List.of(new Totals(1, 2), new Next.Totals(1, 2, Optional.empty()));
-        assertThat(job.types().fromBytes(job.types().toBytes(both, "both"), "both")).isEqualTo(both);
+        assertThat(job.types().fromBytes(job.types().toBytes(both, "both"), "both"))
+                .isEqualTo(both);
     }
 
     @Test
@@ -175,7 +180,8 @@ class CodecExamplesTest {
             flow.source("none", Sources.range(0, 0)).discard();
         });
         var price = new Price(250, "EUR");
-        assertThat(job.types().fromBytes(job.types().toBytes(price, "json"), "json")).isEqualTo(price);
+        assertThat(job.types().fromBytes(job.types().toBytes(price, "json"), "json"))
+                .isEqualTo(price);
     }
 
     @Test

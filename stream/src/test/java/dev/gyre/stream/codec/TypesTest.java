@@ -89,9 +89,8 @@ class TypesTest {
                 .hasMessageContaining("register a codec for it before registering");
         assertThatThrownBy(() -> Types.builtIn().with(Open.class))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining(
-                        "Unwritable is not a record, an enum, a sealed interface or a JavaBean"
- + " (it has no constructor without parameters), so it needs a codec");
+                .hasMessageContaining("Unwritable is not a record, an enum, a sealed interface or a JavaBean"
+                        + " (it has no constructor without parameters), so it needs a codec");
     }
 
     @Test
@@ -149,7 +148,7 @@ class TypesTest {
         }
         assertThatThrownBy(() -> Types.builtIn().toBytes(new TreeMap<>(Comparator.comparing(String::length)), "op"))
                 .hasMessageContaining("has a comparator")
-.hasMessageContaining("flow.comparator(");
+                .hasMessageContaining("flow.comparator(");
         for (var value : List.of(List.of(1), List.of(1, 2, 3), new HashMap<>(Map.of(1, 2)), Map.entry(1, 2))) {
             var types = Types.builtIn();
             assertThat(types.fromBytes(types.toBytes(value, "op"), "part")).isEqualTo(value);
