@@ -342,11 +342,9 @@ public final class KeyedStream<K, T> {
      * it fires with the next watermark. Timers are included in snapshots. There are no processing-time timers. Records
      * are passed to the function in the order of their arrival, including late ones.
      *
-     * <p>When the input ends, every timer that is set fires once, unless {@link TimedFunction#ringsAtEnd} returns
-     * false. A timer that is set during that last call is discarded. A function that emulates several timers, by
-     * keeping their times in its state, must therefore handle all remaining times in that call. It can recognize the
-     * call by {@code state.frontier() < state.time()}: the timer fires although the last real watermark has not reached
-     * it.
+     * <p>When the input ends, every timer that is set fires, and fires again for as long as the function sets it, unless
+     * {@link TimedFunction#ringsAtEnd} returns false. A timer that would never stop fires only once;
+     * {@link TimedFunction} has the details.
      *
      * @param name the name of the state; unique in the job
      * @param <S> the type of a key's state

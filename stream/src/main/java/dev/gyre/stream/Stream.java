@@ -11,6 +11,7 @@ import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.HandlerOperator;
 import dev.gyre.stream.operator.Stateless;
+import dev.gyre.stream.operator.TimeUnitCheck;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -358,7 +359,8 @@ public final class Stream<T> {
      * @param time returns a record's time in milliseconds since the epoch
      */
     public Timestamps<T> assignMillis(ToLongFunction<? super T> time) {
-        return assignTimestamps(value -> EventTime.ofMillis(time.applyAsLong(value)));
+        return assignTimestamps(value -> EventTime.ofMillis(time.applyAsLong(value)))
+                .givenAs(TimeUnitCheck.MILLIS);
     }
 
     /**
@@ -372,8 +374,9 @@ public final class Stream<T> {
      *     years 1677 to 2262 are clamped to that range
      */
     public Timestamps<T> assignInstants(Function<? super T, Instant> time) {
-        return assignTimestamps(
-                value -> EventTime.of(Objects.requireNonNull(time.apply(value), "the timestamp must not be null")));
+        return assignTimestamps(value ->
+                        EventTime.of(Objects.requireNonNull(time.apply(value), "the timestamp must not be null")))
+                .givenAs(TimeUnitCheck.INSTANTS);
     }
 
     /**

@@ -5,10 +5,14 @@ import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.operator.FutureLimits;
+import dev.gyre.stream.operator.TimeUnitCheck;
 import dev.gyre.stream.operator.WatermarkGenerator;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -30,8 +34,8 @@ import java.util.function.ToLongFunction;
  *
  * <p>Watermarks are generated after each batch of records, typically up to 1,024, rather than after each record. A
  * record that is further out of order than allowed may therefore still be on time, depending on where the batches end.
- * Watermarks advance only with records, never with the clock. The partitions' watermarks are not included in snapshots:
- * after a restart, the stream has no watermark until every partition has delivered a record, become idle or ended.
+ * Use {@link #strict} if that must not vary. Watermarks advance only with records, never with the clock. The event time
+ * of each partition is stored with its position, so it survives restarts, rescales and the end of the input.
  *
  * <p>Instances are immutable: each option returns a new one.
  *
@@ -41,27 +45,44 @@ public final class Timestamps<T> {
     private final Graph graph;
     private final Vertex vertex;
     private final ToLongFunction<? super T> timestamp;
-    private final long idleAfterNanos;
-    private final long maxDrift;
-    private final Optional<Consumer<Stream<T>>> lateHandler;
 
-    private Timestamps(
-            Graph graph,
-            Vertex vertex,
-            ToLongFunction<? super T> timestamp,
-            long idleAfterNanos,
-            long maxDrift,
-            Optional<Consumer<Stream<T>>> lateHandler) {
+    // The options. They are assigned only in a new copy, before it is returned.
+    private TimeUnitCheck unit = TimeUnitCheck.NANOS;
+    private long idleAfterNanos = Long.MAX_VALUE;
+    private long maxDrift = Long.MAX_VALUE;
+    private boolean isStrict;
+    private long maxJump = FutureLimits.DEFAULT.maxJump();
+    private Optional<LongSupplier> latestAllowed = Optional.empty();
+    private Optional<Consumer<Stream<T>>> lateHandler = Optional.empty();
+    private Optional<Consumer<Stream<T>>> futureHandler = Optional.empty();
+
+    private Timestamps(Graph graph, Vertex vertex, ToLongFunction<? super T> timestamp) {
         this.graph = graph;
         this.vertex = vertex;
         this.timestamp = timestamp;
-        this.idleAfterNanos = idleAfterNanos;
-        this.maxDrift = maxDrift;
-        this.lateHandler = lateHandler;
     }
 
     static <T> Timestamps<T> of(Graph graph, Vertex vertex, ToLongFunction<? super T> time) {
-        return new Timestamps<>(graph, vertex, time, Long.MAX_VALUE, Long.MAX_VALUE, Optional.empty());
+        return new Timestamps<>(graph, vertex, time);
+    }
+
+    private Timestamps<T> with(Consumer<Timestamps<T>> change) {
+        var copy = new Timestamps<T>(graph, vertex, timestamp);
+        copy.unit = unit;
+        copy.idleAfterNanos = idleAfterNanos;
+        copy.maxDrift = maxDrift;
+        copy.isStrict = isStrict;
+        copy.maxJump = maxJump;
+        copy.latestAllowed = latestAllowed;
+        copy.lateHandler = lateHandler;
+        copy.futureHandler = futureHandler;
+        change.accept(copy);
+        return copy;
+    }
+
+    /** Records how the application has given the timestamps, for the notice about a wrong unit. */
+    Timestamps<T> givenAs(TimeUnitCheck givenUnit) {
+        return with(copy -> copy.unit = givenUnit);
     }
 
     /**
@@ -76,8 +97,10 @@ public final class Timestamps<T> {
      *         .maxOutOfOrderness(Duration.ofSeconds(5));
      * }</pre>
      *
-     * <p>This lets the other partitions advance the watermark; it does not advance the watermark by itself. If all
-     * partitions are silent, event time stands still.
+     * <p>This lets the other partitions advance the watermark. If all partitions are idle, the watermark stands still,
+     * so no window closes and no record becomes late. Timers still fire, as if event time went on at the pace of the
+     * clock, provided that every stream which leads to them has this option; see
+     * {@link dev.gyre.stream.api.TimedFunction}.
      *
      * @param timeout a duration by the worker's clock
      * @throws IllegalArgumentException if {@code timeout} is not positive
@@ -86,7 +109,7 @@ public final class Timestamps<T> {
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException("idleAfter: the timeout must be positive, but was " + timeout);
         }
-        return new Timestamps<>(graph, vertex, timestamp, EventTime.nanos(timeout), maxDrift, lateHandler);
+        return with(copy -> copy.idleAfterNanos = EventTime.nanos(timeout));
     }
 
     /**
@@ -112,8 +135,8 @@ public final class Timestamps<T> {
         if (bound.isNegative()) {
             throw new IllegalArgumentException("maxDrift: the bound must not be negative, but was " + bound);
         }
-        EventTimeChecks.requirePartitions(vertex);
-        return new Timestamps<>(graph, vertex, timestamp, idleAfterNanos, EventTime.nanos(bound), lateHandler);
+        EventTimeChecks.requirePartitions("maxDrift pauses partitions of a source", vertex);
+        return with(copy -> copy.maxDrift = EventTime.nanos(bound));
     }
 
     /**
@@ -126,15 +149,104 @@ public final class Timestamps<T> {
      *         .inOrder();
      * }</pre>
      *
-     * <p>This operator's watermark starts afresh after a restart or a rescale, while windows remember theirs, so a late
-     * record can then pass here and be dropped by a window. To receive every record that a window would drop, use
-     * {@link Windowed#lateTo}.
+     * <p>Which records these are depends on where batches end, unless the strategy is {@linkplain #strict strict}. A
+     * record that is on time here can still find its window closed, if its partition was idle or is new and the
+     * watermark overtakes it on the way. To receive every record that a window would drop, use {@link Windowed#lateTo}.
      *
      * @param handler called when the strategy is completed, with the stream of late records, which has no watermarks
      *     before the end of the input; it must use that stream, for example by adding a sink
      */
     public Timestamps<T> lateTo(Consumer<Stream<T>> handler) {
-        return new Timestamps<>(graph, vertex, timestamp, idleAfterNanos, maxDrift, Optional.of(handler));
+        return with(copy -> copy.lateHandler = Optional.of(handler));
+    }
+
+    /**
+     * Makes lateness depend only on the contents of each partition. A record is then late exactly if its timestamp is
+     * more than the allowed out-of-orderness below that of an earlier record of its partition. Batching, the order in
+     * which partitions are read, the number of workers, restarts and rescales make no difference.
+     *
+     * <pre>{@code
+     * Stream<Order> onTime = orders.assignInstants(Order::placedAt)
+     *         .strict()
+     *         .lateTo(late -> late.sink("late orders", lateOrders))
+     *         .maxOutOfOrderness(Duration.ofSeconds(5));
+     * }</pre>
+     *
+     * <p>Late records leave the stream here: they go to {@link #lateTo}, or are dropped and counted in the job's status.
+     * {@link Windowed#allowedLateness} therefore has no effect on them. The watermark cannot wait for input that the job
+     * does not know of, so windows may already be closed for a partition that is discovered later, and for records that
+     * are added after the job has completed.
+     *
+     * <p>This option cannot be combined with {@link #idleAfter}, which depends on the clock.
+     *
+     * @throws IllegalArgumentException if the stream has already passed a union or an exchange
+     */
+    public Timestamps<T> strict() {
+        EventTimeChecks.requirePartitions("strict judges records by their partition", vertex);
+        return with(copy -> copy.isStrict = true);
+    }
+
+    /**
+     * Sets how far a timestamp may be ahead of all earlier ones of its partition and still advance the watermark at
+     * once. The default is 365 days. This keeps a single wrong timestamp from making all later records late.
+     *
+     * <pre>{@code
+     * Stream<Order> guarded = orders.assignInstants(Order::placedAt)
+     *         .maxJump(Duration.ofDays(1))
+     *         .inOrder();
+     * }</pre>
+     *
+     * <p>A record that jumps further stays in the stream with its timestamp, and is counted in the job's status, but the
+     * watermark ignores it. When 16 consecutive records of the partition have jumped, the gap is taken to be real, and
+     * the partition advances to the lowest of their timestamps. A real gap therefore delays results, and loses nothing.
+     * The first timestamp of a partition counts as a jump if it is after the start of the year 2060.
+     *
+     * @param bound a duration in event time; {@code ChronoUnit.FOREVER.getDuration()} turns the guard off
+     * @throws IllegalArgumentException if {@code bound} is not positive
+     */
+    public Timestamps<T> maxJump(Duration bound) {
+        if (!bound.isPositive()) {
+            throw new IllegalArgumentException("maxJump: the bound must be positive, but was " + bound);
+        }
+        return with(copy -> copy.maxJump = EventTime.nanos(bound));
+    }
+
+    /**
+     * Removes the records whose timestamps are more than {@code bound} ahead of {@code clock}. They go to
+     * {@link #futureTo}, or are dropped and counted in the job's status. By default no clock is consulted.
+     *
+     * <pre>{@code
+     * Stream<Order> plausible = orders.assignInstants(Order::placedAt)
+     *         .maxAhead(Duration.ofHours(1), InstantSource.system())
+     *         .futureTo(early -> early.sink("orders from the future", lateOrders))
+     *         .inOrder();
+     * }</pre>
+     *
+     * <p>A record is judged when it is read. One that is read again after a recovery may have become acceptable, but is
+     * committed on only one of the two paths.
+     *
+     * @param bound the tolerance for the clocks of the producers
+     * @param clock the current time; it is called on the workers' threads, and only for a timestamp beyond the limit
+     *     that it last gave
+     * @throws IllegalArgumentException if {@code bound} is negative
+     */
+    public Timestamps<T> maxAhead(Duration bound, InstantSource clock) {
+        if (bound.isNegative()) {
+            throw new IllegalArgumentException("maxAhead: the bound must not be negative, but was " + bound);
+        }
+        long boundNanos = EventTime.nanos(bound);
+        LongSupplier limit = () -> EventTime.plus(EventTime.of(clock.instant()), boundNanos);
+        return with(copy -> copy.latestAllowed = Optional.of(limit));
+    }
+
+    /**
+     * Diverts the records that {@link #maxAhead} removes to a separate stream.
+     *
+     * @param handler called when the strategy is completed, with the stream of those records, which has no watermarks
+     *     before the end of the input; it must use that stream, for example by adding a sink
+     */
+    public Timestamps<T> futureTo(Consumer<Stream<T>> handler) {
+        return with(copy -> copy.futureHandler = Optional.of(handler));
     }
 
     /**
@@ -160,19 +272,38 @@ public final class Timestamps<T> {
      * }</pre>
      *
      * @param bound a duration in event time
-     * @throws IllegalArgumentException if {@code bound} is negative
+     * @throws IllegalArgumentException if {@code bound} is negative, or if the options contradict each other
      */
     public Stream<T> maxOutOfOrderness(Duration bound) {
         if (bound.isNegative()) {
             throw new IllegalArgumentException("maxOutOfOrderness: the bound must not be negative, but was " + bound);
         }
+        checkOptions();
+        var future = new FutureLimits(
+                maxJump, latestAllowed.orElse(FutureLimits.DEFAULT.latestAllowed()), futureHandler.isPresent());
         var bounds = new WatermarkGenerator.Bounds(
-                EventTime.nanos(bound), idleAfterNanos, maxDrift, lateHandler.isPresent());
+                EventTime.nanos(bound), idleAfterNanos, maxDrift, lateHandler.isPresent(), isStrict, future, unit);
         var timed = graph.stateless("assignTimestamps", TimeOperators.watermarks(timestamp, bounds), vertex);
-        if (lateHandler.isEmpty()) {
+        graph.declareTimestamps(timed, (isStrict ? "strict, " : "") + "out of order by " + bound);
+        if (lateHandler.isEmpty() && futureHandler.isEmpty()) {
             return new Stream<>(graph, timed);
         }
-        lateHandler.get().accept(new Stream<>(graph, TimeOperators.tooLate(graph, timed, 0)));
+        lateHandler.ifPresent(handler -> handler.accept(new Stream<>(graph, TimeOperators.tooLate(graph, timed, 0))));
+        futureHandler.ifPresent(
+                handler -> handler.accept(new Stream<>(graph, TimeOperators.tooLate(graph, timed, FutureLimits.SIDE))));
         return new Stream<>(graph, TimeOperators.onTime(graph, timed));
+    }
+
+    private void checkOptions() {
+        if (isStrict && idleAfterNanos < Long.MAX_VALUE) {
+            throw new IllegalArgumentException(
+                    "the timestamps after " + vertex + " are strict and have idleAfter, which"
+                            + " makes lateness depend on the clock: remove one of the two, and have silent partitions send"
+                            + " heartbeat records if they must not hold back the watermark");
+        }
+        if (futureHandler.isPresent() && latestAllowed.isEmpty()) {
+            throw new IllegalArgumentException("the timestamps after " + vertex
+                    + " have futureTo, which receives the records that maxAhead removes: call maxAhead(…) as well");
+        }
     }
 }

@@ -32,16 +32,21 @@ package dev.gyre.stream.api;
  * snapshots and moves with its key in a rescale. To track several deadlines, keep them in the state and set the timer
  * to the earliest.
  *
- * <p>There are no processing-time timers. A timer fires only when the watermark reaches it, and the watermark advances
- * only when records arrive. If all input stops, the example raises no alarm until more records arrive or the input
- * ends.
+ * <p>There are no processing-time timers. A timer fires when the watermark reaches it, and the watermark advances only
+ * when records arrive. For the example to raise its alarms even if all input stops, set
+ * {@link dev.gyre.stream.Timestamps#idleAfter} on every stream that leads to it. While all partitions are idle, timers
+ * then fire as if event time went on from the watermark at the pace of the clock. The watermark itself does not move.
  *
  * <h2>End of input</h2>
  *
- * <p>When all sources have ended, each pending timer fires once, whatever its time, and <em>a timer that is set during
- * that call is discarded</em>. A function that tracks several deadlines must handle all of them in that last call. In
- * {@link #ring}, {@code state.time() > state.frontier()} holds only in such a call, and so identifies it for any timer
- * that the watermark had not yet reached. See also {@link #ringsAtEnd}.
+ * <p>When all sources have ended, each pending timer fires, whatever its time. If the function sets it again, it fires
+ * again, until the function leaves it unset. Several deadlines of a key are thus all served.
+ *
+ * <p>A timer that would go on for ever, such as a periodic one, <em>fires only once</em>, and the job logs that. To tell
+ * the two apart, the further calls are made on trial, and their output and changes of state are discarded if they do
+ * not stop. The trial is abandoned after 100 calls unless the serialized state keeps shrinking, so remove each deadline
+ * from the state when it fires. In {@link #ring}, {@code state.time() > state.frontier()} holds only at the end of the
+ * input, which a periodic timer can use to stop by itself. See also {@link #ringsAtEnd}.
  *
  * @param <K> the type of the keys
  * @param <T> the type of the input records
@@ -62,7 +67,7 @@ public interface TimedFunction<K, T, S, O> {
     /**
      * Handles the firing of a key's timer, like Flink's {@code onTimer}. This method is called when a watermark at or
      * after the timer's time arrives, before that watermark is forwarded. Timers fire in order of time within a key
-     * group, but not across key groups. {@code onError} does not cover this method.
+     * group, but not across key groups, nor across keys once they are set again at the end of the input. {@code onError} does not cover this method.
      *
      * <p>The timer is no longer set when this method is called, and may be set again. The new time determines when it
      * fires:
@@ -82,7 +87,8 @@ public interface TimedFunction<K, T, S, O> {
     /**
      * Returns whether pending timers fire when all sources have ended, even though event time has not reached them. The
      * default, true, suits timers that emit results. Return false for timers that only expire state: they then stay in
-     * the final snapshot, and fire at their proper time if the job later resumes with more input.
+     * the final snapshot, and fire at their proper time if the job later resumes with more input. Such timers do
+     * not fire during a silence of all input either.
      */
     default boolean ringsAtEnd() {
         return true;

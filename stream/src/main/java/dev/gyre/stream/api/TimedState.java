@@ -18,7 +18,8 @@ public interface TimedState<S> extends State<S> {
     /**
      * Returns the current watermark, which this method's name calls the frontier. A record with a time at or before it
      * is late. The result is {@link Long#MIN_VALUE} before the first watermark. At the end of the input it remains the
-     * last regular watermark, and does not become {@link Long#MAX_VALUE}.
+     * last regular watermark, and does not become {@link Long#MAX_VALUE}. For a timer that fires because all input is
+     * idle, it is the time that the silence has reached.
      */
     long frontier();
 

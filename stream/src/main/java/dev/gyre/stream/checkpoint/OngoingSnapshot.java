@@ -2,7 +2,6 @@ package dev.gyre.stream.checkpoint;
 
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueWriter;
-import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SnapshotPartWriter;
@@ -31,7 +30,7 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
     private final SnapshotSettings settings;
     private final SnapshotPartWriter writer;
     private final ValueWriter values;
-    /** By stage, the watermark when the barrier passed. */
+    /** By event-time operator, the watermark when the barrier passed. */
     private final TreeMap<String, Object> watermarks = new TreeMap<>();
     /** The operators with key groups that remain to be written. */
     private final ArrayDeque<KeyedStateOperator<?>> unwritten = new ArrayDeque<>();
@@ -65,9 +64,9 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
         return snapshot;
     }
 
-    /** Records the watermark of a stage. */
-    public void addWatermark(Plan.StagePlan stage, long watermark) {
-        watermarks.put(RestoredState.stageKey(stage), watermark);
+    /** Records the watermark of a stage under the names of its event-time operators, which outlast a changed graph. */
+    public void addWatermark(OperatorChain chain, long watermark) {
+        chain.timedOperatorNames().forEach(name -> watermarks.put(name, watermark));
     }
 
     /** Writes the positions of a source's partitions. */

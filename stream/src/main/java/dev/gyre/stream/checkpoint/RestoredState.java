@@ -56,7 +56,7 @@ public final class RestoredState {
         this.keyGroups = new RestoredKeyGroups(types, locations, this::signature);
     }
 
-    /** Returns the key of a stage in the watermarks section. */
+    /** Returns the key of a stage in the watermarks section before format 9. */
     static String stageKey(Plan.StagePlan stage) {
         return stage.index() + " " + stage.root().name();
     }

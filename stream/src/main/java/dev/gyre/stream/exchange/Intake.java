@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>Batches</b> are taken from the inputs in rotation. The order within each input is preserved.
  *   <li><b>Watermarks</b> are merged: one is emitted when the minimum over all inputs advances. Inputs that are idle,
- *       have ended or have left do not count. When all are idle, time advances to the highest of their watermarks.
+ *       have ended or have left do not count. When all are idle, time advances to the highest of their watermarks, and
+ *       it does so too before the final watermark.
  *   <li><b>Barriers</b> are aligned: an input that has delivered a barrier is blocked until all have, and then the
  *       barrier is emitted. An input that has ended or is suspended counts as having delivered it. <b>Suspend</b> and
  *       <b>end</b> are likewise emitted once for all inputs.
@@ -43,6 +44,9 @@ public final class Intake {
     private List<Integer> leavers = List.of();
     private long frontier = InputChannel.NONE;
     private long frontierBeforeEnd = InputChannel.NONE;
+    /** The highest regular watermark of any input. */
+    private long highest = InputChannel.NONE;
+
     private boolean hasEmittedIdle;
     private boolean hasEmittedEnd;
     private int nextInput;
@@ -143,6 +147,11 @@ public final class Intake {
         return frontierBeforeEnd;
     }
 
+    /** Returns whether all inputs that have not ended are idle. */
+    public boolean isIdle() {
+        return hasEmittedIdle;
+    }
+
     /** Returns whether all senders have left the job. */
     public boolean isDeserted() {
         return inputs.isEmpty();
@@ -234,6 +243,7 @@ public final class Intake {
             case Item.Epoch(var time) -> {
                 wake(input);
                 input.watermark = Math.max(input.watermark, time);
+                highest = time == Long.MAX_VALUE ? highest : Math.max(highest, time);
                 advance();
             }
             case Item.Idle() -> {
@@ -331,6 +341,9 @@ public final class Intake {
     }
 
     private void advanceTo(long time) {
+        if (time == Long.MAX_VALUE) {
+            advanceTo(highest); // where event time stays must not depend on which input ended last
+        }
         if (time > frontier) {
             frontier = time;
             frontierBeforeEnd = time == Long.MAX_VALUE ? frontierBeforeEnd : time;

@@ -2,7 +2,10 @@ package dev.gyre.stream.graph;
 
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.WatermarkGenerator;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Checks, made while a job is built, that operators which depend on watermarks will receive them. */
 public final class EventTimeChecks {
@@ -33,16 +36,17 @@ public final class EventTimeChecks {
     /**
      * Checks that {@code input} is in the stage of a source, where records can still be attributed to partitions.
      *
+     * @param reason the option that needs partitions, and what it does with them
      * @throws IllegalArgumentException if it is downstream of an exchange or a union
      */
-    public static void requirePartitions(Vertex input) {
+    public static void requirePartitions(String reason, Vertex input) {
         var root = input;
         while (!root.part().isRoot()) {
             root = root.inputs().getFirst();
         }
         if (!(root.part() instanceof Vertex.Part.Reads)) {
-            throw new IllegalArgumentException("maxDrift pauses partitions of a source, so it cannot be used after "
-                    + root + ": call assignTimestamps(…) directly after the source");
+            throw new IllegalArgumentException(reason + ", so it cannot be used after " + root
+                    + ": call assignTimestamps(…) directly after the source");
         }
     }
 
@@ -74,9 +78,44 @@ public final class EventTimeChecks {
         }
     }
 
+    /** Returns the watermark generators that are upstream of {@code vertex}, in the order of its inputs. */
+    public static List<Vertex> generatorsBefore(Vertex vertex) {
+        var upstream = new LinkedHashSet<Vertex>();
+        addUpstream(vertex, upstream);
+        return upstream.stream().filter(EventTimeChecks::isGenerator).toList();
+    }
+
+    private static void addUpstream(Vertex vertex, Set<Vertex> upstream) {
+        for (var input : vertex.inputs()) {
+            if (upstream.add(input)) {
+                addUpstream(input, upstream);
+            }
+        }
+    }
+
+    private static boolean isGenerator(Vertex vertex) {
+        return vertex.part() instanceof Vertex.Part.Applies(var factory) && factory instanceof WatermarkFactory;
+    }
+
+    /** Returns whether the records of {@code vertex} get new timestamps on some path to the next exchanges. */
+    public static boolean isRetimedAfter(Vertex vertex) {
+        return vertex.consumers().stream()
+                .map(Vertex.Consumer::vertex)
+                .anyMatch(next ->
+                        isGenerator(next) || (!(next.part() instanceof Vertex.Part.Exchanges) && isRetimedAfter(next)));
+    }
+
+    /** Returns whether all watermarks that reach {@code vertex} come from generators with an idle timeout. */
+    public static boolean hasIdleTimeouts(Vertex vertex) {
+        if (vertex.part() instanceof Vertex.Part.Applies(WatermarkFactory factory)) {
+            return factory.bounds.idleAfterNanos() < Long.MAX_VALUE;
+        }
+        return !vertex.inputs().isEmpty() && vertex.inputs().stream().allMatch(EventTimeChecks::hasIdleTimeouts);
+    }
+
     /** Returns a source whose records reach {@code vertex} without passing a watermark generator, if there is one. */
     private static Optional<Vertex> sourceWithoutTimestamps(Vertex vertex) {
-        if (vertex.part() instanceof Vertex.Part.Applies(var factory) && factory instanceof WatermarkFactory) {
+        if (isGenerator(vertex)) {
             return Optional.empty();
         }
         if (vertex.inputs().isEmpty()) {

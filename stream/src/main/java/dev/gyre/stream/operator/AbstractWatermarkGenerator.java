@@ -1,5 +1,8 @@
 package dev.gyre.stream.operator;
 
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The view that a stage has of a {@link WatermarkGenerator}. It is a separate class because the generators of a running
  * job are {@linkplain SpecialisedClass copies}, which are not instances of the original class.
@@ -36,4 +39,22 @@ public abstract class AbstractWatermarkGenerator extends Operator {
      * Returns when, by the worker's clock, the next silent partition becomes idle, or {@link Long#MAX_VALUE} for never.
      */
     public abstract long wakeAt();
+
+    /** Returns the state of a partition, or nothing if it is not read here. */
+    public abstract Optional<PartitionTime> time(String partition);
+
+    /** Sets the state of a partition that has just been added. */
+    public abstract void restore(String partition, PartitionTime time);
+
+    /** Takes note of the state of a partition that has been finished elsewhere or in an earlier run. */
+    public abstract void restoreFinished(PartitionTime time);
+
+    /**
+     * Declares that no other generator replaces this one's timestamps before the next exchanges. A record is then also
+     * late if the {@linkplain #downstreamWatermark watermark there} has passed it.
+     */
+    public abstract void followDownstream();
+
+    /** Returns the notices about records that were late or far in the future. */
+    public abstract List<NoticeSource.Notice> recordNotices();
 }

@@ -1,5 +1,7 @@
 package dev.gyre.stream.operator;
 
+import java.util.function.UnaryOperator;
+
 /** The two branches that follow an operator which marks late records as {@link LateRecord}s. */
 public final class LateSplit {
     private LateSplit() {}
@@ -23,7 +25,7 @@ public final class LateSplit {
      * again, so it forwards only the final one. It declares itself idle instead, so that it holds back no downstream
      * watermark.
      */
-    public static final class TooLate extends Operator {
+    public static final class TooLate extends Operator implements FanOut.Selective {
         private final int side;
         private boolean isIdleSent;
 
@@ -38,6 +40,12 @@ public final class LateSplit {
                 isIdleSent = false;
                 next.record(key, hash, late, time);
             }
+        }
+
+        /** Makes no copy, because no other branch passes on the same record. */
+        @Override
+        public void offer(Object key, int hash, Object value, long time, UnaryOperator<Object> copier) {
+            record(key, hash, value, time);
         }
 
         @Override

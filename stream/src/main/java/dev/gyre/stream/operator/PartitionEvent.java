@@ -12,6 +12,12 @@ public sealed interface PartitionEvent {
     /** A partition has ended or has moved to another worker. */
     record Removed(String partition) implements PartitionEvent {}
 
+    /** Whether the source has partitions that are not assigned yet. The watermark must wait for them. */
+    record Awaiting(boolean isAwaiting) implements PartitionEvent {}
+
+    /** This worker has no partition left, so its watermark advances to the highest of those that it has had. */
+    record Exhausted() implements PartitionEvent {}
+
     /**
      * The records up to the end of the batch come from this partition.
      *

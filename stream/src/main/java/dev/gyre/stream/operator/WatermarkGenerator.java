@@ -1,7 +1,9 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.stream.api.EventTime;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,23 +18,37 @@ import java.util.function.ToLongFunction;
  * partitions are idle, the operator emits the highest of their watermarks and declares the stream idle. After an
  * exchange or a union there are no {@link PartitionEvent}s, and all records count as one partition.
  *
- * <p>None of this is included in snapshots.
+ * <p><b>Late records.</b> Normally a record is late if the watermark has passed it when its batch begins. In strict
+ * mode it is compared with the watermark of its own partition after the previous record, which depends on nothing but
+ * the partition's contents. No emitted watermark is ahead of that, so the other records are on time downstream too.
+ *
+ * <p><b>State.</b> The stage stores a {@link PartitionTime} with the position of each partition. Idleness is not
+ * stored, since it is measured by the worker's clock.
  */
 public final class WatermarkGenerator extends AbstractWatermarkGenerator implements NoticeSource {
     private final ToLongFunction<Object> function;
     private final Bounds bounds;
-    private final boolean keepsLate;
+    private final boolean findsLate;
+    private final boolean isStrict;
     private final TreeMap<String, Progress> partitions = new TreeMap<>();
     private Progress current = new Progress();
     private boolean hasPartitions;
+    private boolean isAwaitingPartitions;
+    private boolean followsDownstream;
+    /** The highest timestamp of the partitions that are not read here any more. */
+    private long latestRemoved = NO_TIME;
+
     private boolean hasRecordInBatch;
     private boolean isIdleSent;
     private long lastWatermark = NO_TIME;
     private long nowNanos;
-    /** The result of the {@link TimeUnitCheck}, which is made after the first batch. */
+    /** The result of the {@link TimeUnitCheck}, which is made on the first record. */
     private Optional<String> unitWarning = Optional.empty();
 
     private boolean isUnitChecked;
+    private final Tally droppedLate = new Tally();
+    private final Tally droppedEarly = new Tally();
+    private final Tally unconfirmedJumps = new Tally();
 
     /**
      * The settings of a generator. All durations are in nanoseconds.
@@ -41,13 +57,53 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
      * @param idleAfterNanos how long a partition is silent before it becomes idle, or {@link Long#MAX_VALUE} for never
      * @param maxDrift how far a partition's watermark may be ahead of the slowest, or {@link Long#MAX_VALUE} for no
      *     limit
-     * @param keepsLate whether late records are marked as {@link LateRecord}s rather than passed on unchanged
+     * @param keepsLate whether late records are marked as {@link LateRecord}s rather than passed on unchanged or, in
+     *     strict mode, dropped
+     * @param isStrict whether each record is judged by the watermark of its own partition
      */
-    public record Bounds(long outOfOrderness, long idleAfterNanos, long maxDrift, boolean keepsLate) {}
+    public record Bounds(
+            long outOfOrderness,
+            long idleAfterNanos,
+            long maxDrift,
+            boolean keepsLate,
+            boolean isStrict,
+            FutureLimits future,
+            TimeUnitCheck unit) {
+        /** Creates settings that are not strict, with the default limits, for timestamps in nanoseconds. */
+        public Bounds(long outOfOrderness, long idleAfterNanos, long maxDrift, boolean keepsLate) {
+            this(outOfOrderness, idleAfterNanos, maxDrift, keepsLate, false, FutureLimits.DEFAULT, TimeUnitCheck.NANOS);
+        }
+    }
+
+    /** The number of records that a notice is about, and the timestamp of the last one. */
+    static final class Tally {
+        long count;
+        long lastTime;
+
+        void add(long time) {
+            count++;
+            lastTime = time;
+        }
+
+        void report(String what, String advice, List<Notice> notices) {
+            if (count > 0) {
+                var last = ", most recently one with timestamp " + EventTime.instant(lastTime);
+                notices.add(new Notice(count, what + last + ": " + advice));
+            }
+        }
+    }
 
     /** The progress of one partition. */
     static final class Progress {
         long latest = NO_TIME;
+        /** The highest watermark that records have been judged by. It outlasts a move to a slower worker. */
+        long lateThrough = NO_TIME;
+        /** A timestamp up to which the {@link FutureLimits} are known to hold. It is raised when a record exceeds it. */
+        long checkedThrough = NO_TIME;
+        /** The number of consecutive records that have jumped ahead. */
+        int jumps;
+
+        long lowestJump;
         /** The highest timestamp at the end of the partition's first batch. */
         long afterFirstBatch = NO_TIME;
         /** Whether the last poll returned no record. */
@@ -61,7 +117,8 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         super(next);
         this.function = function;
         this.bounds = bounds;
-        this.keepsLate = bounds.keepsLate();
+        this.isStrict = bounds.isStrict();
+        this.findsLate = bounds.keepsLate() || isStrict;
     }
 
     @Override
@@ -73,24 +130,127 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             throw RecordFailure.of(this, value, e);
         }
         hasRecordInBatch = true;
-        if (time > current.latest) {
-            current.latest = time;
+        var partition = current;
+        if (time < partition.checkedThrough) {
+            partition.jumps = 0;
+            if (time > partition.latest) {
+                partition.latest = time;
+            }
+        } else if (!admit(partition, time)) {
+            if (bounds.future().keepsRejected()) {
+                next.record(key, hash, new LateRecord(value, FutureLimits.SIDE), time);
+            } else {
+                droppedEarly.add(time);
+            }
+            return;
         }
-        next.record(key, hash, keepsLate && time <= lastWatermark ? new LateRecord(value) : value, time);
+        boolean isLate = findsLate && time <= (isStrict ? watermarkOf(partition.latest) : partition.lateThrough);
+        if (isLate && !bounds.keepsLate()) {
+            droppedLate.add(time);
+            return;
+        }
+        next.record(key, hash, isLate ? new LateRecord(value) : value, time);
+    }
+
+    /**
+     * Checks a timestamp against the {@link FutureLimits}, and advances its partition if it is plausible. The first
+     * record of every partition passes here.
+     *
+     * @return whether the record stays in the stream
+     */
+    private boolean admit(Progress partition, long time) {
+        if (!isUnitChecked) {
+            isUnitChecked = true;
+            unitWarning = bounds.unit().warning(time);
+            raiseLateThrough(); // without partitions, no event precedes the first batch
+        }
+        var limits = bounds.future();
+        long latestAllowed = limits.latestAllowed().getAsLong();
+        if (time > latestAllowed) {
+            return false;
+        }
+        if (time <= limits.plausibleAfter(partition.latest)) {
+            partition.jumps = 0;
+            partition.latest = Math.max(partition.latest, time);
+        } else {
+            jump(partition, time);
+        }
+        partition.checkedThrough = Math.min(latestAllowed, limits.plausibleAfter(partition.latest));
+        return true;
+    }
+
+    /** Counts a jump. Once it is confirmed, the partition advances to the lowest timestamp that has confirmed it. */
+    private void jump(Progress partition, long time) {
+        partition.lowestJump = partition.jumps == 0 ? time : Math.min(partition.lowestJump, time);
+        unconfirmedJumps.add(time);
+        if (++partition.jumps == FutureLimits.CONFIRMATIONS) {
+            unconfirmedJumps.count = Math.max(0, unconfirmedJumps.count - partition.jumps);
+            partition.jumps = 0;
+            partition.latest = partition.lowestJump;
+        }
+    }
+
+    /**
+     * Updates the watermark by which the current partition's records are judged. The operators downstream may be ahead
+     * of this one: they have not waited for an idle worker, or have been at the end of the input in an earlier run.
+     */
+    private void raiseLateThrough() {
+        if (findsLate && !isStrict) {
+            long downstream = followsDownstream ? next.downstreamWatermark() : NO_TIME;
+            current.lateThrough = Math.max(lateThrough(current), downstream == Long.MAX_VALUE ? NO_TIME : downstream);
+        }
+    }
+
+    private long lateThrough(Progress partition) {
+        return lastWatermark == Long.MAX_VALUE ? partition.lateThrough : Math.max(partition.lateThrough, lastWatermark);
+    }
+
+    @Override
+    public void followDownstream() {
+        followsDownstream = true;
+    }
+
+    @Override
+    public Optional<PartitionTime> time(String name) {
+        var partition = partitions.get(name);
+        return partition == null
+                ? Optional.empty()
+                : Optional.of(new PartitionTime(
+                        partition.latest, lateThrough(partition), partition.jumps, partition.lowestJump));
+    }
+
+    @Override
+    public void restore(String name, PartitionTime time) {
+        var partition = new Progress();
+        partition.latest = time.latest();
+        partition.afterFirstBatch = time.latest();
+        partition.lateThrough = time.lateThrough();
+        partition.jumps = time.jumps();
+        partition.lowestJump = time.lowestJump();
+        partitions.put(name, partition);
+    }
+
+    @Override
+    public void restoreFinished(PartitionTime time) {
+        latestRemoved = Math.max(latestRemoved, time.latest());
     }
 
     @Override
     public void partitionEvent(PartitionEvent event) {
-        hasPartitions |= !(event instanceof PartitionEvent.Restart);
+        hasPartitions |= !(event instanceof PartitionEvent.Restart || event instanceof PartitionEvent.Exhausted);
         switch (event) {
             case PartitionEvent.Added(var name) -> partitions.computeIfAbsent(name, absent -> new Progress());
             case PartitionEvent.Removed(var name) -> {
-                partitions.remove(name);
+                var removed = partitions.remove(name);
+                latestRemoved = Math.max(latestRemoved, removed == null ? NO_TIME : removed.latest);
                 advance();
             }
+            case PartitionEvent.Awaiting(var isAwaiting) -> isAwaitingPartitions = isAwaiting;
+            case PartitionEvent.Exhausted() -> emit(latestRemoved);
             case PartitionEvent.BatchStart(var name, var now) -> {
                 nowNanos = now;
                 current = partitions.computeIfAbsent(name, absent -> new Progress());
+                raiseLateThrough();
             }
             case PartitionEvent.Quiet(var now) -> {
                 nowNanos = now;
@@ -106,6 +266,9 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     }
 
     private void restart() {
+        for (var partition : partitions.values()) {
+            partition.lateThrough = lateThrough(partition);
+        }
         lastWatermark = NO_TIME;
         isIdleSent = false;
         if (!hasPartitions) {
@@ -117,10 +280,6 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     public void endBatch() {
         if (hasRecordInBatch) {
             hasRecordInBatch = false;
-            if (!isUnitChecked) {
-                isUnitChecked = true;
-                unitWarning = TimeUnitCheck.warning(current.latest);
-            }
             if (current.afterFirstBatch == NO_TIME) {
                 current.afterFirstBatch = current.latest;
             }
@@ -138,6 +297,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     private void advance() {
         if (!hasPartitions) {
             emit(current.latest);
+            raiseLateThrough();
             return;
         }
         long least = Long.MAX_VALUE;
@@ -149,6 +309,9 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
                 isAwaited = true;
                 least = Math.min(least, partition.latest);
             }
+        }
+        if (isAwaitingPartitions) {
+            return;
         }
         if (isAwaited) {
             emit(least);
@@ -165,6 +328,24 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         return unitWarning.isEmpty() && slowest.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Notice(0, unitWarning.orElse(""), slowest));
+    }
+
+    @Override
+    public List<Notice> recordNotices() {
+        var notices = new ArrayList<Notice>();
+        droppedLate.report(
+                "were late in their partition and were dropped",
+                "wait longer with maxOutOfOrderness(…), or divert them with lateTo(…)",
+                notices);
+        droppedEarly.report(
+                "were ahead of the clock and were dropped",
+                "raise the bound of maxAhead(…), or divert them with futureTo(…)",
+                notices);
+        unconfirmedJumps.report(
+                "were far ahead of their partition and did not advance the watermark",
+                "remove such records with maxAhead(…), or raise maxJump(…) if their timestamps are right",
+                notices);
+        return notices;
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.exchange.Rescale;
+import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.BatchLoop;
 import dev.gyre.stream.operator.KeyedStateOperator;
@@ -24,11 +25,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The stage takes an item only while every outlet has credit and every sink is ready, which propagates backpressure.
  * In a rescale it hands over the key groups that it loses, and adopts those that it gains.
+ *
+ * <p>If all sources upstream have an idle timeout and are idle, a {@link SilenceClock} fires the stage's timers.
  */
 public final class ExchangeStage extends Stage {
     private final Intake intake;
     private final BatchLoop[] feeders;
     private final StageListener listener;
+    private final SilenceClock silence;
     private final BufferDebloater debloater = new BufferDebloater();
     /** The most records to process at a time, given how many the chain emits for each. */
     private int maxRecords = Batch.CAPACITY;
@@ -53,6 +57,7 @@ public final class ExchangeStage extends Stage {
         // Credit is granted when records have been processed, not when the intake hands them out.
         this.intake = new Intake(workerId, inputs.size(), senders, plan.kind(), (edge, sender, records) -> {});
         this.listener = listener;
+        this.silence = new SilenceClock(EventTimeChecks.hasIdleTimeouts(plan.root()) ? chain.idleTimers() : List.of());
         this.feeders = new BatchLoop[inputs.size()];
         for (int i = 0; i < feeders.length; i++) {
             var port = chain.heads().get(Math.min(i, chain.heads().size() - 1));
@@ -104,12 +109,14 @@ public final class ExchangeStage extends Stage {
             return false;
         }
         var item = currentBatch == null ? intake.poll() : currentBatch;
-        if (item == null) {
+        if (item == null && !areTimersDue(clock)) {
             debloater.idle();
             return false;
         }
         try {
-            if (item instanceof Records records) {
+            if (item == null) {
+                NonInlinedCall.run(() -> fireTimers(clock.getAsLong()));
+            } else if (item instanceof Records records) {
                 process(records, clock);
             } else {
                 NonInlinedCall.run(() -> process(item, clock));
@@ -121,6 +128,24 @@ public final class ExchangeStage extends Stage {
         }
         hasUnflushed = true;
         return true;
+    }
+
+    /** Returns when the stage needs a step even if nothing arrives, or {@link Long#MAX_VALUE} if it does not. */
+    public long wakeAt() {
+        long due = silence.dueNanos();
+        boolean isSilent = due < Long.MAX_VALUE && intake.isIdle() && !intake.isRescaling() && !isEnded && !isLeaving;
+        return isSilent && chain.isReady() ? due : Long.MAX_VALUE;
+    }
+
+    private boolean areTimersDue(LongSupplier clock) {
+        long due = wakeAt();
+        return due < Long.MAX_VALUE && due <= clock.getAsLong();
+    }
+
+    private void fireTimers(long nowNanos) {
+        silence.fire(nowNanos);
+        head.endBatch();
+        head.idle(); // the receivers of any output have taken this stage for active
     }
 
     @Override
@@ -156,8 +181,12 @@ public final class ExchangeStage extends Stage {
     private void process(Item item, LongSupplier clock) {
         switch (item) {
             case Records records -> throw new IllegalStateException("a batch of records was handled as a control item");
+            case Item.Epoch(var time) when time == Long.MAX_VALUE -> chain.finalWatermark();
             case Item.Epoch(var time) -> head.watermark(time);
-            case Item.Idle() -> head.idle();
+            case Item.Idle() -> {
+                silence.start(clock.getAsLong());
+                head.idle();
+            }
             case Item.Barrier barrier -> {
                 listener.barrierAligned(barrier.snapshot(), plan, intake.frontierBeforeEnd(), chain);
                 broadcast(barrier);
@@ -215,6 +244,7 @@ public final class ExchangeStage extends Stage {
             adopt(chain.keyedOperators().get(i), group, states.get(i));
         }
         intake.arrived(group);
+        silence.timersChanged();
     }
 
     private static void adopt(KeyedStateOperator<?> operator, int group, Optional<Object> state) {

@@ -9,18 +9,22 @@ import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Rescale;
+import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.FailedRecordSkipper;
 import dev.gyre.stream.operator.FanOut;
+import dev.gyre.stream.operator.IdleTimers;
 import dev.gyre.stream.operator.ItemTransport;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.state.DisplayText;
+import dev.gyre.stream.window.EventTimeOperator;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -37,6 +41,7 @@ import java.util.stream.Collectors;
  * @param outlets the operators that send records to other stages
  * @param sinks the operators that write records to sinks
  * @param watermarkGenerators the operators that generate watermarks
+ * @param generatorVertices the vertex of each of those
  * @param names the name of each operator, for error messages and notices
  * @param noticeProviders the operators that can have notices
  */
@@ -46,6 +51,7 @@ public record OperatorChain(
         List<ExchangeOutlet> outlets,
         List<SinkOperator> sinks,
         List<AbstractWatermarkGenerator> watermarkGenerators,
+        List<Vertex> generatorVertices,
         Map<Operator, String> names,
         List<NoticeSource> noticeProviders) {
     /** The interval at which a full sink is polled. Sinks do not signal when they are ready again. */
@@ -106,6 +112,35 @@ public record OperatorChain(
                     : names.getOrDefault((Operator) provider, root);
             provider.notice().ifPresent(notice -> notices.add(new OperatorNotice(name, notice)));
         }
+        for (var generator : watermarkGenerators) {
+            generator.recordNotices().forEach(notice -> notices.add(new OperatorNotice(root, notice)));
+        }
+    }
+
+    /** Returns the names of the windows, joins and timers, whose state includes a watermark. */
+    public List<String> timedOperatorNames() {
+        return keyedOperators.stream()
+                .filter(operator -> operator instanceof EventTimeOperator<?>)
+                .map(KeyedStateOperator::name)
+                .toList();
+    }
+
+    /** Returns the operators with timers, from upstream to downstream. */
+    List<IdleTimers> idleTimers() {
+        return keyedOperators.reversed().stream()
+                .filter(IdleTimers.class::isInstance)
+                .map(IdleTimers.class::cast)
+                .toList();
+    }
+
+    /**
+     * Passes the final watermark into the chain. The last regular one is sent first, because a job that resumes with
+     * more input continues from there, and an outlet sends only the latest of the watermarks that it has buffered.
+     */
+    public void finalWatermark() {
+        heads.getFirst().partitionEvent(new PartitionEvent.Exhausted());
+        outlets.forEach(ExchangeOutlet::flush);
+        heads.getFirst().watermark(Long.MAX_VALUE);
     }
 
     /** Returns whether every outlet has credit and every sink accepts records. */
@@ -224,6 +259,7 @@ public record OperatorChain(
                     new ArrayList<>(),
                     new ArrayList<>(),
                     new ArrayList<>(),
+                    new ArrayList<>(),
                     new IdentityHashMap<>(),
                     new ArrayList<>());
             var next = downstreamOf(root, chain);
@@ -242,7 +278,9 @@ public record OperatorChain(
             var branches = vertex.consumers().stream()
                     .map(consumer -> operatorFor(consumer, chain))
                     .toList();
-            return branches.size() == 1 ? branches.getFirst() : new FanOut(branches.toArray(Operator[]::new));
+            return branches.size() == 1
+                    ? branches.getFirst()
+                    : new FanOut(site.types(), branches.toArray(Operator[]::new));
         }
 
         private Operator operatorFor(Vertex.Consumer consumer, OperatorChain chain) {
@@ -310,6 +348,10 @@ public record OperatorChain(
             }
             if (operator instanceof AbstractWatermarkGenerator generator) {
                 chain.watermarkGenerators.add(generator);
+                chain.generatorVertices.add(vertex);
+                if (!EventTimeChecks.isRetimedAfter(vertex)) {
+                    generator.followDownstream();
+                }
             }
         }
     }

@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The partitions of one source that a worker reads. They are polled round-robin, one batch each. The final positions of
- * finished partitions are kept as well.
+ * finished partitions are kept as well. All positions that enter or leave this class have the partition's
+ * {@linkplain PartitionTimes event time attached}.
  */
 public final class PartitionReaders {
     private static final Logger log = LoggerFactory.getLogger(PartitionReaders.class);
@@ -28,6 +29,7 @@ public final class PartitionReaders {
     private final Consumer<String> onFinished;
     private final Consumer<PartitionEvent> events;
     private final Predicate<String> isPaused;
+    private final PartitionTimes times;
     private final List<Reader> open = new ArrayList<>();
     /**
      * The final positions of finished partitions, from which a resumed job continues. Each is kept by exactly one
@@ -52,23 +54,30 @@ public final class PartitionReaders {
 
     @SuppressWarnings("unchecked") // the graph was built with matching types
     PartitionReaders(
-            String name, Source<?> source, Output<Object> output, Consumer<String> onFinished, OperatorChain chain) {
+            String name,
+            Source<?> source,
+            Output<Object> output,
+            Consumer<String> onFinished,
+            OperatorChain chain,
+            PartitionTimes times) {
         this.name = name;
         this.source = (Source<Object>) source;
         this.output = output;
         this.onFinished = onFinished;
         this.events = chain.heads().getFirst()::partitionEvent;
         this.isPaused = chain::isPaused;
+        this.times = times;
     }
 
     void open(String name, Optional<Object> position) {
-        open.add(new Reader(name, source.open(name, position)));
         events.accept(new PartitionEvent.Added(name));
+        open.add(new Reader(name, source.open(name, position.map(stored -> times.add(name, stored)))));
     }
 
     /** Keeps the final position of a finished partition. */
     public void keep(String name, Object position) {
         finished.put(name, position);
+        times.keep(position);
     }
 
     /** Keeps the {@linkplain #finalPositions final positions} that a leaving worker has passed on. */
@@ -171,13 +180,14 @@ public final class PartitionReaders {
     }
 
     private Object position(Reader reader) {
-        return ConnectorCalls.get(
+        var position = ConnectorCalls.get(
                 name,
                 () -> Objects.requireNonNull(
                         reader.partition.position(),
                         () -> "partition \"" + reader.name
                                 + "\" returned a null position, so after a restart it would be read from"
                                 + " the start"));
+        return times.attach(reader.name, position);
     }
 
     /** Notifies the open partitions that a snapshot with these positions has been committed. */
@@ -185,7 +195,7 @@ public final class PartitionReaders {
         for (var reader : open) {
             var position = positions.get(reader.name);
             if (position != null) {
-                ConnectorCalls.run(name, () -> reader.partition.committed(position));
+                ConnectorCalls.run(name, () -> reader.partition.committed(PartitionTimes.position(position)));
             }
         }
     }

@@ -44,12 +44,22 @@ public final class SourceStage extends Stage {
 
     /** Creates the stage of {@code source}, without any partitions. */
     public SourceStage(
-            Plan.StagePlan plan, int workerId, OperatorChain chain, Source<?> source, StageListener listener) {
+            Plan.StagePlan plan,
+            int workerId,
+            OperatorChain chain,
+            Source<?> source,
+            PartitionTimes times,
+            StageListener listener) {
         super(plan, workerId, chain);
         var name = plan.root().name();
         this.listener = listener;
         this.partitions = new PartitionReaders(
-                name, source, chain.sourceOutput(plan), finished -> listener.partitionFinished(name, finished), chain);
+                name,
+                source,
+                chain.sourceOutput(plan),
+                finished -> listener.partitionFinished(name, finished),
+                chain,
+                times);
     }
 
     public PartitionReaders partitions() {
@@ -114,6 +124,7 @@ public final class SourceStage extends Stage {
     public void assigned(boolean areAllAssigned, boolean mayGrow) {
         isAssigned = areAllAssigned;
         mayGetPartitions = mayGrow;
+        head.partitionEvent(new PartitionEvent.Awaiting(!areAllAssigned && !mayGrow));
     }
 
     /**
@@ -125,12 +136,13 @@ public final class SourceStage extends Stage {
         boolean isPartitionComing = !awaited.isEmpty() || !received.isEmpty(); // the watermark must wait for it
         if (mayGetPartitions && !sentIdle && !isEnded && !hasLeft && !isPartitionComing) {
             sentIdle = true;
+            head.partitionEvent(new PartitionEvent.Exhausted());
             head.idle();
             chain.flush();
         }
         if (isAssigned && !sentFinalWatermark && !isEnded && !hasLeft && !isPartitionComing) {
             sentFinalWatermark = true;
-            head.watermark(Long.MAX_VALUE);
+            chain.finalWatermark();
             chain.flush();
         }
     }
@@ -238,7 +250,7 @@ public final class SourceStage extends Stage {
         if (!isEnded && !hasLeft) {
             isEnded = true;
             if (!sentFinalWatermark) {
-                head.watermark(Long.MAX_VALUE);
+                chain.finalWatermark();
             }
             head.end();
         }

@@ -15,7 +15,7 @@ import java.util.List;
 /** The operator chain of one stage, which can be replaced by a new chain that is restored from the old one's state. */
 final class RestartableStageChain {
     private final Vertex root;
-    private final Vertex.Site site;
+    private Vertex.Site site;
     private final Assignment assignment;
     private final Operator end;
     private List<KeyedStateOperator<?>> keyedOperators = new ArrayList<>();
@@ -46,6 +46,7 @@ final class RestartableStageChain {
 
     /** Replaces the operators with new ones, passing their keyed state through serialization. */
     void renew(Types types) {
+        site = new Vertex.Site(site.worker(), site.groups(), site.backend(), types);
         var before = keyedOperators;
         keyedOperators = new ArrayList<>();
         head = chainAfter(root);
@@ -58,7 +59,7 @@ final class RestartableStageChain {
 
     private Operator chainAfter(Vertex vertex) {
         var branches = vertex.consumers().stream().map(this::take).toList();
-        return branches.size() == 1 ? branches.getFirst() : new FanOut(branches.toArray(Operator[]::new));
+        return branches.size() == 1 ? branches.getFirst() : new FanOut(site.types(), branches.toArray(Operator[]::new));
     }
 
     private Operator take(Vertex.Consumer consumer) {

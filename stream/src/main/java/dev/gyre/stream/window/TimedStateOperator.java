@@ -1,12 +1,17 @@
 package dev.gyre.stream.window;
 
+import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
 import dev.gyre.stream.codec.Copies;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.operator.IdleTimers;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.StateBackend;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -15,23 +20,34 @@ import java.util.OptionalLong;
  * {@link Output} itself, so that no view is allocated per record.
  */
 public final class TimedStateOperator extends EventTimeOperator<TimerState>
-        implements TimedState<Object>, Output<Object>, TimerState.Listener {
+        implements TimedState<Object>, TimerState.Listener, TimerDrain.Caller, IdleTimers {
     private final TimedFunction<Object, Object, Object, Object> function;
+    private final Types types;
+    private final TimerDrain drain;
     private TimerState group = new TimerState(HeapBackend.INSTANCE, NO_TIME);
     private TimerState.Entry entry = new TimerState.Entry(NO_KEY, 0);
     /** The timestamp of the current record or timer. */
     private long time;
     /** The default timestamp of output. It is later than {@link #time} for a timer that was set in the past. */
     private long outTime;
+    /** The time up to which timers are firing during a silence, and otherwise {@link #NO_TIME}. */
+    private long silentThrough = NO_TIME;
+
+    private boolean isAtEnd;
+    /** The number of timers that did not stop at the end of the input. */
+    private long endlessTimers;
 
     public TimedStateOperator(
             String name,
             int groups,
             StateBackend backend,
             TimedFunction<Object, Object, Object, Object> function,
+            Types types,
             Operator next) {
         super(new Settings(name, 0, false), groups, backend, next);
         this.function = function;
+        this.types = types;
+        this.drain = new TimerDrain(name, types);
     }
 
     @Override
@@ -51,16 +67,71 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
     public void fire(TimerState timerState, TimerState.Entry due, long outputTime) {
         group = timerState;
         entry = due;
-        time = due.timer();
         outTime = outputTime;
-        function.ring(due.key, this, this);
+        ring(due.timer(), this);
+        if (isAtEnd && due.hasTimer() && !drain.drain(timerState, due, this)) {
+            endlessTimers++;
+        }
+    }
+
+    @Override
+    public void ring(long timerTime, Output<Object> out) {
+        time = timerTime;
+        function.ring(entry.key, this, out);
+    }
+
+    /** Timers that only expire state do not fire: a record that ends the silence may still need it. */
+    @Override
+    public long fireAfter(long silenceNanos) {
+        if (!function.ringsAtEnd()) {
+            return Long.MAX_VALUE;
+        }
+        var owned = new ArrayList<TimerState>();
+        forEachOwned(owned::add);
+        long nextSilence = Long.MAX_VALUE;
+        for (var timers : owned) {
+            if (timers.watermark != NO_TIME) {
+                silentThrough = Math.min(EventTime.plus(timers.watermark, silenceNanos), Long.MAX_VALUE - 1);
+                timers.advance(silentThrough, this);
+                nextSilence = Math.min(nextSilence, distance(timers.watermark, timers.nextTimer()));
+            }
+        }
+        silentThrough = NO_TIME;
+        return nextSilence;
+    }
+
+    /** Returns how long after {@code watermark} a timer is due, where {@link Long#MAX_VALUE} stands for never. */
+    private static long distance(long watermark, long timer) {
+        if (timer <= watermark) {
+            return 0;
+        }
+        return timer == Long.MAX_VALUE || timer - watermark < 0 ? Long.MAX_VALUE : timer - watermark;
+    }
+
+    @Override
+    public Optional<Notice> notice() {
+        return endlessTimers == 0
+                ? Optional.empty()
+                : Optional.of(new Notice(
+                        0,
+                        "discarded timers that kept being set again at the end of the input, after firing each once:"
+                                + " that is right for periodic timers. To have more than " + TimerDrain.FREE_CALLS
+                                + " deadlines of a key fire, remove each from the state when it does"));
+    }
+
+    @Override
+    protected TimerState readChanges(TimerState state, ValueReader in) {
+        state.readChanges(in);
+        return state;
     }
 
     @Override
     void advance(TimerState timerState, long watermark) {
-        if (watermark < Long.MAX_VALUE || function.ringsAtEnd()) {
+        isAtEnd = watermark == Long.MAX_VALUE;
+        if (!isAtEnd || function.ringsAtEnd()) {
             timerState.advance(watermark, this);
         }
+        isAtEnd = false;
     }
 
     @Override
@@ -70,7 +141,7 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
 
     @Override
     public Object orElse(Object other) {
-        return entry.state == null ? Copies.orSame(other) : entry.state;
+        return entry.state == null ? Copies.orSame(other, types) : entry.state;
     }
 
     @Override
@@ -91,7 +162,7 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
 
     @Override
     public long frontier() {
-        return group.watermark;
+        return Math.max(group.watermark, silentThrough);
     }
 
     @Override

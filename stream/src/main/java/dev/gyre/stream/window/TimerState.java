@@ -5,6 +5,8 @@ import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.state.GroupStates;
+import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
@@ -21,8 +23,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Timers are in a priority queue that is updated lazily. A timer that is postponed stays where it is, and is queued
  * again when its old time comes up, so a function that resets its timer for every record causes no work there. A timer
  * that is brought forward gets a second queue entry, and the first one is ignored.
+ *
+ * <p>Between snapshots, the entries that records and timers have touched are listed, so that only they need to be
+ * written. Changes have the same layout as the whole group, and an entry with neither state nor timer is a removal.
  */
-final class TimerState extends EventTimeOperator.TimedGroup {
+final class TimerState extends EventTimeOperator.TimedGroup implements IncrementalState {
+    /** The size below which a group is written whole, because a section of changes costs about as much in the index. */
+    private static final int MIN_INCREMENTAL_BYTES = 256;
+
     private final SlotTable byKey;
     private final PriorityQueue<QueuedTimer> queue =
             new PriorityQueue<>(Comparator.comparingLong(QueuedTimer::at).thenComparingLong(QueuedTimer::sequence));
@@ -37,13 +45,20 @@ final class TimerState extends EventTimeOperator.TimedGroup {
      */
     private final List<Entry> deferred = new ArrayList<>();
 
+    /** The entries that may have changed since the group was written, or null if there are too many to be of use. */
+    private @Nullable List<Entry> changed;
+
+    private int fullBytes;
+
     /** The state and the timer of one key. */
     static final class Entry {
         final Object key;
         final int hash;
 
-        @Nullable Object state;
+        @Nullable
+        Object state;
 
+        private boolean isChanged;
         private boolean hasTimer;
         private long timer;
         /** The time for which the timer last fired. */
@@ -113,12 +128,42 @@ final class TimerState extends EventTimeOperator.TimedGroup {
      */
     Entry entry(Object key, int hash) {
         int slot = byKey.find(key, hash);
+        Entry entry;
         if (slot >= 0) {
-            return (Entry) byKey.value(slot);
+            entry = (Entry) byKey.value(slot);
+        } else {
+            entry = new Entry(key, hash);
+            byKey.add(slot, key, hash, entry);
         }
-        var entry = new Entry(key, hash);
-        byKey.add(slot, key, hash, entry);
+        touch(entry);
         return entry;
+    }
+
+    private void touch(Entry entry) {
+        if (changed != null && !entry.isChanged) {
+            entry.isChanged = true;
+            changed.add(entry);
+            if (changed.size() > byKey.size() / 2) {
+                stopTracking();
+            }
+        }
+    }
+
+    private void stopTracking() {
+        if (changed != null) {
+            changed.forEach(entry -> entry.isChanged = false);
+            changed = null;
+        }
+    }
+
+    /** Returns the default timestamp of the output of a timer: its time, or the earliest that is not late. */
+    long outputTime(Entry entry) {
+        return Math.max(entry.timer, earliestOutputTime);
+    }
+
+    /** Returns a time that no timer is earlier than, or {@link Long#MAX_VALUE} if there is none. */
+    long nextTimer() {
+        return queue.isEmpty() ? Long.MAX_VALUE : queue.peek().at;
     }
 
     /** Removes an entry that has neither state nor timer. */
@@ -149,11 +194,11 @@ final class TimerState extends EventTimeOperator.TimedGroup {
     /**
      * Fires, in order, the timers that are due at the watermark {@code time}. A timer that is reset while it fires does
      * so again if its new time is later and also due; if the new time is not later, it waits for the next watermark. At
-     * the final watermark, reset timers are discarded.
+     * the final watermark, the listener has to {@linkplain TimerDrain drain} reset timers.
      */
     void advance(long time, Listener listener) {
         while (!queue.isEmpty() && queue.peek().at <= time) {
-            fireIfDue(queue.poll(), time == Long.MAX_VALUE, listener);
+            fireIfDue(queue.poll(), listener);
         }
         deferred.forEach(this::enqueue);
         deferred.clear();
@@ -161,7 +206,7 @@ final class TimerState extends EventTimeOperator.TimedGroup {
     }
 
     @SuppressWarnings("ReferenceEquality") // entries are compared by identity
-    private void fireIfDue(QueuedTimer queued, boolean isEndOfInput, Listener listener) {
+    private void fireIfDue(QueuedTimer queued, Listener listener) {
         var entry = queued.entry;
         if (entry.queued != queued) {
             return;
@@ -174,14 +219,12 @@ final class TimerState extends EventTimeOperator.TimedGroup {
             enqueue(entry);
             return;
         }
+        touch(entry);
         entry.hasTimer = false;
         entry.firedAt = entry.timer;
         firing = entry;
-        listener.fire(this, entry, Math.max(entry.timer, earliestOutputTime));
+        listener.fire(this, entry, outputTime(entry));
         firing = null;
-        if (isEndOfInput) {
-            entry.hasTimer = false;
-        }
         if (entry.hasTimer && entry.queued == null) {
             deferred.add(entry);
         }
@@ -200,12 +243,13 @@ final class TimerState extends EventTimeOperator.TimedGroup {
 
     @Override
     void writeEntries(ValueWriter out) {
-        byKey.forEachEntry((key, hash, value) -> {
-            var entry = (Entry) value;
-            out.write(key);
-            out.write(entry.state);
-            out.write(entry.hasTimer ? (Long) entry.timer : null);
-        });
+        byKey.forEachEntry((key, hash, entry) -> write((Entry) entry, out));
+    }
+
+    private static void write(Entry entry, ValueWriter out) {
+        out.write(entry.key);
+        out.write(entry.state);
+        out.write(entry.hasTimer ? (Long) entry.timer : null);
     }
 
     @Override
@@ -215,6 +259,52 @@ final class TimerState extends EventTimeOperator.TimedGroup {
         entry.state = in.read();
         if (in.read() instanceof Long timer) {
             setTimer(entry, timer);
+        } else {
+            entry.noTimer();
+            removeIfEmpty(entry);
         }
+    }
+
+    @Override
+    public boolean hasFewChanges() {
+        return changed != null && fullBytes >= MIN_INCREMENTAL_BYTES;
+    }
+
+    @Override
+    public void writeChanges(ValueWriter out) {
+        var entries = Objects.requireNonNull(changed);
+        out.write(watermark);
+        out.write((long) entries.size());
+        entries.forEach(entry -> write(entry, out));
+    }
+
+    /** Applies what {@link #writeChanges} has written. */
+    void readChanges(ValueReader in) {
+        watermark = GroupStates.readLong(in);
+        earliestOutputTime = after(watermark);
+        for (long left = GroupStates.readLong(in); left > 0; left--) {
+            readEntry(in);
+        }
+    }
+
+    @Override
+    public void observeChangedTypes(ObservedTypes keyTypes, ObservedTypes stateTypes) {
+        for (var entry : Objects.requireNonNull(changed)) {
+            keyTypes.observe(entry.key);
+            if (entry.state != null) {
+                stateTypes.observe(entry.state);
+            }
+        }
+    }
+
+    @Override
+    public void recordFullSize(int bytes) {
+        fullBytes = bytes;
+    }
+
+    @Override
+    public void resetChanges() {
+        stopTracking();
+        changed = new ArrayList<>();
     }
 }

@@ -98,7 +98,7 @@ final class SnapshotParticipant {
     /** Adds a stage to the snapshot whose barrier has just passed it. */
     void barrierAligned(long snapshot, Plan.StagePlan stage, long watermark, OperatorChain chain) {
         ongoing(snapshot).ifPresent(part -> {
-            part.addWatermark(stage, watermark);
+            part.addWatermark(chain, watermark);
             part.addStage(chain, inherited);
         });
     }

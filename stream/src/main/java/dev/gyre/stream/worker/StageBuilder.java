@@ -6,12 +6,14 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.stage.ExchangeStage;
 import dev.gyre.stream.stage.OperatorChain;
+import dev.gyre.stream.stage.PartitionTimes;
 import dev.gyre.stream.stage.SinkOperator;
 import dev.gyre.stream.stage.SourceStage;
 import dev.gyre.stream.stage.StageListener;
 import dev.gyre.stream.stage.Stages;
 import dev.gyre.stream.transport.ExchangeChannels;
 import java.util.ArrayList;
+import java.util.OptionalLong;
 
 /** Builds the stages of a new worker from the job's plan, and connects them to their edges. */
 record StageBuilder(WorkerSetup setup, ExchangeChannels channels, StageListener listener) {
@@ -25,25 +27,39 @@ record StageBuilder(WorkerSetup setup, ExchangeChannels channels, StageListener 
             var chain = chains.create(stage.root());
             chain.outlets().forEach(channels::add);
             if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
-                sources.add(new SourceStage(stage, setup.id(), chain, source, listener));
+                sources.add(
+                        new SourceStage(stage, setup.id(), chain, source, PartitionTimes.of(plan, chain), listener));
             } else {
-                exchanges.add(exchangeStage(stage, chain));
+                exchanges.add(exchangeStage(stage, chain, restoredWatermark(plan, stage, chain)));
             }
         }
         return new Stages(sources, exchanges);
     }
 
-    private ExchangeStage exchangeStage(Plan.StagePlan plan, OperatorChain chain) {
+    private ExchangeStage exchangeStage(Plan.StagePlan plan, OperatorChain chain, OptionalLong watermark) {
         var before = setup.joining().map(joining -> joining.rescale().from()).orElse(setup.assignment());
         var stage = new ExchangeStage(plan, setup.id(), before.workers(), chain, listener);
         if (setup.joining().isEmpty()) {
             setup.restored().openLater(chain.keyedOperators(), setup.assignment(), setup.id());
         }
-        setup.restored().watermark(plan).ifPresent(stage.intake()::restore);
+        watermark.ifPresent(stage.intake()::restore);
         for (int i = 0; i < plan.root().inputs().size(); i++) {
             channels.add(plan.firstEdge() + i, stage);
         }
         return stage;
+    }
+
+    /**
+     * Returns the watermark that a stage's windows, joins and timers had reached. Snapshots before format 9 identify a
+     * stage by its index and label, which another stage may have taken over unless the label is unique. Without a
+     * watermark for the stage, each key group still has its own.
+     */
+    private OptionalLong restoredWatermark(Plan plan, Plan.StagePlan stage, OperatorChain chain) {
+        var byName = setup.restored().watermark(chain.timedOperatorNames());
+        long namesakes = plan.stages().stream()
+                .filter(other -> other.root().name().equals(stage.root().name()))
+                .count();
+        return byName.isEmpty() && namesakes == 1 ? setup.restored().watermark(stage) : byName;
     }
 
     private Sink.Writer<Object> openSink(String name, Sink<?> sink) {

@@ -6,6 +6,7 @@ import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.stage.BufferDebloater;
 import dev.gyre.stream.stage.NonInlinedCall;
 import dev.gyre.stream.stage.OperatorChain;
@@ -212,6 +213,9 @@ public final class Worker {
         for (var source : stages.sources()) {
             earliest = Math.min(earliest, source.wakeAt());
         }
+        for (var exchange : stages.exchanges()) {
+            earliest = Math.min(earliest, exchange.wakeAt());
+        }
         return earliest;
     }
 
@@ -251,6 +255,11 @@ public final class Worker {
     /** Returns the state that this worker started from. */
     public RestoredState restored() {
         return restored;
+    }
+
+    /** Returns the operators with keyed state. */
+    public List<KeyedStateOperator<?>> keyedOperators() {
+        return stages.keyedOperators();
     }
 
     /** Returns the current notices of the operators. */

@@ -38,9 +38,68 @@ class WatermarkGeneratorTest {
                 .containsExactly("100@100", "105@105", "96@96", "epoch 94", "104@104", "106@106", "epoch 95");
     }
 
+    private WatermarkGenerator withLimits(long disorder, FutureLimits limits, TimeUnitCheck unit) {
+        return new WatermarkGenerator(
+                value -> (Long) value,
+                new WatermarkGenerator.Bounds(disorder, Long.MAX_VALUE, Long.MAX_VALUE, false, true, limits, unit),
+                recorder);
+    }
+
+    @Test
+    void jumpAdvancesTheWatermarkOnlyWhenConsecutiveRecordsConfirmIt() {
+        var generator = withLimits(0, new FutureLimits(100, () -> Long.MAX_VALUE, false), TimeUnitCheck.NANOS);
+        for (int i = 1; i <= FutureLimits.CONFIRMATIONS; i++) {
+            batch(generator, i, 9000);
+        }
+        batch(generator, 116);
+        for (int i = 1; i < FutureLimits.CONFIRMATIONS; i++) {
+            batch(generator, 500 + i);
+        }
+        assertThat(recorder.epochs).last().isEqualTo(115L);
+        batch(generator, 9000);
+        assertThat(recorder.epochs).last().isEqualTo(500L);
+        assertThat(recorder.out).as("no record is removed").hasSize(3 * FutureLimits.CONFIRMATIONS + 1);
+        assertThat(generator.recordNotices())
+                .extracting(NoticeSource.Notice::count)
+                .containsExactly((long) FutureLimits.CONFIRMATIONS);
+    }
+
+    @Test
+    void recordsThatAreLateInStrictModeOrAheadOfTheClockAreDroppedAndCounted() {
+        var generator = withLimits(2, new FutureLimits(100, () -> 50, false), TimeUnitCheck.NANOS);
+        batch(generator, 10, 7, 8, 51, 52, 50);
+        assertThat(recorder.order).containsExactly("10@10", "8@8", "50@50", "epoch 47");
+        assertThat(generator.recordNotices())
+                .extracting(notice -> notice.count() + " " + notice.text().split(",", 2)[0])
+                .containsExactly(
+                        "1 were late in their partition and were dropped",
+                        "2 were ahead of the clock and were dropped");
+    }
+
+    @Test
+    void unitNoticeNamesTheMistakeOfAJobThatUsesMillis() {
+        var generator = withLimits(0, FutureLimits.DEFAULT, TimeUnitCheck.MILLIS);
+        batch(generator, 1_700_000_000L * 1_000_000);
+        assertThat(generator.notice().orElseThrow().text())
+                .contains("seconds were taken for milliseconds")
+                .doesNotContain("assignTimestamps");
+    }
+
+    @Test
+    void watermarkWaitsForPartitionsThatAreNotAssignedYet() {
+        var generator = generator(0, Long.MAX_VALUE, false);
+        generator.partitionEvent(new PartitionEvent.Awaiting(true));
+        batchOf(generator, "a", 1, 1000);
+        generator.partitionEvent(new PartitionEvent.Added("b"));
+        generator.partitionEvent(new PartitionEvent.Awaiting(false));
+        batchOf(generator, "b", 2, 10);
+        assertThat(recorder.epochs).containsExactly(9L);
+    }
+
     @Test
     void watermarksAreClampedToTheRangeOfLong() {
-        var generator = generator(10, Long.MAX_VALUE, false);
+        var unlimited = new FutureLimits(Long.MAX_VALUE, () -> Long.MAX_VALUE, false);
+        var generator = withLimits(10, unlimited, TimeUnitCheck.NANOS);
         batch(generator, Long.MIN_VALUE + 5);
         assertThat(recorder.epochs).isEmpty();
         batch(generator, Long.MIN_VALUE + 12);

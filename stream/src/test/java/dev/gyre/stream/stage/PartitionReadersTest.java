@@ -1,7 +1,11 @@
 package dev.gyre.stream.stage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.anyString;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
+import dev.gyre.stream.Job;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
@@ -22,38 +26,6 @@ class PartitionReadersTest {
     private final TreeSet<String> held = new TreeSet<>();
     private final List<String> read = new ArrayList<>();
     private final PartitionReaders partitions = partitions();
-
-    /** A generator that emits no watermarks, and pauses the partitions that the test selects. */
-    private final class Holder extends AbstractWatermarkGenerator {
-        Holder(Operator next) {
-            super(next);
-        }
-
-        @Override
-        public void record(Object key, int hash, Object value, long time) {
-            read.add((String) value);
-        }
-
-        @Override
-        public boolean isPaused(String partition) {
-            return held.contains(partition);
-        }
-
-        @Override
-        public long partitionWatermark(String partition) {
-            return NO_TIME;
-        }
-
-        @Override
-        public long maxDrift() {
-            return 0;
-        }
-
-        @Override
-        public long wakeAt() {
-            return Long.MAX_VALUE;
-        }
-    }
 
     /** A source whose partitions emit their own names, one at a time. */
     private static final class Names implements Source<String> {
@@ -81,9 +53,10 @@ class PartitionReadersTest {
 
     private PartitionReaders partitions() {
         var end = new SinkOperator("end", (value, time) -> {});
-        var holder = new Holder(end);
+        var holder = mock(AbstractWatermarkGenerator.class);
+        when(holder.isPaused(anyString())).thenAnswer(call -> held.contains(call.<String>getArgument(0)));
         var chain = new OperatorChain(
-                List.of(holder), List.of(), List.of(), List.of(end), List.of(holder), Map.of(), List.of());
+                List.of(holder), List.of(), List.of(), List.of(end), List.of(holder), List.of(), Map.of(), List.of());
         Output<Object> output = new Output<>() {
             @Override
             public void emit(Object value) {
@@ -92,10 +65,14 @@ class PartitionReadersTest {
 
             @Override
             public void emit(Object value, long time) {
-                holder.record(Operator.NO_KEY, 0, value, time);
+                read.add((String) value);
             }
         };
-        var made = new PartitionReaders("names", new Names(), output, name -> {}, chain);
+        var times = PartitionTimes.of(
+                Job.named("names", flow -> flow.source("names", new Names()).discard())
+                        .plan(),
+                chain);
+        var made = new PartitionReaders("names", new Names(), output, name -> {}, chain, times);
         made.open("a", Optional.empty());
         made.open("b", Optional.empty());
         return made;

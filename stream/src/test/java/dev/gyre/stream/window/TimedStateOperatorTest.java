@@ -6,6 +6,7 @@ import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Instances;
 import dev.gyre.stream.operator.Operator;
@@ -105,10 +106,7 @@ class TimedStateOperatorTest {
                 while (now.timer.isPresent() && now.timer.getAsLong() <= time) {
                     long rung = now.timer.getAsLong();
                     now = ring(key, now, out);
-                    if (time == Long.MAX_VALUE) {
-                        now = new Known(now.state, OptionalLong.empty());
-                    }
-                    if (now.timer.orElse(Long.MAX_VALUE) <= rung) {
+                    if (time < Long.MAX_VALUE && now.timer.orElse(Long.MAX_VALUE) <= rung) {
                         break;
                     }
                 }
@@ -138,8 +136,8 @@ class TimedStateOperatorTest {
     private static void run(Random random) {
         var instances = new Instances<TimerState>(
                 1 + random.nextInt(2),
-                next -> List.of(
-                        new TimedStateOperator("timers", Instances.GROUPS, HeapBackend.INSTANCE, new Script(), next)));
+                next -> List.of(new TimedStateOperator(
+                        "timers", Instances.GROUPS, HeapBackend.INSTANCE, new Script(), Types.builtIn(), next)));
         var account = new Account();
         long[] origins = {0, -40, 1_000_000_007, Long.MAX_VALUE - 60, Long.MIN_VALUE + 100};
         long epoch = origins[random.nextInt(origins.length)];
@@ -187,7 +185,8 @@ class TimedStateOperatorTest {
     @Test
     void timersOfAGroupFireInTimeOrder() {
         var recorder = new Recorder();
-        var timers = new TimedStateOperator("timers", Instances.GROUPS, HeapBackend.INSTANCE, new Latest(), recorder);
+        var timers = new TimedStateOperator(
+                "timers", Instances.GROUPS, HeapBackend.INSTANCE, new Latest(), Types.builtIn(), recorder);
         for (int group = 0; group < Instances.GROUPS; group++) {
             timers.open(group);
         }

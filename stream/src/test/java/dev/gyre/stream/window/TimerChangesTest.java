@@ -1,0 +1,137 @@
+package dev.gyre.stream.window;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.stream.api.KeyedFunction;
+import dev.gyre.stream.codec.BytesIn;
+import dev.gyre.stream.codec.BytesOut;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.exchange.KeyHash;
+import dev.gyre.stream.operator.Recorder;
+import dev.gyre.stream.operator.Seeds;
+import dev.gyre.stream.state.GroupSnapshotOutput;
+import dev.gyre.stream.state.HeapBackend;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** State with a time to live writes only its changes, and these restore it with its timers and removals. */
+class TimerChangesTest {
+    private static final int GROUPS = 2;
+    private static final int KEYS = 400;
+    private static final long TIME_TO_LIVE = 1000;
+
+    /** The sections of each group: the whole state, followed by changes. */
+    private static final class Sections implements GroupSnapshotOutput {
+        final List<List<BytesOut>> byGroup = List.of(new ArrayList<>(), new ArrayList<>());
+        BytesOut current = new BytesOut();
+        long written;
+
+        @Override
+        public boolean reuse(String operator, int group) {
+            return true;
+        }
+
+        @Override
+        public ValueWriter begin(String operator, int group) {
+            byGroup.get(group).clear();
+            return beginChanges(operator, group).orElseThrow();
+        }
+
+        @Override
+        public Optional<ValueWriter> beginChanges(String operator, int group) {
+            current = new BytesOut();
+            byGroup.get(group).add(current);
+            return Optional.of(new ValueWriter(Types.builtIn(), current, operator));
+        }
+
+        @Override
+        public int end() {
+            written += current.size();
+            return current.size();
+        }
+
+        /** Takes a snapshot, and returns the number of new bytes. */
+        long save(TimedStateOperator operator) {
+            written = 0;
+            operator.beginSnapshot(this);
+            assertThat(operator.writeGroups(GROUPS + 1)).isFalse();
+            return written;
+        }
+
+        void restore(TimedStateOperator operator) {
+            for (int group = 0; group < GROUPS; group++) {
+                var sections = byGroup.get(group);
+                operator.restore(group, reader(sections.getFirst()));
+                for (var changes : sections.subList(1, sections.size())) {
+                    operator.restoreChanges(group, reader(changes));
+                }
+            }
+        }
+
+        private static ValueReader reader(BytesOut bytes) {
+            return new ValueReader(Types.builtIn(), new BytesIn(bytes.toBytes(), "section"));
+        }
+    }
+
+    /** Returns an operator that counts the records of each key, and forgets a key at a record that is false. */
+    private static TimedStateOperator counter() {
+        KeyedFunction<Object, Object, Object, Object> count = (key, keeps, state, out) -> {
+            state.set((Long) state.orElse(0L) + 1);
+            out.emit(state.orElse(0L));
+            if (keeps.equals(false)) {
+                state.clear();
+            }
+        };
+        var function = new TtlFunction<>(TIME_TO_LIVE, count);
+        return new TimedStateOperator("ttl", GROUPS, HeapBackend.INSTANCE, function, Types.builtIn(), new Recorder());
+    }
+
+    @Test
+    void changesAreSmallAndRestoreTheState() {
+        Seeds.each(TimerChangesTest.class, "timerchanges", 30, TimerChangesTest::run);
+    }
+
+    private static void run(Random random) {
+        var original = counter();
+        for (int group = 0; group < GROUPS; group++) {
+            original.open(group);
+        }
+        for (long key = 0; key < KEYS; key++) {
+            original.record(key, KeyHash.of(key), true, key);
+        }
+        var sections = new Sections();
+        long whole = sections.save(original);
+        long time = TIME_TO_LIVE;
+        for (int snapshot = 0; snapshot < 8; snapshot++) {
+            time += 1 + random.nextInt(10);
+            original.watermark(time); // a few keys expire
+            for (int i = random.nextInt(10); i > 0; i--) {
+                long key = random.nextInt(KEYS / 4);
+                original.record(key, KeyHash.of(key), random.nextInt(3) > 0, time + 1);
+            }
+            assertThat(sections.save(original)).isLessThan(whole / 10);
+        }
+        var restored = counter();
+        sections.restore(restored);
+        for (int group = 0; group < GROUPS; group++) {
+            var expected = (TimerState) original.release(group).orElseThrow();
+            var actual = (TimerState) restored.release(group).orElseThrow();
+            assertThat(actual.size()).isEqualTo(expected.size());
+            assertThat(actual.watermark).isEqualTo(time);
+            assertThat(contents(actual)).isEqualTo(contents(expected));
+        }
+    }
+
+    private static List<String> contents(TimerState group) {
+        return LongStream.range(0, KEYS)
+                .mapToObj(key -> group.entry(key, KeyHash.of(key)))
+                .map(entry -> entry.state + (entry.hasTimer() ? " until " + entry.timer() : ""))
+                .toList();
+    }
+}

@@ -1,0 +1,82 @@
+package dev.gyre.stream.window;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.TimedFunction;
+import dev.gyre.stream.api.TimedState;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.exchange.KeyHash;
+import dev.gyre.stream.operator.Instances;
+import dev.gyre.stream.operator.Recorder;
+import dev.gyre.stream.state.HeapBackend;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Timers that are set again at the end of the input fire until they stop, or once if they never do. */
+class TimerDrainTest {
+    private final Recorder recorder = new Recorder();
+
+    /** Keeps a list of deadlines, and emits the earliest when it fires. A periodic one then adds another. */
+    private record Deadlines(boolean isPeriodic) implements TimedFunction<Object, Object, Object, Object> {
+        @Override
+        public void apply(Object key, Object deadline, TimedState<Object> state, Output<Object> out) {
+            var due = due(state);
+            due.add((Long) deadline);
+            state.set(due);
+            state.timerAt(due.getFirst());
+        }
+
+        @Override
+        public void ring(Object key, TimedState<Object> state, Output<Object> out) {
+            var due = due(state);
+            out.emit(due.removeFirst());
+            if (isPeriodic) {
+                due.add(state.time() + 10);
+            }
+            if (!due.isEmpty()) {
+                state.timerAt(due.getFirst());
+            }
+        }
+
+        @SuppressWarnings("unchecked") // the only type of state that is set
+        private static List<Long> due(TimedState<Object> state) {
+            return (List<Long>) state.get().orElseGet(ArrayList::new);
+        }
+    }
+
+    private TimedStateOperator end(boolean isPeriodic, List<Long> deadlines) {
+        var timers = new TimedStateOperator(
+                "timers", Instances.GROUPS, HeapBackend.INSTANCE, new Deadlines(isPeriodic), Types.builtIn(), recorder);
+        for (int group = 0; group < Instances.GROUPS; group++) {
+            timers.open(group);
+        }
+        deadlines.forEach(deadline -> timers.record(1L, KeyHash.of(1L), deadline, 0));
+        timers.watermark(Long.MAX_VALUE);
+        return timers;
+    }
+
+    @Test
+    void allDeadlinesFireEvenIfManyOrEqual() {
+        var deadlines = LongStream.range(0, 20 * TimerDrain.FREE_CALLS)
+                .mapToObj(i -> i / 2)
+                .toList();
+        var timers = end(false, deadlines);
+        assertThat(recorder.out).extracting(Recorder.Out::value).isEqualTo(deadlines);
+        assertThat(recorder.out).extracting(Recorder.Out::time).isEqualTo(deadlines);
+        assertThat(timers.notice()).isEmpty();
+    }
+
+    @Test
+    void periodicTimerFiresOnceAndKeepsTheStateOfThatCall() {
+        var timers = end(true, List.of(10L));
+        assertThat(recorder.out).extracting(Recorder.Out::value).containsExactly(10L);
+        assertThat(timers.notice().orElseThrow().text()).contains("kept being set again");
+        int hash = KeyHash.of(1L);
+        var entry = ((TimerState) timers.release(hash >>> 29).orElseThrow()).entry(1L, hash);
+        assertThat(entry.state).isEqualTo(List.of(20L));
+        assertThat(entry.hasTimer()).isFalse();
+    }
+}
