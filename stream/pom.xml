@@ -12,6 +12,11 @@
   <name>Gyre stream</name>
   <description>A keyed dataflow on Raft that snapshots, recovers and rescales while records flow.</description>
 
+  <properties>
+    <protobuf.version>4.33.2</protobuf.version>
+    <avro.version>1.12.1</avro.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>
@@ -25,6 +30,19 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- The manual's codecs for Protobuf and Avro are tested against the real libraries. -->
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>${protobuf.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.avro</groupId>
+      <artifactId>avro</artifactId>
+      <version>${avro.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

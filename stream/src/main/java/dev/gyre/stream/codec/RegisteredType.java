@@ -67,7 +67,15 @@ sealed interface RegisteredType
             if (subclass == type || verified.contains(subclass)) {
                 return;
             }
-            var restored = CodecRoundTrip.of(codec, value).getClass();
+            Class<?> restored;
+            try {
+                restored = CodecRoundTrip.of(codec, value).getClass();
+            } catch (CodecException e) {
+                throw new IllegalArgumentException(
+                        where + ": the codec of " + type.getName() + " cannot restore a " + subclass.getName() + " ("
+                                + e.getMessage() + "); extend it, or register a codec for the subclass",
+                        e);
+            }
             boolean isVisible = Modifier.isPublic(subclass.getModifiers()) || !Modifier.isPublic(type.getModifiers());
             if (isVisible && !subclass.isAssignableFrom(restored)) {
                 throw new IllegalArgumentException(where + ": the codec of " + type.getName() + " restores a "
