@@ -42,12 +42,13 @@
  *
  * <h2>Records</h2>
  *
- * <p>Within a process, records are passed by reference and are not copied. The same object may be in several branches
- * of the graph, in a window's state and on another worker's thread at once, so a record must not be modified after it
- * has been emitted. Immutable types such as Java records are the natural choice.
+ * <p>Within a process, records are passed by reference. An object may be in a window's state or on another worker's
+ * thread once it has been emitted, so the function that emitted it must not modify it any more. If a stream is used
+ * more than once, each branch gets its own copy of a mutable record whose type the job can serialize; any other object
+ * is shared. Immutable types such as Java records are the natural choice, and are never copied.
  *
  * <p>Records, keys and state must not be null. A null key, or a null result of a fold, fails immediately. A null record
- * is not rejected where it is produced, and may make a later operator fail or a snapshot unreadable.
+ * is not rejected where it is produced, and may make a later operator fail.
  *
  * <h2>Event time</h2>
  *

@@ -106,32 +106,57 @@ class MutableValuesTest {
     @Test
     void overlappingWindowsReduceTheirOwnCopies() throws InterruptedException {
         var windows = Windows.sliding(Duration.ofSeconds(3), Duration.ofSeconds(1));
-        assertThat(run(List.of(1L, 2L, 4L), amounts -> sums(timed(amounts).map(Tally::new).window(windows)
-                        .reduce("sum", (a, b) -> a.add(b.sum)))))
+        assertThat(run(
+                        List.of(1L, 2L, 4L),
+                        amounts -> sums(
+                                timed(amounts).map(Tally::new).window(windows).reduce("sum", (a, b) -> a.add(b.sum)))))
                 .containsExactly(7L, 7L, 7L);
     }
 
     @Test
+    @SuppressWarnings("NullAway") // programs without a nullness checker emit null
     void windowCollectsNull() throws InterruptedException {
         var windows = Windows.tumbling(Duration.ofSeconds(1));
-        assertThat(run(List.of(1L, 2L), amounts -> timed(amounts).map(amount -> amount == 1 ? null : amount)
-                        .window(windows).collect("all").map(WindowResult::value).values()))
+        assertThat(run(
+                        List.of(1L, 2L),
+                        amounts -> timed(amounts)
+                                .map(amount -> amount == 1 ? null : amount)
+                                .window(windows)
+                                .collect("all")
+                                .map(WindowResult::value)
+                                .values()))
                 .containsExactly(Arrays.asList(null, 2L));
     }
 
     @Test
     void skippedRecordLeavesNoTraceInTheState() throws InterruptedException {
         var input = List.of(1L, -100L, 2L);
-        assertThat(run(input, amounts -> timed(amounts).onError().fold("sum", new Tally(0), Tally::add)
-                        .map(tally -> tally.sum).values()))
+        assertThat(run(
+                        input,
+                        amounts -> timed(amounts)
+                                .onError()
+                                .fold("sum", new Tally(0), Tally::add)
+                                .map(tally -> tally.sum)
+                                .values()))
                 .containsExactly(1L, 3L);
-        assertThat(run(input, amounts -> timed(amounts).onError().<Tally, Long>statefulMap("sum", (key, amount, state) -> {
-                            var tally = state.orElseGet(() -> new Tally(0)).add(amount);
-                            return Next.keep(tally.sum, tally);
-                        }).values()))
+        assertThat(run(
+                        input,
+                        amounts -> timed(amounts)
+                                .onError()
+                                .<Tally, Long>statefulMap("sum", (key, amount, state) -> {
+                                    var tally =
+                                            state.orElseGet(() -> new Tally(0)).add(amount);
+                                    return Next.keep(tally.sum, tally);
+                                })
+                                .values()))
                 .containsExactly(1L, 3L);
-        assertThat(run(input, amounts -> sums(timed(amounts).map(Tally::new).onError()
-                        .window(Windows.tumbling(Duration.ofSeconds(1))).reduce("sum", (a, b) -> a.add(b.sum)))))
+        assertThat(run(
+                        input,
+                        amounts -> sums(timed(amounts)
+                                .map(Tally::new)
+                                .onError()
+                                .window(Windows.tumbling(Duration.ofSeconds(1)))
+                                .reduce("sum", (a, b) -> a.add(b.sum)))))
                 .containsExactly(3L);
     }
 
@@ -139,26 +164,38 @@ class MutableValuesTest {
     void keysStartFromTheirOwnCopiesOfAnInitialOrDefaultValue() throws InterruptedException {
         var zero = new Tally(0);
         var input = List.of(1L, 2L, 1L);
-        assertThat(run(input, amounts -> amounts.keyBy("amount", amount -> amount).fold("sum", zero, Tally::add)
-                        .map(tally -> tally.sum).values()))
+        assertThat(run(
+                        input,
+                        amounts -> amounts.keyBy("amount", amount -> amount)
+                                .fold("sum", zero, Tally::add)
+                                .map(tally -> tally.sum)
+                                .values()))
                 .containsExactly(1L, 2L, 2L);
-        assertThat(run(input, amounts -> amounts.keyBy("amount", amount -> amount)
-                        .<Tally, Long>stateful("sum", (key, amount, state, out) -> {
-                            state.set(state.orElse(zero).add(amount));
-                            out.emit(state.orElse(zero).sum);
-                        }).values()))
+        assertThat(run(
+                        input,
+                        amounts -> amounts.keyBy("amount", amount -> amount)
+                                .<Tally, Long>stateful("sum", (key, amount, state, out) -> {
+                                    state.set(state.orElse(zero).add(amount));
+                                    out.emit(state.orElse(zero).sum);
+                                })
+                                .values()))
                 .containsExactly(1L, 2L, 2L);
         assertThat(zero.sum).isZero();
     }
 
     @Test
     void stateThatCannotBeStoredIsRefusedBeforeTheFirstRecord(@TempDir Path folder) {
-        var job = Job.named("words", flow -> flow.source("in", Sources.<String>of(List.of()))
-                .keyBy("all", word -> "all")
-                .foldFrom("words", () -> new TreeSet<>(Comparator.comparing(String::length)), (all, word) -> all)
-                .values()
-                .discard());
-        assertThatThrownBy(() -> LocalJob.start(job, LocalJob.Settings.workers(1).durableIn(folder)).close())
+        var job = Job.named(
+                "words",
+                flow -> flow.source("in", Sources.<String>of(List.of()))
+                        .keyBy("all", word -> "all")
+                        .foldFrom(
+                                "words", () -> new TreeSet<>(Comparator.comparingInt(String::length)), (all, word) -> all)
+                        .values()
+                        .discard());
+        assertThatThrownBy(
+                        () -> LocalJob.start(job, LocalJob.Settings.workers(1).durableIn(folder))
+                                .close())
                 .isInstanceOf(JobException.class)
                 .hasMessageContaining("\"words\"")
                 .hasMessageContaining("java.util.TreeSet has a comparator that this job has not registered");

@@ -34,9 +34,13 @@ final class Copier {
         SHARE
     }
 
-    /** The class name prefixes of the JDK's immutable collections, which have no public type to test for. */
+    /** The class name prefixes of the JDK's immutable collections and entries, most of which are not public. */
     private static final List<String> IMMUTABLE_COLLECTIONS = List.of(
-            "java.util.ImmutableCollections$", "java.util.Collections$Empty", "java.util.Collections$Singleton");
+            "java.util.ImmutableCollections$",
+            "java.util.Collections$Empty",
+            "java.util.Collections$Singleton",
+            "java.util.KeyValueHolder",
+            "java.util.AbstractMap$SimpleImmutableEntry");
 
     private static final ClassValue<Boolean> IS_IMMUTABLE_COLLECTION = new ClassValue<>() {
         @Override
@@ -219,8 +223,7 @@ final class Copier {
             return copy == content ? value : Optional.ofNullable(copy);
         }
         if (value instanceof Map.Entry<?, ?> entry) {
-            return new AbstractMap.SimpleEntry<@Nullable Object, @Nullable Object>(
-                    part(entry.getKey(), depth), part(entry.getValue(), depth));
+            return entry(entry, depth);
         }
         if (IS_IMMUTABLE_COLLECTION.get(value.getClass()) && Unchanging.isValue(value)) {
             return value;
@@ -238,6 +241,17 @@ final class Copier {
             }
             return clone;
         }
+    }
+
+    private Object entry(Map.Entry<?, ?> entry, int depth) throws Impossible {
+        var key = part(entry.getKey(), depth);
+        var value = part(entry.getValue(), depth);
+        if (key == entry.getKey() && value == entry.getValue() && IS_IMMUTABLE_COLLECTION.get(entry.getClass())) {
+            return entry;
+        }
+        return entry instanceof AbstractMap.SimpleImmutableEntry
+                ? new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(key, value)
+                : new AbstractMap.SimpleEntry<@Nullable Object, @Nullable Object>(key, value);
     }
 
     @SuppressWarnings("unchecked") // the new collection is of the same kind

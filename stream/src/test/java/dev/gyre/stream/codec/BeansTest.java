@@ -7,6 +7,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,8 @@ class BeansTest {
     static final class WithOptionalFields {
         Optional<String> coupon = Optional.of("of the constructor");
 
-        @Nullable String buyer = "of the constructor";
+        @Nullable
+        String buyer = "of the constructor";
 
         List<Line> lines = List.of();
         long cents;
@@ -78,7 +80,7 @@ class BeansTest {
     }
 
     private static <T> T readAs(Class<T> type) {
-        return type.cast(Types.builtIn().with("Cart", type).with(Line.class).fromBytes(STORED, "part"));
+        return type.cast(Objects.requireNonNull(Types.builtIn().with("Cart", type).with(Line.class).fromBytes(STORED, "part")));
     }
 
     @Test
@@ -114,7 +116,8 @@ class BeansTest {
                         WithUnsupportedField.class, "has a field text of type java.lang.StringBuilder",
                         WithHook.class, "it defines its own serialized form",
                         Thread.class, "it is or extends a class of the JDK")
-                .forEach((type, message) -> assertThatThrownBy(() -> Types.builtIn().with(type))
+                .forEach((type, message) -> assertThatThrownBy(
+                                () -> Types.builtIn().with(type))
                         .isInstanceOf(IllegalArgumentException.class)
                         .hasMessageContaining(message)
                         .hasMessageContaining("codec"));

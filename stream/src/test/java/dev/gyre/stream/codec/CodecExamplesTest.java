@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import org.junit.jupiter.api.Test;
@@ -155,10 +156,7 @@ class CodecExamplesTest {
         }
         assertThat(smallest).containsExactly(20L, 10L);
         var restored = job.types().fromBytes(job.types().toBytes(new PriorityQueue<>(BY_CENTS), "queue"), "queue");
-        assertThat(restored)
-                .isInstanceOfSatisfying(
-                        PriorityQueue.class,
-                        queue -> assertThat(queue.comparator()).isSameAs(BY_CENTS));
+        assertThat(((PriorityQueue<?>) Objects.requireNonNull(restored)).comparator()).isSameAs(BY_CENTS);
     }
 
     @Test

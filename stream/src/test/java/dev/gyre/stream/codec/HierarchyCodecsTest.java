@@ -116,7 +116,10 @@ class HierarchyCodecsTest {
     }
 
     private static Types typesOf(Consumer<Job.Flow> registration) {
-        return Job.named("types", registration.andThen(flow -> flow.source("none", Sources.range(0, 0)).discard()))
+        return Job.named(
+                        "types",
+                        registration.andThen(
+                                flow -> flow.source("none", Sources.range(0, 0)).discard()))
                 .types();
     }
 
@@ -148,12 +151,14 @@ class HierarchyCodecsTest {
                 .hasMessageContaining("unknown message type google.protobuf.StringValue");
         assertThatThrownBy(() -> types.toBytes(DynamicMessage.getDefaultInstance(Timestamp.getDescriptor()), "op"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("restores a com.google.protobuf.DynamicMessage as a com.google.protobuf.Timestamp");
+                .hasMessageContaining(
+                        "restores a com.google.protobuf.DynamicMessage as a com.google.protobuf.Timestamp");
     }
 
     @Test
     void avroRecordIsCopiedAndIsReadWithALaterSchema() {
-        Schema first = SchemaBuilder.record("Order").fields().requiredLong("cents").endRecord();
+        Schema first =
+                SchemaBuilder.record("Order").fields().requiredLong("cents").endRecord();
         Schema second = SchemaBuilder.record("Order")
                 .fields()
                 .requiredLong("cents")
@@ -181,7 +186,8 @@ class HierarchyCodecsTest {
 
     @Test
     void registeredSubclassKeepsItsOwnForm() {
-        var types = Types.builtIn().with(Animal.class, new AnimalCodec(true, false)).with(Dog.class);
+        var types =
+                Types.builtIn().with(Animal.class, new AnimalCodec(true, false)).with(Dog.class);
         assertThat(roundTrip(types, new Dog())).isInstanceOf(Dog.class);
     }
 }

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Properties that hold for generated values of every supported type. {@code -Dtypes.seeds} sets the number of seeds. */
+@SuppressWarnings("JavaUtilDate") // programs have such values
 class SupportedTypesTest {
     private static final Types TYPES = ValueGenerators.TYPES;
     private static final int SEEDS = 30;
@@ -117,7 +118,8 @@ class SupportedTypesTest {
     @Test
     void everyBuiltInClassAndEveryKindOfRegisteredTypeHasAGenerator() {
         var values = new ValueGenerators(new Random(1)).all();
-        var generated = values.stream().map(value -> declarable(value.getClass())).collect(Collectors.toSet());
+        var generated =
+                values.stream().map(value -> declarable(value.getClass())).collect(Collectors.toSet());
         assertThat(BuiltIn.classes().filter(type -> !generated.contains(type))).isEmpty();
         assertThat(values.stream().map(value -> BuiltIn.of(value.getClass())).distinct())
                 .containsExactlyInAnyOrder(BuiltIn.values());
@@ -147,7 +149,9 @@ class SupportedTypesTest {
                 var out = new BytesOut();
                 new ColumnCodec(TYPES).writer(out, column.length, "op").write(column);
                 var received = new Object[column.length];
-                new ColumnCodec(TYPES).reader(new BytesIn(out.toBytes(), "frame"), column.length).read(received);
+                new ColumnCodec(TYPES)
+                        .reader(new BytesIn(out.toBytes(), "frame"), column.length)
+                        .read(received);
                 assertThat(observe(received)).isEqualTo(observe(column));
             }
         });
@@ -166,7 +170,6 @@ class SupportedTypesTest {
     }
 
     /** Modifies every mutable part of a value. */
-    @SuppressWarnings("JavaUtilDate") // programs have such values
     private static void wreck(@Nullable Object value) {
         switch (value) {
             case null -> {}
@@ -202,7 +205,10 @@ class SupportedTypesTest {
             }
             default -> {
                 if (value.getClass().isArray() && Array.getLength(value) > 0) {
-                    Array.set(value, 0, Array.get(Array.newInstance(value.getClass().getComponentType(), 1), 0));
+                    Array.set(
+                            value,
+                            0,
+                            Array.get(Array.newInstance(value.getClass().getComponentType(), 1), 0));
                 }
             }
         }
@@ -234,7 +240,8 @@ class SupportedTypesTest {
     @Test
     @SuppressWarnings("unchecked") // restored and copied values have the types of their originals
     void orderOfAccessAndEnumClassOutliveARoundTripAndACopy() {
-        for (UnaryOperator<Object> pass : List.<UnaryOperator<Object>>of(SupportedTypesTest::roundTrip, SupportedTypesTest::copy)) {
+        for (UnaryOperator<Object> pass :
+                List.<UnaryOperator<Object>>of(SupportedTypesTest::roundTrip, SupportedTypesTest::copy)) {
             for (boolean byAccess : List.of(false, true)) {
                 var map = new LinkedHashMap<String, Boolean>(4, 1, byAccess);
                 var expected = byAccess ? List.of("b", "a") : List.of("a", "b");
@@ -250,7 +257,8 @@ class SupportedTypesTest {
             var months = (EnumMap<Month, Long>) pass.apply(new EnumMap<>(Month.class));
             months.put(Month.MAY, 1L);
             assertThat(months).containsOnlyKeys(Month.MAY);
-            assertThat(EnumSet.complementOf((EnumSet<Month>) pass.apply(EnumSet.noneOf(Month.class)))).hasSize(12);
+            assertThat(EnumSet.complementOf((EnumSet<Month>) pass.apply(EnumSet.noneOf(Month.class))))
+                    .hasSize(12);
         }
     }
 

@@ -146,7 +146,7 @@ class TypesTest {
                     .hasMessageContaining("is not among the types")
                     .hasMessageContaining("codec");
         }
-        assertThatThrownBy(() -> Types.builtIn().toBytes(new TreeMap<>(Comparator.comparing(String::length)), "op"))
+        assertThatThrownBy(() -> Types.builtIn().toBytes(new TreeMap<>(Comparator.comparingInt(String::length)), "op"))
                 .hasMessageContaining("has a comparator")
                 .hasMessageContaining("flow.comparator(");
         for (var value : List.of(List.of(1), List.of(1, 2, 3), new HashMap<>(Map.of(1, 2)), Map.entry(1, 2))) {
