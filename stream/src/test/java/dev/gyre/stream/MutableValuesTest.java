@@ -190,7 +190,9 @@ class MutableValuesTest {
                 flow -> flow.source("in", Sources.<String>of(List.of()))
                         .keyBy("all", word -> "all")
                         .foldFrom(
-                                "words", () -> new TreeSet<>(Comparator.comparingInt(String::length)), (all, word) -> all)
+                                "words",
+                                () -> new TreeSet<>(Comparator.comparingInt(String::length)),
+                                (all, word) -> all)
                         .values()
                         .discard());
         assertThatThrownBy(

@@ -80,7 +80,8 @@ class BeansTest {
     }
 
     private static <T> T readAs(Class<T> type) {
-        return type.cast(Objects.requireNonNull(Types.builtIn().with("Cart", type).with(Line.class).fromBytes(STORED, "part")));
+        return type.cast(Objects.requireNonNull(
+                Types.builtIn().with("Cart", type).with(Line.class).fromBytes(STORED, "part")));
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Runs the examples of docs/codecs.md and of this package's Javadoc. */
@@ -156,7 +157,8 @@ class CodecExamplesTest {
         }
         assertThat(smallest).containsExactly(20L, 10L);
         var restored = job.types().fromBytes(job.types().toBytes(new PriorityQueue<>(BY_CENTS), "queue"), "queue");
-        assertThat(((PriorityQueue<?>) Objects.requireNonNull(restored)).comparator()).isSameAs(BY_CENTS);
+        assertThat(((PriorityQueue<?>) Objects.requireNonNull(restored)).comparator())
+                .isSameAs(BY_CENTS);
     }
 
     @Test
@@ -207,8 +209,8 @@ class CodecExamplesTest {
                 .hasMessageEndingWith("flow.types(Totals.class)");
         assertThatThrownBy(() -> Types.builtIn().with(double[].class, codecThatIsNeverUsed()))
                 .hasMessageStartingWith("double[] cannot have a codec");
-        assertThatThrownBy(() -> Types.builtIn().toBytes(new StringBuilder(), "state"))
-                .hasMessageContaining("flow.types(StringBuilder.class, codec)");
+        assertThatThrownBy(() -> Types.builtIn().toBytes(new AtomicLong(), "state"))
+                .hasMessageContaining("flow.types(AtomicLong.class, codec)");
         assertThat(Types.builtIn().has(Keyed.class)).isFalse();
         assertThat(Types.builtIn().has(WindowResult.class)).isFalse();
     }
