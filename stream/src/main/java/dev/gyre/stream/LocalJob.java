@@ -351,7 +351,7 @@ public final class LocalJob implements AutoCloseable {
      * @throws InterruptedException if the calling thread is interrupted; the job is then closed
      */
     public static LocalJob start(Job job, Settings settings) throws InterruptedException {
-        if (settings.snapshotInterval.isPresent()) {
+        if (settings.snapshotInterval.isPresent() || settings.data.isPresent()) {
             job.checkInitialValues();
         }
         int groups = job.plan().groups();
