@@ -128,7 +128,7 @@ public final class RestoredState {
     }
 
     /** Marks the snapshot as written before this process ran the job, possibly by another version of the program. */
-    void markFromEarlierRun() {
+    public void markFromEarlierRun() {
         isFromEarlierRun = true;
         keyGroups.markFromEarlierRun();
     }

@@ -300,7 +300,9 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         unwritten.clear(group);
         var copy = frozen[group];
         var state = copy == null ? sealed[group] : copy;
-        if (state == null || (unchanged.get(group) && output.reuse(name, group))) {
+        boolean isStored = unchanged.get(group)
+                || (incremental.get(group) && state instanceof IncrementalState changing && changing.isAsWritten());
+        if (state == null || (isStored && output.reuse(name, group))) {
             return;
         }
         if (!state.isEmpty()) {

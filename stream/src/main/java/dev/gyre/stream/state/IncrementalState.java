@@ -16,6 +16,11 @@ public interface IncrementalState {
      */
     boolean hasFewChanges();
 
+    /** Returns whether the sections that were last written still serve, although the group has been made writable. */
+    default boolean isAsWritten() {
+        return false;
+    }
+
     /** Writes the changed keys with their values. It may be called only if {@link #hasFewChanges} is true. */
     void writeChanges(ValueWriter out);
 

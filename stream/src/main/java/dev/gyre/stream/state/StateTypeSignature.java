@@ -1,6 +1,5 @@
 package dev.gyre.stream.state;
 
-import dev.gyre.stream.codec.RecordShapes;
 import dev.gyre.stream.codec.Types;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,13 +182,14 @@ public final class StateTypeSignature {
      */
     public List<String> changedKeyRecords(Types types) {
         var changes = new ArrayList<String>();
-        keyRecords.forEach((name, stored) -> RecordShapes.componentCount(types, name)
-                .ifPresent(current -> {
-                    if (current != stored) {
-                        changes.add(name + " had " + stored + (stored == 1 ? " component" : " components") + " and has "
-                                + current);
-                    }
-                }));
+        var shapes = types.shapes();
+        keyRecords.forEach((name, stored) -> {
+            var shape = shapes.get(name);
+            if (shape != null && shape.members().size() != stored) {
+                changes.add(name + " had " + stored + (stored == 1 ? " component" : " components") + " and has "
+                        + shape.members().size());
+            }
+        });
         return changes;
     }
 

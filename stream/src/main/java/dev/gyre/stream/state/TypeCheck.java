@@ -1,8 +1,8 @@
 package dev.gyre.stream.state;
 
 import dev.gyre.stream.api.PermanentFailure;
-import dev.gyre.stream.codec.RecordShapes;
 import dev.gyre.stream.codec.Types;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -177,16 +177,13 @@ public final class TypeCheck {
         if (NUMBERS.contains(name) && numbers.size() == 1) {
             return !confirmed.names().contains(numbers.getFirst());
         }
-        boolean isConfirmed = confirmed.names().stream().anyMatch(stored.names()::contains);
+        boolean isConfirmed = !Collections.disjoint(confirmed.names(), stored.names());
         return rule == Rule.ALL && !isConfirmed && !isMixed(stored);
     }
 
     /** Returns whether a position holds a built-in type among others, and so is declared as something like {@code Object}. */
     private boolean isMixed(TypeTree stored) {
-        return stored.names().size() > 1
-                && stored.names().stream()
-                        .anyMatch(
-                                name -> RecordShapes.componentCount(types, name).isEmpty());
+        return stored.names().size() > 1 && !types.shapes().keySet().containsAll(stored.names());
     }
 
     /**
