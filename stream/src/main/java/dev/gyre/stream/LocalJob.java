@@ -344,9 +344,9 @@ public final class LocalJob implements AutoCloseable {
      * Some incompatible changes show only with the first records, so this method waits up to a second for them. A
      * mismatch that shows later is thrown by {@link #await()}.
      *
-     * @throws JobException if a source cannot list its partitions, if periodic snapshots are enabled and the initial
-     *     value of some state cannot be serialized, or if the job does not fit the snapshot to resume from. The
-     *     snapshot is left intact
+     * @throws JobException if a source cannot list its partitions, if the job is durable or takes periodic snapshots
+     *     and the initial value of some state cannot be serialized, or if the job does not fit the snapshot to resume
+     *     from. The snapshot is left intact
      * @throws IllegalArgumentException if the settings have more workers than the job has key groups
      * @throws InterruptedException if the calling thread is interrupted; the job is then closed
      */

@@ -120,7 +120,7 @@ class TypesTest {
         assertThatThrownBy(() -> Types.builtIn().toBytes(List.of(new Text("a")), "op"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(".types(Text.class)");
-        assertThatThrownBy(() -> checker.check(new StringBuilder()))
+        assertThatThrownBy(() -> checker.check(new Properties()))
                 .hasMessageContaining("use a record or a built-in type");
     }
 
