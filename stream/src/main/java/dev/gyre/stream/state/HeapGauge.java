@@ -138,15 +138,22 @@ final class HeapGauge {
             return collector.getName().endsWith("Cycles");
         }
 
+        /**
+         * Holds no reserve under a concurrent collector, which frees soft references whenever it falls behind, however
+         * much of the heap is garbage. There the {@link OutOfMemoryError} itself is the only sure sign.
+         */
         @Override
         public void reserve() {
+            if (ManagementFactory.getGarbageCollectorMXBeans().stream().anyMatch(Jvm::isConcurrent)) {
+                return;
+            }
             int bytes = (int) Math.min(MAX_RESERVE_BYTES, runtime.maxMemory() / HEAP_PER_RESERVE);
             reserve = new SoftReference<>(new byte[bytes]);
         }
 
         @Override
         public boolean isReserveFreed() {
-            return reserve == null || reserve.get() == null; // get() also marks it as recently used
+            return reserve != null && reserve.get() == null; // get() also marks it as recently used
         }
     }
 }
