@@ -3,6 +3,7 @@ package dev.gyre.flink;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.hosted.HostedSourceStage;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.TreeMap;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.typeinfo.Types;
@@ -11,6 +12,7 @@ import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
+import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
 import org.apache.flink.streaming.api.transformations.KeyedMultipleInputTransformation;
 import org.apache.flink.streaming.api.transformations.PartitionTransformation;
 import org.apache.flink.streaming.api.transformations.SideOutputTransformation;
@@ -91,6 +93,11 @@ public final class FlinkJobs {
     private void add(JobStage stage) {
         var operator = stage.isSource() ? source(stage) : exchange(stage);
         operator.setUid(stage.uid());
+        // Flink restores from this id if the savepoint has it, and stores new checkpoints under the uid.
+        stage.formerUid()
+                .map(StreamGraphHasherV2::generateUserSpecifiedHash)
+                .map(HexFormat.of()::formatHex)
+                .ifPresent(operator::setUidHash);
         operator.setMaxParallelism(job.plan().groups());
         boolean hasExchange = false;
         for (var edge : stage.edges()) {

@@ -7,6 +7,7 @@ import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.hosted.HostedStage;
 import java.io.Serializable;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.flink.util.OutputTag;
 
@@ -41,10 +42,37 @@ record JobStage(PerProcessJob shared, int index) implements Serializable {
     }
 
     /**
-     * Returns the uid under which Flink stores the stage's state. It depends only on names that the user has chosen,
-     * except for a stage without keyed state, which is identified by its number.
+     * Returns the uid under which Flink stores the stage's state. It is the name of the source, key or join with which
+     * the stage begins, so that operators can be added and removed. Stages that share that name are distinguished by
+     * their state instead, so that they can be reordered.
      */
     String uid() {
+        return namesakes().size() == 1 ? uidByRoot() : uidByState();
+    }
+
+    /**
+     * Returns another uid under which a savepoint may have the stage's state: that of stored formats before 9, or that
+     * from before a second stage of the same name was added or removed.
+     */
+    Optional<String> formerUid() {
+        var namesakes = namesakes();
+        if (namesakes.size() == 1) {
+            return Optional.of(uidByState());
+        }
+        return namesakes.getFirst().index() == index ? Optional.of(uidByRoot()) : Optional.empty();
+    }
+
+    private List<Plan.StagePlan> namesakes() {
+        return job().plan().stages().stream()
+                .filter(stage -> stage.root().name().equals(root().name()))
+                .toList();
+    }
+
+    private String uidByRoot() {
+        return job().name() + "/stage/" + root().name();
+    }
+
+    private String uidByState() {
         var keyed = HostedStage.keyedOperatorNames(job().plan(), plan());
         return job().name() + "/" + (keyed.isEmpty() ? index + " " + root().name() : keyed.getFirst());
     }
