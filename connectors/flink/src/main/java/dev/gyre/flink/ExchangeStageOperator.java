@@ -4,9 +4,12 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.hosted.HostedExchangeStage;
 import dev.gyre.stream.hosted.HostedStage;
+import dev.gyre.stream.manifest.Manifest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.streaming.api.operators.AbstractInput;
@@ -28,6 +31,8 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
     private final List<Input> inputs = new ArrayList<>();
 
     private @Nullable KeyGroupState groups;
+    /** Null if the stage has no keyed state. */
+    private @Nullable SignatureState signatures;
 
     ExchangeStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage) {
         super(parameters, stage, stage.root().inputs().size());
@@ -42,11 +47,12 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
     }
 
     @Override
-    void restore(HostedExchangeStage made, HostedStage.Site site, StateInitializationContext context) {
+    void restore(HostedExchangeStage made, HostedStage.Site site, Optional<Manifest> stored, StateInitializationContext context) throws Exception {
         var state =
                 new KeyGroupState(context.getKeyedStateStore(), this::setCurrentKey, site.assignment(), site.worker());
         groups = state;
-        made.restore(state, site);
+        signatures = made.keyedOperatorNames().isEmpty() ? null : new SignatureState(context.getOperatorStateStore());
+        made.restore(state, signatures == null ? Map.of() : signatures.restored(), site);
         made.restoreWatermark(state.watermark());
     }
 
@@ -85,7 +91,12 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
     public void snapshotState(StateSnapshotContext context) throws Exception {
         super.snapshotState(context);
         var state = Objects.requireNonNull(groups);
-        run(() -> stage().saveState(state));
+        run(() -> {
+            var types = stage().saveState(state);
+            if (signatures != null) {
+                signatures.update(types);
+            }
+        });
         state.setWatermark(stage().watermark());
     }
 

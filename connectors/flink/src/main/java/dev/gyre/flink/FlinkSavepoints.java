@@ -51,10 +51,8 @@ public final class FlinkSavepoints {
             if (stage.isSource()) {
                 writer.withOperator(
                         OperatorIdentifier.forUid(stage.sourceUid()), unkeyed(stored, Kind.POSITIONS, environment));
-                if (!stage.sinks().isEmpty()) {
-                    writer.withOperator(
-                            OperatorIdentifier.forUid(stage.uid()), unkeyed(stored, Kind.PREPARED, environment));
-                }
+                writer.withOperator(
+                        OperatorIdentifier.forUid(stage.uid()), unkeyed(stored, Kind.PREPARED, environment));
             } else {
                 writer.withOperator(OperatorIdentifier.forUid(stage.uid()), keyed(stored, environment));
             }

@@ -73,13 +73,30 @@ record JobStage(PerProcessJob shared, int index) implements Serializable {
     }
 
     private String uidByState() {
-        var keyed = HostedStage.keyedOperatorNames(job().plan(), plan());
+        var keyed = keyedNames();
         return job().name() + "/" + (keyed.isEmpty() ? index + " " + root().name() : keyed.getFirst());
     }
 
     /** Returns the uid of the source with which the stage begins. */
     String sourceUid() {
         return job().name() + "/source " + root().name();
+    }
+
+    /** Returns all stages of the job. */
+    List<JobStage> all() {
+        return job().plan().stages().stream()
+                .map(stage -> new JobStage(shared, stage.index()))
+                .toList();
+    }
+
+    /** Returns the names of the stage's operators with keyed state. */
+    List<String> keyedNames() {
+        return HostedStage.keyedOperatorNames(job().plan(), plan());
+    }
+
+    /** Returns the names under which the stage's Flink operator stores state: those of keyed operators and of sinks. */
+    List<String> statefulNames() {
+        return Stream.concat(keyedNames().stream(), sinks().stream()).toList();
     }
 
     /** Returns the names of the stage's sinks. */

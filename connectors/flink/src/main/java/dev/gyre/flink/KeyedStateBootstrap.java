@@ -1,13 +1,11 @@
 package dev.gyre.flink;
 
-import dev.gyre.stream.hosted.HostedSnapshot;
 import dev.gyre.stream.hosted.HostedStage;
 import dev.gyre.stream.operator.Operator;
 import java.io.Serial;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.flink.api.common.functions.OpenContext;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.state.api.functions.KeyedStateBootstrapFunction;
@@ -26,26 +24,27 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Lon
     /** The serialized key groups of this subtask, by operator. */
     private transient @Nullable TreeMap<String, TreeMap<Integer, byte[]>> groups;
 
-    private transient @Nullable HostedSnapshot state;
+    private transient long watermark;
 
     KeyedStateBootstrap(StageWithSavepoint stored) {
         this.stored = stored;
     }
 
-    private HostedSnapshot state() throws InterruptedException {
-        var read = state;
-        if (read == null) {
-            read = stored.readShare(getRuntimeContext().getTaskInfo());
-            state = read;
-        }
-        return read;
-    }
-
+    /** Reads this subtask's share of the savepoint, and writes its operator state. */
     @Override
-    public void open(OpenContext context) throws Exception {
+    public void initializeState(FunctionInitializationContext context) throws Exception {
+        var state = stored.readShare(getRuntimeContext().getTaskInfo());
         var read = new TreeMap<String, TreeMap<Integer, byte[]>>();
-        state().copy(stored.stage().plan(), new Copy(read));
+        var signatures = state.copy(stored.stage().plan(), new Copy(read));
         groups = read;
+        watermark = state.watermark(stored.stage().plan());
+
+        var store = context.getOperatorStateStore();
+        store.getListState(PreparedOutputCodec.descriptor()).update(stored.prepared(state));
+        new ManifestState(stored.stage(), store).update();
+        if (!signatures.isEmpty()) {
+            new SignatureState(store).update(signatures);
+        }
     }
 
     /** An initially empty store that collects key groups in a map. */
@@ -74,17 +73,9 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Lon
                         .update(bytes);
             }
         }
-        long time = state().watermark(stored.stage().plan());
-        if (time != Operator.NO_TIME) {
-            getRuntimeContext().getState(KeyGroupState.watermarkDescriptor()).update(time);
+        if (watermark != Operator.NO_TIME) {
+            getRuntimeContext().getState(KeyGroupState.watermarkDescriptor()).update(watermark);
         }
-    }
-
-    @Override
-    public void initializeState(FunctionInitializationContext context) throws Exception {
-        context.getOperatorStateStore()
-                .getListState(PreparedOutputCodec.descriptor())
-                .update(stored.prepared(state()));
     }
 
     /** Does nothing, because {@link #initializeState} has written the operator state. */

@@ -15,7 +15,7 @@ import org.apache.flink.state.api.functions.StateBootstrapFunction;
 
 /**
  * Writes state without keys to a Flink savepoint: either a source's positions, in the form that Flink's source operator
- * reads, or the output that the sinks of a source stage have prepared.
+ * reads, or the manifest and the prepared output of a source stage.
  */
 final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
     @Serial
@@ -49,6 +49,7 @@ final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
         var task = getRuntimeContext().getTaskInfo();
         if (kind == Kind.PREPARED) {
             list.update(stored.prepared(stored.readShare(task)));
+            new ManifestState(stored.stage(), context.getOperatorStateStore()).update();
         } else if (task.getIndexOfThisSubtask() == 0) {
             list.update(positions());
         }

@@ -1,5 +1,7 @@
 package dev.gyre.flink;
 
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,10 +30,19 @@ final class PreparedOutputCodec {
     static SortedMap<String, List<Object>> read(Types types, Iterable<byte[]> all) {
         var bySink = new TreeMap<String, List<Object>>();
         for (var bytes : all) {
-            var entry = (List<?>) Objects.requireNonNull(types.fromBytes(bytes, "the prepared output of a sink"));
+            var entry = decode(types, bytes);
             bySink.computeIfAbsent((String) entry.getFirst(), first -> new ArrayList<>())
                     .add(entry.getLast());
         }
         return bySink;
+    }
+
+    private static List<?> decode(Types types, byte[] bytes) {
+        try {
+            return (List<?>) Objects.requireNonNull(types.fromBytes(bytes, "the prepared output of a sink"));
+        } catch (CodecException e) {
+            throw new PermanentFailure(
+                    "sink", "has prepared output in the checkpoint that this job cannot read: " + e.getMessage(), e);
+        }
     }
 }

@@ -7,8 +7,10 @@ import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.hosted.HostedStage;
+import dev.gyre.stream.manifest.Manifest;
 import java.util.ArrayList;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.flink.api.common.operators.MailboxExecutor;
@@ -39,6 +41,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     /** The number of restarts between two checkpoints that generation numbers can distinguish. */
     private static final long ATTEMPTS = 1 << 20;
 
+    private final JobStage jobStage;
     private final Job job;
     private final Plan.StagePlan plan;
     private final MailboxExecutor mailbox;
@@ -52,6 +55,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
 
     StageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage, int inputs) {
         super(parameters, inputs);
+        jobStage = stage;
         job = stage.job();
         plan = stage.plan();
         mailbox = parameters.getMailboxExecutor();
@@ -78,20 +82,28 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         var workers =
                 IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList();
         long generation = (context.getRestoredCheckpointId().orElse(-1) + 1) * ATTEMPTS + task.getAttemptNumber();
-        var site = new HostedStage.Site(
-                Assignment.of(0, job.plan().groups(), workers),
-                task.getIndexOfThisSubtask(),
-                generation,
-                PreparedOutputCodec.read(job.types(), list.get()));
+        var manifest = new ManifestState(jobStage, context.getOperatorStateStore());
         run(() -> {
+            var site = new HostedStage.Site(
+                    Assignment.of(0, job.plan().groups(), workers),
+                    task.getIndexOfThisSubtask(),
+                    generation,
+                    PreparedOutputCodec.read(job.types(), list.get()));
+            manifest.check(site.prepared().keySet());
             var made = createStage(job, plan, site);
             stage = made;
-            restore(made, site, context);
+            restore(made, site, manifest.restored(), context);
+            manifest.update();
         });
     }
 
-    /** Restores the stage's keyed state, if it has any. */
-    void restore(S made, HostedStage.Site site, StateInitializationContext context) {}
+    /**
+     * Restores the stage's keyed state, if it has any.
+     *
+     * @param stored the manifest in the checkpoint, if the stage has one
+     */
+    void restore(S made, HostedStage.Site site, Optional<Manifest> stored, StateInitializationContext context)
+            throws Exception {}
 
     /** Code that calls the job's operators. */
     @FunctionalInterface

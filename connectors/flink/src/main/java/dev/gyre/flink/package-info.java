@@ -27,6 +27,9 @@
  * <p><b>State</b> lives on the heap. At each barrier, every key group that has changed is copied into Flink's keyed
  * state as one value. Any state backend therefore works, and the cost of a checkpoint depends on what has changed.
  *
+ * <p><b>Changes of the program</b> are judged by the same comparison as on Gyre's own workers. Each stage stores the job's
+ * manifest and the types of its state as operator state, and checks both when it is restored.
+ *
  * <p><b>Sinks</b> commit when Flink reports a completed checkpoint. Flink's {@code SupportsCommitter} is not used,
  * because it commits in a separate operator, while a {@link dev.gyre.stream.api.Sink.Writer} must itself learn of the
  * commit.

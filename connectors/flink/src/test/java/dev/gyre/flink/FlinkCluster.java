@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.flink.api.common.JobID;
+import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.MemorySize;
@@ -75,11 +76,19 @@ final class FlinkCluster implements AutoCloseable {
 
     /** Waits until the job is running, and takes a checkpoint. */
     void checkpoint(JobID job) throws Exception {
-        until(() -> isRunning(job));
+        awaitRunning(job);
         cluster.triggerCheckpoint(job).get();
     }
 
+    /** Waits until all tasks of the job are running. */
+    void awaitRunning(JobID job) {
+        until(() -> isRunning(job));
+    }
+
     private boolean isRunning(JobID job) {
+        if (cluster.getJobStatus(job).join() != JobStatus.RUNNING) {
+            return false; // a job that is still being initialized has no tasks
+        }
         for (var task : cluster.getExecutionGraph(job).join().getAllExecutionVertices()) {
             if (task.getExecutionState() != ExecutionState.RUNNING) {
                 return false;

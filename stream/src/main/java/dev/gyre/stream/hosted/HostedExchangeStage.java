@@ -101,6 +101,10 @@ public final class HostedExchangeStage extends HostedStage {
 
     /** Processes one queued item or a part of it. Returns false if there is none, or if a sink is not ready. */
     public boolean step(LongSupplier clock) {
-        return stage.step(clock);
+        try {
+            return stage.step(clock);
+        } catch (RuntimeException e) {
+            throw explain(e);
+        }
     }
 }

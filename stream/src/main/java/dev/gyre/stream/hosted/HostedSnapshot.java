@@ -11,6 +11,7 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.stage.OperatorChain;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -49,13 +50,14 @@ public record HostedSnapshot(Plan plan, Types types, Share share, RestoredState 
     /**
      * Copies this reader's key groups of a stage, in the format of {@link HostedStage}. Call this once per
      * stage.
+     *
+     * @return the types of the state, as {@link HostedStage#saveState} returns them
      */
-    public void copy(Plan.StagePlan stage, HostedStage.GroupStore store) {
+    public Map<String, byte[]> copy(Plan.StagePlan stage, HostedStage.GroupStore store) {
         var operators =
                 OperatorChain.Factory.forInspection(plan).create(stage.root()).keyedOperators();
         restored.open(operators, share.assignment, share.reader);
-        var saver = new KeyGroupSaver(types);
-        operators.forEach(operator -> saver.save(operator, store));
+        return new KeyGroupSaver(types).save(operators, store);
     }
 
     /** Returns the watermark of a stage, or {@link Operator#NO_TIME} if the snapshot has none. */

@@ -15,8 +15,10 @@ import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.SinkOperator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -36,7 +38,8 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     private static final int CREDIT = 1 << 28;
 
     private final Plan.StagePlan plan;
-    private final Types types;
+    private final Set<String> dropped;
+    private final RestoredState restored;
     private final OperatorChain chain;
     private final KeyGroupSaver saver;
     private final Outlets outlets;
@@ -76,7 +79,8 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
 
     HostedStage(Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender) {
         this.plan = plan;
-        this.types = types;
+        this.dropped = whole.dropped();
+        this.restored = new RestoredState(types);
         this.outlets = new Outlets(site.assignment.workers(), sender);
         var maker = new OperatorChain.Factory(
                 whole,
@@ -144,14 +148,22 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     }
 
     /**
-     * Restores the key groups that {@link #saveState} wrote. Call this before the first record.
+     * Restores the key groups that {@link #saveState} wrote, and removes those of operators whose state the job drops.
+     * Call this before the first record. The state is checked as if another version of the program had written it.
      *
-     * @throws PermanentFailure if some state is of another kind or type than its operator's
+     * @param signatures by operator, what {@link #saveState} returned at all instances of this stage
+     * @throws PermanentFailure if some state is of another kind or type than its operator's, or would have to move to
+     *     other key groups, which this instance cannot read
      */
-    public final void restore(GroupStore store, Site site) {
-        var restored = new RestoredState(types);
+    public final void restore(GroupStore store, Map<String, List<byte[]>> signatures, Site site) {
+        restored.markFromEarlierRun();
+        signatures.forEach((operator, all) ->
+                all.forEach(signature -> restored.add(new Section(operator, Section.NO_GROUP), signature, true)));
         for (int group = 0; group < site.assignment.groups(); group++) {
             if (site.assignment.owner(group) == site.worker) {
+                for (var name : dropped) {
+                    store.remove(name, group);
+                }
                 for (var operator : chain.keyedOperators()) {
                     var section = new Section(operator.name(), group);
                     store.get(operator.name(), group).ifPresent(state -> {
@@ -163,6 +175,11 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
         }
         restored.open(chain.keyedOperators(), site.assignment, site.worker);
         chain.keyedOperators().forEach(saver::markUnchanged);
+    }
+
+    /** Returns a clearer exception if restored state of another type has caused {@code failure}; otherwise itself. */
+    final RuntimeException explain(RuntimeException failure) {
+        return restored.explain(failure);
     }
 
     /** Returns whether all sinks accept records. While they do not, the host must not pass any to the stage. */
@@ -192,10 +209,11 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     /**
      * Writes the key groups that have changed since the previous call.
      *
+     * @return by operator, the serialized types of its keys and state, which the host must store too
      * @throws PermanentFailure if some state has a type that the job has not registered
      */
-    public final void saveState(GroupStore store) {
-        chain.keyedOperators().forEach(operator -> saver.save(operator, store));
+    public final Map<String, byte[]> saveState(GroupStore store) {
+        return saver.save(chain.keyedOperators(), store);
     }
 
     /** Has the sinks commit the output that they prepared for {@code snapshot} and for earlier ones. */

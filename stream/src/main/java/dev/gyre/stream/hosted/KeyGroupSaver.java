@@ -6,6 +6,8 @@ import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.state.GroupSnapshotOutput;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -16,10 +18,12 @@ final class KeyGroupSaver {
     /** By operator and key group, the size in bytes of the state in the store. */
     private final TreeMap<String, SortedMap<Integer, Integer>> stored = new TreeMap<>();
 
+    private final Types types;
     private final BytesOut bytes = new BytesOut();
     private final ValueWriter values;
 
     KeyGroupSaver(Types types) {
+        this.types = types;
         this.values = new ValueWriter(types, bytes, "a snapshot");
     }
 
@@ -37,8 +41,24 @@ final class KeyGroupSaver {
         stored(operator.name()).forEach(operator::markStored);
     }
 
-    /** Writes the operator's changed key groups, and removes those that have become empty. */
-    void save(KeyedStateOperator<?> operator, HostedStage.GroupStore store) {
+    /**
+     * Writes the operators' changed key groups, and removes those that have become empty.
+     *
+     * @return by operator, the serialized signature of the types that it has stored, if there are any
+     */
+    Map<String, byte[]> save(List<KeyedStateOperator<?>> operators, HostedStage.GroupStore store) {
+        var signatures = new TreeMap<String, byte[]>();
+        for (var operator : operators) {
+            save(operator, store);
+            var signature = operator.types(types);
+            if (!signature.isEmpty()) {
+                signatures.put(operator.name(), types.toBytes(signature.toMap(), "the types of an operator"));
+            }
+        }
+        return signatures;
+    }
+
+    private void save(KeyedStateOperator<?> operator, HostedStage.GroupStore store) {
         var before = stored(operator.name());
         var saving = new Saving(store, before);
         operator.beginSnapshot(saving);
