@@ -47,13 +47,24 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
     }
 
     @Override
-    void restore(HostedExchangeStage made, HostedStage.Site site, Optional<Manifest> stored, StateInitializationContext context) throws Exception {
+    void restore(
+            HostedExchangeStage made,
+            HostedStage.Site site,
+            Optional<Manifest> stored,
+            StateInitializationContext context)
+            throws Exception {
         var state =
                 new KeyGroupState(context.getKeyedStateStore(), this::setCurrentKey, site.assignment(), site.worker());
         groups = state;
         signatures = made.keyedOperatorNames().isEmpty() ? null : new SignatureState(context.getOperatorStateStore());
         made.restore(state, signatures == null ? Map.of() : signatures.restored(), site);
-        made.restoreWatermark(state.watermark());
+        // If all windows and timers are new, the watermark of their predecessors must not make their records late.
+        if (stored.isEmpty()
+                || made.timedOperatorNames().stream().anyMatch(stored.get().operators()::containsKey)) {
+            made.restoreWatermark(state.watermark());
+        } else {
+            state.clearWatermark();
+        }
     }
 
     @Override
@@ -76,6 +87,14 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
             awaitSinks();
             hasMore = stage().step(System::nanoTime);
         }
+        wakeInTime();
+    }
+
+    /** Fires the timers that are due while all input is idle. */
+    @Override
+    void wake() throws InterruptedException {
+        work();
+        flushSoon();
     }
 
     /** Ends an input, whose number starts at 1. */

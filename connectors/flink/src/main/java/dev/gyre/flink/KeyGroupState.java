@@ -95,6 +95,15 @@ final class KeyGroupState implements HostedStage.GroupStore {
         return least == Long.MAX_VALUE ? Operator.NO_TIME : least;
     }
 
+    void clearWatermark() {
+        for (int group = 0; group < keys.length; group++) {
+            if (assignment.owner(group) == worker) {
+                selector.accept(keys[group]);
+                watermark.clear();
+            }
+        }
+    }
+
     void setWatermark(long now) throws IOException {
         for (int group = 0; group < keys.length && now != Operator.NO_TIME; group++) {
             if (assignment.owner(group) == worker) {

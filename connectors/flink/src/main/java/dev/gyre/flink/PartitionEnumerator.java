@@ -81,7 +81,7 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     private void found(@Nullable List<String> partitions, @Nullable Throwable failure) {
         if (partitions == null || failure != null) {
             var thrown = failure == null ? new NullPointerException("partitions() returned null") : failure;
-            throw new OperatorFailure(name, Optional.empty(), thrown);
+            throw FlinkFailures.of(new OperatorFailure(name, Optional.empty(), thrown));
         }
         listed.addAll(partitions);
         isListed = true;

@@ -3,6 +3,7 @@ package dev.gyre.flink;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.hosted.HostedSourceStage;
 import dev.gyre.stream.operator.Operator;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.flink.api.common.eventtime.Watermark;
 import org.apache.flink.api.connector.source.ReaderOutput;
 import org.apache.flink.api.connector.source.SourceEvent;
@@ -30,7 +32,7 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
     private final String name;
     private final Source<Object> source;
     private final ArrayList<Open> open = new ArrayList<>();
-    /** The final positions of finished partitions. */
+    /** The final positions of finished partitions, with their event times. */
     private final TreeMap<String, Object> finished = new TreeMap<>();
     /** The positions at each checkpoint that is not yet known to be complete. */
     private final TreeMap<Long, Map<String, Object>> positions = new TreeMap<>();
@@ -46,12 +48,17 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
     private static final class Open {
         final String name;
         final Source.Partition<Object> partition;
+        /** Adds the partition's event time to a position. Until the stage knows the partition, nothing has changed. */
+        UnaryOperator<Object> toStored;
+
         long wakeAt = Long.MIN_VALUE;
         boolean isPaused;
 
-        @Nullable SourceOutput<StageMessage> output;
+        @Nullable
+        SourceOutput<StageMessage> output;
 
-        Open(String name, Source.Partition<Object> partition) {
+        Open(String name, Source.Partition<Object> partition, Optional<Object> stored) {
+            this.toStored = stored::orElse;
             this.name = name;
             this.partition = partition;
         }
@@ -71,9 +78,9 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
         try {
             return call.get();
         } catch (OperatorFailure e) {
-            throw e;
+            throw FlinkFailures.of(e);
         } catch (Exception | Error e) {
-            throw new OperatorFailure(name, Optional.empty(), e);
+            throw FlinkFailures.of(new OperatorFailure(name, Optional.empty(), e));
         }
     }
 
@@ -81,10 +88,16 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
     public void addSplits(List<PartitionSplit> splits) {
         for (var split : splits) {
             if (split.isFinished()) {
-                split.position().ifPresent(position -> finished.put(split.name(), position));
+                split.position().ifPresent(stored -> {
+                    finished.put(split.name(), stored);
+                    events.add(new StageMessage.PartitionKept(stored));
+                });
             } else {
-                open.add(new Open(split.name(), named(() -> source.open(split.name(), split.position()))));
-                events.add(new StageMessage.PartitionAdded(split.name()));
+                var position = split.position().map(HostedSourceStage::position);
+                var one = new Open(split.name(), named(() -> source.open(split.name(), position)), split.position());
+                open.add(one);
+                events.add(
+                        new StageMessage.PartitionAdded(one.name, split.position(), attach -> one.toStored = attach));
             }
         }
         woken.complete(null);
@@ -98,7 +111,7 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
 
     @Override
     public void handleSourceEvents(SourceEvent event) {
-        if (event instanceof PartitionEnumerator.Listed && open.isEmpty() && events.isEmpty()) {
+        if (event instanceof PartitionEnumerator.Listed && open.isEmpty()) {
             events.add(new StageMessage.NoPartitions());
             woken.complete(null);
         }
@@ -153,10 +166,13 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
             case Polled.Later(var wait) -> next.wakeAt = now + Math.max(1, wait);
             case Polled.Finished over -> {
                 open.remove(next);
-                finished.put(next.name, position(next));
+                finished.put(next.name, next.toStored.apply(position(next)));
                 next.partition.close();
                 out.releaseOutputForSplit(next.name);
                 out.collect(new StageMessage.PartitionFinished(next.name));
+                if (open.isEmpty() && source.listedEvery().isPresent()) {
+                    out.collect(new StageMessage.NoPartitions());
+                }
             }
         }
     }
@@ -195,8 +211,11 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
         var splits = new ArrayList<PartitionSplit>();
         finished.forEach((partition, end) -> splits.add(new PartitionSplit(partition, Optional.of(end), true)));
         var now = new TreeMap<String, Object>();
-        open.forEach(one -> now.put(one.name, position(one)));
-        now.forEach((partition, position) -> splits.add(new PartitionSplit(partition, Optional.of(position), false)));
+        for (var one : open) {
+            var position = position(one);
+            now.put(one.name, position);
+            splits.add(new PartitionSplit(one.name, Optional.of(one.toStored.apply(position)), false));
+        }
         positions.put(checkpoint, now);
         return splits;
     }

@@ -11,7 +11,7 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 /**
  * A partition of a source, with its position.
  *
- * @param position empty if the partition is to be read from its beginning
+ * @param position with the partition's event time attached; empty if the partition is to be read from its beginning
  * @param isFinished whether the partition has ended, and is kept only so that it is not read again
  */
 record PartitionSplit(String name, Optional<Object> position, boolean isFinished) implements SourceSplit {

@@ -22,7 +22,8 @@ final class SignatureState {
     private final ListState<byte[]> entries;
 
     SignatureState(OperatorStateStore store) throws Exception {
-        this.entries = store.getUnionListState(new ListStateDescriptor<>("types", BytePrimitiveArraySerializer.INSTANCE));
+        this.entries =
+                store.getUnionListState(new ListStateDescriptor<>("types", BytePrimitiveArraySerializer.INSTANCE));
     }
 
     /** Returns the serialized signatures of all subtasks, by operator. */

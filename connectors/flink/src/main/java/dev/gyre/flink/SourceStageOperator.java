@@ -16,10 +16,6 @@ import org.apache.flink.streaming.runtime.watermarkstatus.WatermarkStatus;
 @SuppressWarnings("serial") // see StageOperator
 final class SourceStageOperator extends StageOperator<HostedSourceStage>
         implements OneInputStreamOperator<StageMessage, StageMessage>, BoundedOneInput {
-    private static final long NANOS_A_MILLI = 1_000_000;
-
-    private boolean isWakeDue;
-
     SourceStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage) {
         super(parameters, stage, 1);
     }
@@ -36,7 +32,11 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
 
     private void take(StageMessage.FromSource message) throws InterruptedException {
         switch (message) {
-            case StageMessage.PartitionAdded(var partition) -> stage().addPartition(partition);
+            case StageMessage.PartitionAdded(var partition, var stored, var attach) -> {
+                stage().addPartition(partition, stored);
+                attach.accept(position -> stage().toStored(partition, position));
+            }
+            case StageMessage.PartitionKept(var stored) -> stage().keepPartition(stored);
             case StageMessage.PartitionFinished(var partition) -> stage().removePartition(partition);
             case StageMessage.Poll turn -> {
                 awaitSinks();
@@ -44,30 +44,18 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
                 turn.watermark = stage().partitionTime(turn.name);
             }
             case StageMessage.Quiet quiet -> {
-                long now = System.nanoTime();
-                stage().quiet(now);
-                wakeInTime(now);
+                stage().quiet(System.nanoTime());
+                wakeInTime();
             }
             case StageMessage.NoPartitions none -> stage().markIdle();
         }
         flushSoon();
     }
 
-    /** Sets a timer for the moment at which a silent partition becomes idle. */
-    private void wakeInTime(long now) {
-        long at = stage().wakeAt();
-        if (at == Long.MAX_VALUE || isWakeDue) {
-            return;
-        }
-        isWakeDue = true;
-        var clock = getProcessingTimeService();
-        long millis = Math.max(1, Math.ceilDiv(at - now, NANOS_A_MILLI));
-        var unused = clock.registerTimer(
-                clock.getCurrentProcessingTime() + millis,
-                time -> run(() -> {
-                    isWakeDue = false;
-                    take(new StageMessage.Quiet());
-                }));
+    /** Lets silent partitions become idle. */
+    @Override
+    void wake() throws InterruptedException {
+        take(new StageMessage.Quiet());
     }
 
     @Override

@@ -4,6 +4,9 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.operator.Operator;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** A message between the parts of a job, which Flink transports as one record. */
 sealed interface StageMessage {
@@ -20,8 +23,18 @@ sealed interface StageMessage {
     /** A message from a source to the stage that is chained to it. It is passed by reference. */
     sealed interface FromSource extends StageMessage {}
 
-    /** The source starts to read a partition. */
-    record PartitionAdded(String partition) implements FromSource {}
+    /**
+     * The source starts to read a partition.
+     *
+     * @param stored its position and event time in the checkpoint, if it has any
+     * @param attach receives, before the call returns to the source, the function that adds the partition's current event
+     *     time to a position
+     */
+    record PartitionAdded(String partition, Optional<Object> stored, Consumer<UnaryOperator<Object>> attach)
+            implements FromSource {}
+
+    /** The checkpoint has a finished partition with this position and event time. */
+    record PartitionKept(Object stored) implements FromSource {}
 
     /** A request to poll a partition. The stage fills in the results before the call returns to the source. */
     final class Poll implements FromSource {

@@ -1,8 +1,6 @@
 package dev.gyre.flink;
 
-import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.Job;
-import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.graph.Plan;
@@ -16,7 +14,6 @@ import java.util.stream.IntStream;
 import org.apache.flink.api.common.operators.MailboxExecutor;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.configuration.CheckpointingOptions;
-import org.apache.flink.runtime.execution.SuppressRestartsException;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperatorV2;
@@ -41,6 +38,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     /** The number of restarts between two checkpoints that generation numbers can distinguish. */
     private static final long ATTEMPTS = 1 << 20;
 
+    private static final long NANOS_A_MILLI = 1_000_000;
+
     private final JobStage jobStage;
     private final Job job;
     private final Plan.StagePlan plan;
@@ -50,6 +49,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     private @Nullable S stage;
     private @Nullable ListState<byte[]> prepared;
     private long latestCheckpoint;
+    private long wakeAt = Long.MAX_VALUE;
     private boolean isFlushDue;
     private boolean isFinished;
 
@@ -115,10 +115,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     static void run(Work work) throws Exception {
         try {
             work.run();
-        } catch (PermanentFailure | InvariantViolation e) {
-            throw new SuppressRestartsException(e);
         } catch (RuntimeException e) {
-            throw PermanentFailure.in(e).isPresent() ? new SuppressRestartsException(e) : e;
+            throw FlinkFailures.of(e);
         }
     }
 
@@ -160,6 +158,26 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
             });
         }
     }
+
+    /** Schedules {@link #wake} for the time that the stage asks for, unless an earlier call is pending. */
+    final void wakeInTime() {
+        long at = stage().wakeAt();
+        if (at >= wakeAt) {
+            return;
+        }
+        wakeAt = at;
+        var clock = getProcessingTimeService();
+        long millis = Math.max(1, Math.ceilDiv(at - System.nanoTime(), NANOS_A_MILLI));
+        var unused = clock.registerTimer(clock.getCurrentProcessingTime() + millis, time -> {
+            if (wakeAt == at) { // otherwise an earlier call has replaced this one
+                wakeAt = Long.MAX_VALUE;
+                run(this::wake);
+            }
+        });
+    }
+
+    /** Does the work that is due at the stage's {@link HostedStage#wakeAt}. */
+    abstract void wake() throws InterruptedException;
 
     @Override
     public void prepareSnapshotPreBarrier(long checkpoint) throws Exception {

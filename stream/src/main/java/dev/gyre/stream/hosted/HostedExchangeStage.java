@@ -78,6 +78,17 @@ public final class HostedExchangeStage extends HostedStage {
         return intake.frontierBeforeEnd();
     }
 
+    /** Returns the names of the windows, joins and timers, to whose state the {@link #watermark} belongs. */
+    public List<String> timedOperatorNames() {
+        return List.copyOf(chain().timedOperatorNames());
+    }
+
+    /** Returns when {@link #step} should be called even if nothing arrives, or {@link Long#MAX_VALUE} if never. */
+    @Override
+    public long wakeAt() {
+        return stage.wakeAt();
+    }
+
     /** Restores a watermark that {@link #watermark} returned. */
     public void restoreWatermark(long time) {
         if (time != Operator.NO_TIME) {

@@ -62,10 +62,12 @@ public record HostedSnapshot(Plan plan, Types types, Share share, RestoredState 
 
     /** Returns the watermark of a stage, or {@link Operator#NO_TIME} if the snapshot has none. */
     public long watermark(Plan.StagePlan stage) {
-        return restored.watermark(stage).orElse(Operator.NO_TIME);
+        var chain = OperatorChain.Factory.forInspection(plan).create(stage.root());
+        return restored.watermark(chain.timedOperatorNames())
+                .orElseGet(() -> restored.watermark(stage).orElse(Operator.NO_TIME));
     }
 
-    /** Returns the positions of a source's partitions, by partition name. */
+    /** Returns the positions of a source's partitions by partition name, in the form of {@link HostedSourceStage#toStored}. */
     public SortedMap<String, Object> positions(String source) {
         return restored.positions(source);
     }

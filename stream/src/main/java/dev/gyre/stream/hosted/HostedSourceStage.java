@@ -10,6 +10,8 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.stage.AdaptiveBatchSize;
 import dev.gyre.stream.stage.OperatorChain;
+import dev.gyre.stream.stage.PartitionTimes;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /** A hosted stage that begins with a source. The host owns the partitions, and decides which one is read next. */
@@ -22,6 +24,7 @@ public final class HostedSourceStage extends HostedStage {
 
     private final Operator head;
     private final Output<Object> output;
+    private final PartitionTimes times;
     private final AdaptiveBatchSize batchSize = new AdaptiveBatchSize();
 
     /** Creates the operators of {@code plan}, which is a stage of {@code whole}, and opens its sinks. */
@@ -29,11 +32,38 @@ public final class HostedSourceStage extends HostedStage {
         super(whole, plan, types, site, sender);
         this.head = chain().heads().getFirst();
         this.output = chain().sourceOutput(plan);
+        this.times = PartitionTimes.of(whole, chain());
     }
 
-    /** Announces a partition that is or will be read here, so that the watermark waits for it. */
-    public void addPartition(String partition) {
-        head.partitionEvent(new PartitionEvent.Added(partition));
+    /**
+     * Announces a partition that is or will be read here, so that the watermark waits for it.
+     *
+     * @param stored a result of {@link #toStored}, or nothing for a new partition
+     */
+    public void addPartition(String partition, Optional<Object> stored) {
+        if (stored.isPresent()) {
+            times.add(partition, stored.get());
+        } else {
+            head.partitionEvent(new PartitionEvent.Added(partition));
+        }
+    }
+
+    /** Restores the event time of a finished partition from a result of {@link #toStored}. */
+    public void keepPartition(Object stored) {
+        times.keep(stored);
+    }
+
+    /**
+     * Returns what the host must store for a partition that has been added and not yet removed: its position together
+     * with its event time.
+     */
+    public Object toStored(String partition, Object position) {
+        return times.attach(partition, position);
+    }
+
+    /** Returns the position in a result of {@link #toStored}, at which the partition can be opened. */
+    public static Object position(Object stored) {
+        return PartitionTimes.position(stored);
     }
 
     /** Announces that a partition has been read to its end. */
@@ -70,8 +100,9 @@ public final class HostedSourceStage extends HostedStage {
         head.partitionEvent(new PartitionEvent.Quiet(nowNanos));
     }
 
-    /** Declares this worker idle because it has no partition yet, so that it does not hold back the watermark. */
+    /** Declares this worker idle because it has no partition to read, so that it does not hold back the watermark. */
     public void markIdle() {
+        head.partitionEvent(new PartitionEvent.Exhausted());
         head.idle();
     }
 
@@ -99,13 +130,14 @@ public final class HostedSourceStage extends HostedStage {
     }
 
     /** Returns when {@link #quiet} should be called even if nothing is read, or {@link Long#MAX_VALUE} if never. */
+    @Override
     public long wakeAt() {
         return chain().wakeAt();
     }
 
     /** Ends the input, after the last partition has been finished. */
     public void end() {
-        head.watermark(Long.MAX_VALUE);
+        chain().finalWatermark();
         head.end();
     }
 }

@@ -182,6 +182,12 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
         return restored.explain(failure);
     }
 
+    /**
+     * Returns the value of {@link System#nanoTime} at which the stage has work even without input, or
+     * {@link Long#MAX_VALUE} if there is no such time.
+     */
+    public abstract long wakeAt();
+
     /** Returns whether all sinks accept records. While they do not, the host must not pass any to the stage. */
     public final boolean isReady() {
         return !chain.isSinkFull();
