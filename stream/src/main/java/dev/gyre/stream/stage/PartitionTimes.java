@@ -8,6 +8,7 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.operator.PartitionTime;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ public final class PartitionTimes {
     /** Returns the instance for {@code chain}, which is that of a source of {@code plan}. */
     public static PartitionTimes of(Plan plan, OperatorChain chain) {
         var generators = new ArrayList<Named>();
-        var timed = chain.generatorVertices().isEmpty() ? Set.<String>of() : timedOperatorNames(plan);
+        var timed = chain.generatorVertices().isEmpty() ? new TreeSet<String>() : timedOperatorNames(plan);
         for (int i = 0; i < chain.generatorVertices().size(); i++) {
             var vertex = chain.generatorVertices().get(i);
             var operators = namesReached(plan, chain, vertex, other -> timed.contains(other.name()));
@@ -130,7 +131,7 @@ public final class PartitionTimes {
     }
 
     private static Map<?, ?> times(Object stored) {
-        return hasTimes(stored) ? (Map<?, ?>) ((List<?>) stored).get(2) : Map.of();
+        return hasTimes(stored) ? (Map<?, ?>) ((List<?>) stored).get(2) : Collections.emptyMap();
     }
 
     private static boolean hasTimes(Object stored) {
