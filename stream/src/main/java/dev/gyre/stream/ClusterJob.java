@@ -58,6 +58,13 @@ import java.util.stream.Stream;
  * If the failure persists, the job is suspended and its status gives the reason. Restart the nodes with a corrected
  * program, and then {@linkplain #resume resume} the job.
  *
+ * <h2>Changing the program</h2>
+ *
+ * <p>Nodes compare their programs before they exchange records. A node with another graph, or with other parameters or
+ * types, gets no work, and the job's status names the difference. When no live node has the job's program any more, the
+ * job resumes from its last snapshot with the changed one. If that does not fit the snapshot, the job is suspended with
+ * the reason: restart the nodes with the previous program, and resume the job. The code of functions is not compared.
+ *
  * <h2>Requests</h2>
  *
  * <p>Clients control the job by sending these messages to any node:
@@ -177,10 +184,10 @@ public final class ClusterJob {
          * <p>While the folder is unreachable, the job keeps running without snapshots and says so in its status. Choose
          * the place of snapshots before the first start: existing ones are not moved.
          *
-         * @param folder must exist, and show the same files at all nodes. Jobs may share it only if their names differ
+         * @param folder must exist, and show the same files at all nodes. Any number of jobs and clusters may share it
          */
         public Settings snapshotsIn(Path folder) {
-            return with(Optional.of(folder), restarts);
+            return with(snapshotInterval, heartbeatTimeout, Optional.of(folder), restarts);
         }
 
         /**
@@ -190,12 +197,39 @@ public final class ClusterJob {
          * @param limit the limit; with 0, the first failure suspends the job
          */
         public Settings restarts(int limit) {
-            return with(snapshotFolder, limit);
+            return with(snapshotInterval, heartbeatTimeout, snapshotFolder, limit);
         }
 
-        private Settings with(Optional<Path> folder, int limit) {
+        /**
+         * Returns a copy with another pause between the end of one snapshot and the start of the next. Transactional
+         * sinks commit their output with each snapshot.
+         *
+         * @throws IllegalArgumentException if {@code interval} is not positive
+         */
+        public Settings snapshotEvery(Duration interval) {
+            return with(positive("snapshot interval", interval), heartbeatTimeout, snapshotFolder, restarts);
+        }
+
+        /**
+         * Returns a copy with another limit on how long a worker may be silent before the job recovers without it. It
+         * should exceed the longest garbage collection pause, and the longest call of a function, source or sink.
+         *
+         * @throws IllegalArgumentException if {@code timeout} is not positive
+         */
+        public Settings heartbeatTimeout(Duration timeout) {
+            return with(snapshotInterval, positive("heartbeat timeout", timeout), snapshotFolder, restarts);
+        }
+
+        private static Duration positive(String what, Duration duration) {
+            if (!duration.isPositive()) {
+                throw new IllegalArgumentException("the " + what + " must be positive, but was " + duration);
+            }
+            return duration;
+        }
+
+        private Settings with(Duration interval, Duration timeout, Optional<Path> folder, int limit) {
             return new Settings(
-                    workers, controllers, snapshotInterval, heartbeatTimeout, timing, links, snapshots, folder, limit);
+                    workers, controllers, interval, timeout, timing, links, snapshots, folder, limit);
         }
 
         private SnapshotStores stores(String job) {

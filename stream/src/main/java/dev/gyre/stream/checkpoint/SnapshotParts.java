@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +26,6 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotParts {
     private static final Logger log = LoggerFactory.getLogger(SnapshotParts.class);
 
-    private static final Pattern NAME = Pattern.compile("snapshot-([0-9]{1,18})-of-.*");
 
     /** The most bytes in flight to the store: enough to keep a disk busy, and small compared to a large state. */
     private static final long MAX_BYTES_IN_FLIGHT = 16 << 20;
@@ -57,11 +55,6 @@ public final class SnapshotParts {
     public SnapshotParts(SnapshotStore store, int workerId) {
         this.store = store;
         this.workerId = workerId;
-    }
-
-    /** Returns the object name of a part, which is unique to this worker and incarnation. */
-    public String objectName(long snapshot, long generation, long incarnation) {
-        return "snapshot-" + snapshot + "-of-" + workerId + "-in-" + generation + "-" + incarnation;
     }
 
     public SnapshotStore store() {
@@ -165,7 +158,7 @@ public final class SnapshotParts {
     /**
      * Deletes orphans: objects of snapshots before {@code committed} that no retained snapshot needs. They can never be
      * needed again, because an aborted snapshot is never resumed, and a new one refers only to what its predecessor
-     * needs. The first worker does this for all, and only if the store belongs to this job alone.
+     * needs. The first worker does this for all, and spares the objects of other clusters.
      */
     private void deleteOrphans(ControlState state, long committed) {
         if (!store.isOfOneJob() || state.workers().isEmpty() || state.workers().getFirst() != workerId) {
@@ -176,8 +169,8 @@ public final class SnapshotParts {
         store.list().whenDone(outcome -> {
             if (outcome instanceof Outcome.Ok<List<String>>(var names)) {
                 for (var name : names) {
-                    var part = NAME.matcher(name);
-                    if (part.matches() && Long.parseLong(part.group(1)) < committed && !kept.contains(name)) {
+                    var snapshot = state.cluster().flatMap(cluster -> cluster.snapshotOf(name));
+                    if (snapshot.isPresent() && snapshot.get() < committed && !kept.contains(name)) {
                         log.info("deleting {}, which no snapshot refers to", name);
                         store.delete(name).whenDone(deleted -> log.debug("deletion of {}: {}", name, deleted));
                     }

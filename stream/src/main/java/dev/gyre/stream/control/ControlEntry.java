@@ -20,6 +20,23 @@ public sealed interface ControlEntry {
     record RegisterWorker(int worker, long incarnation) implements ControlEntry {}
 
     /**
+     * Registers a new incarnation of a worker like {@link RegisterWorker}, together with its program. This is an entry
+     * of its own so that a node of an earlier release, which would ignore the program, cannot apply it.
+     *
+     * @param worker the number of the worker
+     * @param incarnation a number higher than that of all the worker's earlier incarnations
+     * @param program the program that this incarnation runs
+     */
+    record AdmitWorker(int worker, long incarnation, ProgramDescription program) implements ControlEntry {}
+
+    /**
+     * Gives the cluster its {@linkplain ClusterIdentity identity}, unless it has one.
+     *
+     * @param id a random number in hexadecimal digits
+     */
+    record NameCluster(String id) implements ControlEntry {}
+
+    /**
      * Declares an incarnation of a worker lost, for good. If it took part in the generation, the generation breaks.
      *
      * @param worker the number of the worker
@@ -39,7 +56,7 @@ public sealed interface ControlEntry {
      * Starts the next generation, and aborts any operation in progress.
      *
      * @param generation the current generation plus one
-     * @param workers the workers that will run it, all of which must be alive
+     * @param workers the workers that will run it, all of which must be alive and have the same program
      * @param snapshot the id of the last committed snapshot, if there is one
      */
     record StartGeneration(long generation, List<Integer> workers, Optional<Long> snapshot) implements ControlEntry {}
@@ -78,7 +95,8 @@ public sealed interface ControlEntry {
      *
      * @param version the highest assignment version so far, plus one
      * @param generation the current generation
-     * @param workers the new set of workers, which must all be alive, and must differ from the current set
+     * @param workers the new set of workers, which must all be alive and have the job's program, and must differ from
+     *     the current set
      * @param request the id of the user's request, if there is one
      */
     record BeginRescale(long version, long generation, List<Integer> workers, Optional<String> request)

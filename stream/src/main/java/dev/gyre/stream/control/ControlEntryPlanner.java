@@ -19,6 +19,9 @@ final class ControlEntryPlanner {
     /** The backoff between failing generations grows to 32 times the retry delay. */
     private static final int MAX_DOUBLINGS = 5;
 
+    /** For how many heartbeat timeouts lost workers are awaited before a minority may change the job's program. */
+    private static final int TIMEOUTS_TO_RETURN = 10;
+
     private final ControlState state;
     private final ControlSettings settings;
     private final WorkerReports heard;
@@ -32,6 +35,7 @@ final class ControlEntryPlanner {
 
     private final TimeSinceChange<Optional<Operation>> operation = new TimeSinceChange<>();
     private final TimeSinceChange<Long> generation = new TimeSinceChange<>();
+    private final TimeSinceChange<Long> minority = new TimeSinceChange<>();
     /**
      * Whether only the last snapshot is retained. Set when a snapshot fails under this leader: the store may be full,
      * and older snapshots are worth less than a new one.
@@ -43,6 +47,8 @@ final class ControlEntryPlanner {
     private long failedIn;
     private long failedSince;
     private Optional<Savepoint> initialSavepoint = Optional.empty();
+    private boolean lacksSavepoint;
+    private Optional<String> clusterId = Optional.empty();
     /** For each snapshot that is being copied to a savepoint, the time until which it is retained. */
     private final TreeMap<Long, Long> pinnedUntil = new TreeMap<>();
 
@@ -88,6 +94,14 @@ final class ControlEntryPlanner {
         initialSavepoint = Optional.of(savepoint);
     }
 
+    void lackSavepoint() {
+        lacksSavepoint = true;
+    }
+
+    void nameCluster(String id) {
+        clusterId = Optional.of(id);
+    }
+
     void keep(long snapshot, long untilNanos) {
         pinnedUntil
                 .headMap(state.committed().stream()
@@ -103,6 +117,7 @@ final class ControlEntryPlanner {
         failures = 0;
         operation.forget();
         generation.forget();
+        minority.forget();
         retainsOnlyLast = false;
     }
 
@@ -131,14 +146,15 @@ final class ControlEntryPlanner {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Returns a notice if the job has failed permanently, or if a rescale has exceeded its timeout. */
+    /** Returns a notice if the job has failed permanently, a rescale is slow, or workers see different input. */
     Optional<String> notice(long nowNanos) {
         if (coldStart.isTogether() && heard.end().isPresent()) {
             return heard.end().map(WorkerReports.End::toString);
         }
         return state.operation()
                 .filter(one -> one instanceof Operation.Rescaling && hasLasted(settings.rescaleTimeout(), nowNanos))
-                .map(one -> "a rescale takes longer than " + settings.rescaleTimeout() + ": " + one);
+                .map(one -> "a rescale takes longer than " + settings.rescaleTimeout() + ": " + one.describe())
+                .or(() -> heard.inputDispute(InputViews.NOTICE_AFTER, nowNanos));
     }
 
     /** Returns whether the current operation, or the absence of one, has lasted longer than {@code time}. */
@@ -148,7 +164,10 @@ final class ControlEntryPlanner {
 
     private Optional<ControlEntry> workers(long nowNanos) {
         for (var pending : heard.newIncarnations.entrySet()) {
-            return Optional.of(new ControlEntry.RegisterWorker(pending.getKey(), pending.getValue()));
+            if (state.cluster().isEmpty() && clusterId.isPresent()) {
+                return Optional.of(new ControlEntry.NameCluster(clusterId.get()));
+            }
+            return Optional.of(heard.registration(pending.getKey(), pending.getValue()));
         }
         var gone = coldStart.loseOne();
         if (gone.isPresent()) {
@@ -201,8 +220,12 @@ final class ControlEntryPlanner {
         if (heard.end().isPresent() && (coldStart.isTogether() || state.phase() == JobPhase.RUNNING)) {
             return stop(heard.end().get());
         }
+        var dispute = heard.inputDispute(InputViews.FAIL_AFTER, nowNanos);
+        if (dispute.isPresent()) {
+            return Optional.of(new ControlEntry.Stop(state.generation(), dispute.get()));
+        }
         boolean isWanted = switch (state.phase()) {
-            case STARTING -> true;
+            case STARTING -> !(lacksSavepoint && state.generation() == 0) && !awaitsProgram(nowNanos);
             case RUNNING ->
                 heard.failure().isPresent() && generation.age(state.generation(), nowNanos) > backoffNanos();
             case SUSPENDED, COMPLETE -> false;
@@ -212,6 +235,17 @@ final class ControlEntryPlanner {
                 ? Optional.of(new ControlEntry.StartGeneration(
                         state.generation() + 1, workers, state.lastCommitted().map(CommittedSnapshot::snapshot)))
                 : Optional.empty();
+    }
+
+    /** Returns whether to wait for lost workers that have the job's program, instead of starting another program. */
+    private boolean awaitsProgram(long nowNanos) {
+        boolean isMinority = !coldStart.isTogether() && state.wouldMinorityChangeProgram();
+        if (!isMinority) {
+            minority.forget();
+        }
+        return isMinority
+                && minority.age(state.generation(), nowNanos)
+                        < TIMEOUTS_TO_RETURN * settings.heartbeatTimeout().toNanos();
     }
 
     /**
@@ -237,9 +271,9 @@ final class ControlEntryPlanner {
     private List<Integer> workersToStart(long nowNanos) {
         if (state.workers().isEmpty()) {
             int wanted = settings.workersToBegin();
-            return state.alive().size() >= wanted ? state.chooseWorkers(wanted) : List.of();
+            return state.eligible().size() >= wanted ? state.chooseWorkers(wanted) : List.of();
         }
-        int wanted = coldStart.wanted(state.workers().size());
+        int wanted = coldStart.wanted(state.places());
         return coldStart.isWaiting(wanted, nowNanos) ? List.of() : state.chooseWorkers(wanted);
     }
 

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param trouble the current run of failed snapshots, or null; absent in older formats
  * @param stoppedBy see {@link ControlState#stoppedBy}; absent in older formats
  * @param savepoint the savepoint from which the job started, or null
+ * @param programs the programs of the workers and the job; absent before stored format 9, like the following components
+ * @param places see {@link JobState#places}
+ * @param snapshotGroups see {@link ControlState#snapshotGroups}
+ * @param cluster the identity of the cluster
  */
 record ControlImage(
         int groups,
@@ -29,7 +33,11 @@ record ControlImage(
         Optional<Long> reopenedAt,
         @Nullable SnapshotTrouble trouble,
         @Nullable String stoppedBy,
-        @Nullable Savepoint savepoint) {
+        @Nullable Savepoint savepoint,
+        Optional<ProgramRegistry.Kept> programs,
+        Optional<Integer> places,
+        Optional<Integer> snapshotGroups,
+        Optional<ClusterIdentity> cluster) {
     /** The workers of one assignment version. */
     record VersionedSet(long version, List<Integer> workers) {}
 }

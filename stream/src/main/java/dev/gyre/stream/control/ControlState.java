@@ -6,6 +6,8 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Internal. The replicated state machine of a job's control plane. Every node applies the committed
@@ -36,7 +38,7 @@ public final class ControlState {
     /**
      * Creates the state of a job that has never run.
      *
-     * @param groups the number of key groups, which is fixed for the life of the job
+     * @param groups the number of key groups, until a generation starts whose workers have described their program
      * @throws IllegalArgumentException if {@code groups} is not a power of two from 2 to 65,536
      */
     public ControlState(int groups) {
@@ -55,7 +57,11 @@ public final class ControlState {
      */
     public List<Decision> apply(ControlEntry entry) {
         return switch (entry) {
-            case ControlEntry.RegisterWorker(var worker, var incarnation) -> generations.register(worker, incarnation);
+            case ControlEntry.RegisterWorker(var worker, var incarnation) ->
+                generations.register(worker, incarnation, Optional.empty());
+            case ControlEntry.AdmitWorker(var worker, var incarnation, var program) ->
+                generations.register(worker, incarnation, Optional.of(program));
+            case ControlEntry.NameCluster(var id) -> job.name(id);
             case ControlEntry.WorkerLost(var worker, var incarnation) -> generations.lose(worker, incarnation);
             case ControlEntry.AdoptSavepoint(var savepoint) -> generations.adopt(savepoint);
             case ControlEntry.StartGeneration start -> generations.start(start);
@@ -140,10 +146,67 @@ public final class ControlState {
 
     /**
      * Returns why the job cannot run on {@code workers}, or empty if it can. The set must not be empty, contain unknown
-     * or lost workers, or be larger than the number of key groups.
+     * or lost workers or those with another program, or be larger than the number of key groups.
      */
     public Optional<String> whyNotOn(Collection<Integer> workers) {
-        return job.workers.refusal(workers, job.groups);
+        return job.whyNotOn(workers);
+    }
+
+    /** Returns the live workers that have the program on which the job runs, or would start, in ascending order. */
+    List<Integer> eligible() {
+        return job.eligible();
+    }
+
+    /** Returns the live workers that get no work because they have another program, each with the first difference. */
+    public SortedMap<Integer, String> excluded() {
+        var eligible = eligible();
+        var excluded = new TreeMap<Integer, String>();
+        for (int worker : alive()) {
+            if (!eligible.contains(worker)) {
+                excluded.put(worker, job.programs.difference(worker, eligible.getFirst()));
+            }
+        }
+        return excluded;
+    }
+
+    /**
+     * Returns whether the next generation would change the job's program although at most half of all known workers
+     * have the new one. The others may only be unreachable for a moment.
+     */
+    boolean wouldMinorityChangeProgram() {
+        var eligible = eligible();
+        return job.lastVersion > 0
+                && !eligible.isEmpty()
+                && !job.programs.isCurrent(eligible.getFirst())
+                && 2 * eligible.size() <= job.workers.size();
+    }
+
+    /** Returns the number of workers for the next generation, if there is a current assignment. */
+    int places() {
+        return job.places;
+    }
+
+    /** Returns the identity of the cluster. It has one before any worker that describes its program is registered. */
+    public Optional<ClusterIdentity> cluster() {
+        return job.cluster;
+    }
+
+    /** Returns the program that took the last committed snapshot, unless there is none or an earlier release took it. */
+    public Optional<ProgramDescription> snapshotProgram() {
+        return job.programs.ofSnapshot();
+    }
+
+    /**
+     * Returns the number of key groups of the last committed snapshot, if it is known. An earlier release has recorded
+     * it only in Raft snapshots.
+     */
+    public Optional<Integer> snapshotGroups() {
+        return job.snapshotGroups;
+    }
+
+    /** Returns the savepoint from which the job once started, even if it has snapshots of its own. */
+    public Optional<Savepoint> origin() {
+        return job.savepoint;
     }
 
     /** Returns the snapshot or rescale in progress, if any. */
@@ -156,11 +219,12 @@ public final class ControlState {
         return job.phase == JobPhase.RUNNING && job.operation.isEmpty();
     }
 
-    /** Returns at most {@code most} live workers in ascending order, preferring current workers to spare ones. */
+    /** Returns at most {@code most} eligible workers in ascending order, preferring current workers to spare ones. */
     List<Integer> chooseWorkers(int most) {
         var order = new LinkedHashSet<>(workers());
-        order.retainAll(alive());
-        order.addAll(alive());
+        var eligible = eligible();
+        order.retainAll(eligible);
+        order.addAll(eligible);
         return order.stream().limit(most).sorted().toList();
     }
 
@@ -285,7 +349,7 @@ public final class ControlState {
         return job.lastSnapshot + 1;
     }
 
-    /** Returns the number of key groups. */
+    /** Returns the number of key groups of the current or last generation. */
     public int groups() {
         return job.groups;
     }

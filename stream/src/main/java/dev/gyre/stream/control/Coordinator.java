@@ -1,6 +1,7 @@
 package dev.gyre.stream.control;
 
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -74,6 +75,20 @@ public final class Coordinator {
         planner.startFrom(savepoint);
     }
 
+    /** Keeps this coordinator from starting a job that has never run, because it cannot read the job's savepoint. */
+    public void lackSavepoint() {
+        planner.lackSavepoint();
+    }
+
+    /**
+     * Sets the id that this coordinator gives to a cluster that has none. Call this before the first step.
+     *
+     * @param random a number that no other cluster is likely to draw
+     */
+    public void nameCluster(long random) {
+        planner.nameCluster(HexFormat.of().toHexDigits(random));
+    }
+
     /**
      * Keeps this coordinator from retiring a snapshot before {@code untilNanos}, on the clock of {@link #step}: for
      * example, while it is copied to a savepoint.
@@ -89,11 +104,7 @@ public final class Coordinator {
      * @return the actions that the caller must carry out
      */
     public ControlOutput step(ControlInput input, long nowNanos) {
-        // After a long pause of this node, missing heartbeats say nothing about the workers.
-        if (nowNanos - steppedNanos > settings.heartbeatTimeout().toNanos() / 2) {
-            reports.resetHeartbeats(nowNanos);
-        }
-        steppedNanos = nowNanos;
+        advance(nowNanos);
         var answers = new ArrayList<Answer>();
         switch (input) {
             case ControlInput.Leads leads -> lead(true, answers);
@@ -119,6 +130,27 @@ public final class Coordinator {
         }
         boolean mayRead = !(input instanceof ControlInput.ReadFailed); // the next tick tries again
         return react(answers, mayRead, nowNanos);
+    }
+
+    /**
+     * Handles an observation of a worker, as {@link #step} handles a report.
+     *
+     * @return the actions that the caller must carry out
+     */
+    public ControlOutput observe(int worker, Observation observation, long nowNanos) {
+        advance(nowNanos);
+        if (isLeading) {
+            reports.observe(worker, observation, nowNanos);
+        }
+        return react(new ArrayList<>(), true, nowNanos);
+    }
+
+    private void advance(long nowNanos) {
+        // After a long pause of this node, missing heartbeats say nothing about the workers.
+        if (nowNanos - steppedNanos > settings.heartbeatTimeout().toNanos() / 2) {
+            reports.resetHeartbeats(nowNanos);
+        }
+        steppedNanos = nowNanos;
     }
 
     private void lead(boolean leads, List<Answer> answers) {
@@ -167,7 +199,7 @@ public final class Coordinator {
                 state.version(),
                 state.workers(),
                 state.alive(),
-                state.operation().map(Operation::toString),
+                state.operation().map(Operation::describe),
                 state.lastCommitted().map(CommittedSnapshot::snapshot),
                 Stream.of(state.stoppedBy().map(Coordinator::stopped), state.snapshotNotice(), notice)
                         .flatMap(Optional::stream)

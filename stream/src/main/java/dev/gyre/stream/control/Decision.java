@@ -12,7 +12,7 @@ import java.util.Optional;
 public sealed interface Decision {
     /**
      * The entry requires no action: its preconditions did not hold, or it only {@linkplain ControlEntry.Settle answered
-     * a request}.
+     * a request} or {@linkplain ControlEntry.NameCluster named the cluster}.
      *
      * @param reason why there is nothing to do
      */

@@ -8,13 +8,14 @@ import java.util.TreeSet;
 
 /** Applies the entries that concern workers and generations. */
 record GenerationTransitions(JobState job) {
-    List<Decision> register(int worker, long incarnation) {
+    List<Decision> register(int worker, long incarnation, Optional<ProgramDescription> program) {
         var known = job.workers.life(worker);
         if (known.isPresent() && incarnation <= known.get().incarnation()) {
             return JobState.refused("worker " + worker + " is already registered with incarnation "
                     + known.get().incarnation() + ", so it cannot register " + incarnation);
         }
         job.workers.put(new WorkerRegistry.Life(worker, incarnation, false));
+        job.programs.install(worker, program);
         var decisions = new ArrayList<Decision>();
         decisions.add(new Decision.WorkerRegistered(worker, incarnation));
         job.broken(worker, "worker " + worker + " restarted as incarnation " + incarnation)
@@ -56,7 +57,9 @@ record GenerationTransitions(JobState job) {
             return JobState.refused("generation " + start.generation() + " is to start from snapshot "
                     + start.snapshot() + ", but the last is " + job.lastCommittedId());
         }
-        var refusal = job.workers.refusal(start.workers(), job.groups);
+        var refusal = start.workers().isEmpty()
+                ? job.whyNotOn(start.workers())
+                : job.whyNotWith(start.workers(), start.workers().getFirst());
         if (refusal.isPresent()) {
             return JobState.refused(refusal.get());
         }
@@ -64,6 +67,7 @@ record GenerationTransitions(JobState job) {
         job.abort("generation " + start.generation() + " started").ifPresent(decisions::add);
         job.generation = start.generation();
         job.phase = JobPhase.RUNNING;
+        adoptProgram(start.workers());
         job.dismiss();
         job.lastVersion++;
         job.assign(new VersionedSet(job.lastVersion, List.copyOf(new TreeSet<>(start.workers()))));
@@ -78,6 +82,15 @@ record GenerationTransitions(JobState job) {
         return decisions;
     }
 
+    /** Makes the program of the workers the job's, and keeps the places of those that have another one. */
+    private void adoptProgram(List<Integer> workers) {
+        job.programs.adopt(workers.getFirst());
+        job.programs.of(workers.getFirst()).ifPresent(program -> job.groups = program.groups());
+        int excluded = job.workers.alive().size() - job.eligible().size();
+        int before = job.assignment.isPresent() ? job.places : 0;
+        job.places = Math.clamp(before, workers.size(), workers.size() + excluded);
+    }
+
     List<Decision> stop(long generation, String reason) {
         if (job.phase != JobPhase.RUNNING || job.generation != generation) {
             return JobState.refused(
@@ -87,6 +100,7 @@ record GenerationTransitions(JobState job) {
         job.abort(reason).ifPresent(decisions::add);
         job.phase = JobPhase.SUSPENDED;
         job.stoppedBy = Optional.of(reason);
+        job.programs.revert();
         job.dismiss();
         decisions.add(new Decision.Suspended(generation, job.lastCommittedId().orElse(0L)));
         return decisions;

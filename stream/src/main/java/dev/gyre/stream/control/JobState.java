@@ -5,6 +5,7 @@ import dev.gyre.stream.control.Decision.GenerationBroken;
 import dev.gyre.stream.control.RequestState.Status;
 import dev.gyre.stream.exchange.Assignment;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +32,15 @@ final class JobState {
     Optional<SnapshotTrouble> trouble = Optional.empty();
     Optional<String> stoppedBy = Optional.empty();
     Optional<Savepoint> savepoint = Optional.empty();
+    final ProgramRegistry programs = new ProgramRegistry();
+    Optional<Integer> snapshotGroups = Optional.empty();
+    Optional<ClusterIdentity> cluster = Optional.empty();
+
+    /**
+     * The number of workers that the job would have if all live workers had its program. Without it, a job whose nodes
+     * are restarted one by one with another program would end up on a single worker.
+     */
+    int places;
 
     JobState(int groups) {
         this.groups = groups;
@@ -57,7 +67,11 @@ final class JobState {
                 Optional.of(reopenedAt),
                 trouble.orElse(null),
                 stoppedBy.orElse(null),
-                savepoint.orElse(null));
+                savepoint.orElse(null),
+                Optional.of(programs.kept()),
+                Optional.of(places),
+                snapshotGroups,
+                cluster);
     }
 
     void restore(ControlImage image) {
@@ -79,6 +93,40 @@ final class JobState {
         trouble = Optional.ofNullable(image.trouble());
         stoppedBy = Optional.ofNullable(image.stoppedBy());
         savepoint = Optional.ofNullable(image.savepoint());
+        programs.restore(image.programs());
+        places = image.places().orElse(workersNow().size());
+        boolean isOfEarlierRelease = image.programs().isEmpty();
+        snapshotGroups = isOfEarlierRelease ? lastCommitted().map(last -> groups) : image.snapshotGroups();
+        cluster = image.cluster();
+    }
+
+    List<Decision> name(String id) {
+        if (cluster.isEmpty()) {
+            boolean hasRun = lastVersion > 0;
+            cluster = Optional.of(new ClusterIdentity(id, hasRun ? lastSnapshot : 0));
+        }
+        return refused("the cluster is named " + cluster.get().id());
+    }
+
+    /** Returns the live workers that have the program on which the job runs, or would start. */
+    List<Integer> eligible() {
+        return programs.eligible(workers.alive());
+    }
+
+    /** Returns why {@code wanted} cannot work together with worker {@code reference}, or empty if they can. */
+    Optional<String> whyNotWith(Collection<Integer> wanted, int reference) {
+        int theirGroups = programs.of(reference).map(ProgramDescription::groups).orElse(groups);
+        return workers.refusal(wanted, theirGroups)
+                .or(() -> wanted.stream()
+                        .filter(worker -> !programs.areSame(worker, reference))
+                        .findFirst()
+                        .map(worker -> "worker " + worker + " runs another program: " + programs.difference(worker, reference)));
+    }
+
+    /** Returns why the job cannot be rescaled onto {@code wanted}, or empty if it can. */
+    Optional<String> whyNotOn(Collection<Integer> wanted) {
+        var eligible = eligible();
+        return eligible.isEmpty() ? workers.refusal(wanted, groups) : whyNotWith(wanted, eligible.getFirst());
     }
 
     List<Integer> workersNow() {

@@ -11,6 +11,15 @@ public sealed interface Operation {
     /** Returns the workers that must report before the operation can be committed, in ascending order. */
     List<Integer> participants();
 
+    /** Returns this operation in words, as the status of a job shows it. */
+    default String describe() {
+        return switch (this) {
+            case Snapshot snapshot ->
+                "snapshot " + snapshot.snapshot() + (snapshot.suspends() ? ", after which the job is suspended" : "");
+            case Rescaling rescaling -> "a rescale to workers " + rescaling.workers();
+        };
+    }
+
     /**
      * A snapshot in progress, for which each participant writes a part.
      *

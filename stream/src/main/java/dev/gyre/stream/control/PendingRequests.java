@@ -153,9 +153,16 @@ final class PendingRequests {
         if (workers < 1 || workers > state.groups()) {
             return Optional.of("a job runs on 1 to " + state.groups() + " workers, not on " + workers);
         }
-        int alive = state.alive().size();
-        return refuseIf(
-                workers > alive, "cannot rescale to " + workers + " workers, because only " + alive + " are available");
+        int available = state.eligible().size();
+        if (workers <= available) {
+            return Optional.empty();
+        }
+        var reason = new StringBuilder(
+                "cannot rescale to " + workers + " workers, because only " + available + " are available");
+        state.excluded()
+                .forEach((worker, difference) ->
+                        reason.append("; worker " + worker + " runs another program: " + difference));
+        return Optional.of(reason.toString());
     }
 
     /** Returns the target workers of a rescale. For a number, current workers are preferred to spare ones. */

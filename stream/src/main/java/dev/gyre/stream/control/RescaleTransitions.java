@@ -12,7 +12,7 @@ import java.util.TreeSet;
 record RescaleTransitions(JobState job) {
     List<Decision> begin(ControlEntry.BeginRescale begin) {
         var refusal = job.notNow(begin.generation(), begin.request())
-                .or(() -> job.workers.refusal(begin.workers(), job.groups));
+                .or(() -> job.whyNotOn(begin.workers()));
         if (refusal.isPresent()) {
             return JobState.refused(refusal.get());
         }
@@ -48,6 +48,7 @@ record RescaleTransitions(JobState job) {
         }
         job.operation = Optional.empty();
         job.assign(new VersionedSet(version, underWay.get().workers()));
+        job.places = job.workersNow().size();
         job.partitions.move(underWay.get().partitions());
         job.requests.note(underWay.get().request(), Status.DONE, "runs on workers " + job.workersNow());
         var decisions = new ArrayList<Decision>();

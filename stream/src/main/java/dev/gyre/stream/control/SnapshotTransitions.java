@@ -69,6 +69,8 @@ record SnapshotTransitions(JobState job) {
                 snapshot.finished(),
                 snapshot.finishedSources());
         job.committed.add(result);
+        job.programs.snapshotCommitted();
+        job.programs.ofSnapshot().ifPresent(program -> job.snapshotGroups = Optional.of(program.groups()));
         job.trouble = Optional.empty();
         job.requests.note(snapshot.request(), Status.DONE, "snapshot " + snapshot.snapshot());
         if (!snapshot.suspends()) {

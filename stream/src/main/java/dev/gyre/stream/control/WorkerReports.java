@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,12 @@ final class WorkerReports {
 
     /** The incarnations that have sent a heartbeat but are not registered yet, by worker. */
     final SortedMap<Integer, Long> newIncarnations = new TreeMap<>();
+
+    /** The latest incarnation of each worker that has described its program. */
+    private final SortedMap<Integer, Observation.Joining> joining = new TreeMap<>();
+
+    /** The workers' views of the sources that they all list, by source. */
+    private final SortedMap<String, InputViews> inputs = new TreeMap<>();
 
     private long generation;
     private long version;
@@ -43,6 +50,7 @@ final class WorkerReports {
     void forget() {
         aliveNanos.clear();
         newIncarnations.clear();
+        joining.clear();
         forgetGeneration();
     }
 
@@ -57,6 +65,7 @@ final class WorkerReports {
         end = Optional.empty();
         finished.clear();
         listed.clear();
+        inputs.clear();
     }
 
     /** Drops the reports that changes of the state have made obsolete. */
@@ -141,6 +150,47 @@ final class WorkerReports {
                 }
             }
         }
+    }
+
+    void observe(int worker, Observation observation, long nowNanos) {
+        follow();
+        switch (observation) {
+            case Observation.Joining next -> {
+                joining.merge(worker, next, (known, other) -> known.incarnation() > other.incarnation() ? known : other);
+                alive(worker, next.incarnation(), nowNanos);
+            }
+            case Observation.InputSeen view -> {
+                if (view.generation() == generation && state.workers().contains(worker)) {
+                    var input = inputs.computeIfAbsent(view.source(), source -> new InputViews(state, source));
+                    input.put(worker, view);
+                    if (input.compare(nowNanos)) {
+                        listed.put(view.source(), input.listing());
+                        finished.putAll(input.deleted());
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns the entry that registers a new incarnation, with its program if the worker has described it. */
+    ControlEntry registration(int worker, long incarnation) {
+        var described = joining.get(worker);
+        return described != null && described.incarnation() == incarnation
+                ? new ControlEntry.AdmitWorker(worker, incarnation, described.program())
+                : new ControlEntry.RegisterWorker(worker, incarnation);
+    }
+
+    /** Describes an input file that only some workers of the running job have seen for {@code duration}, if any. */
+    Optional<String> inputDispute(Duration duration, long nowNanos) {
+        for (var input : inputs.values()) {
+            var dispute = state.phase() == JobPhase.RUNNING && input.compare(nowNanos)
+                    ? input.dispute(duration, nowNanos)
+                    : Optional.<String>empty();
+            if (dispute.isPresent()) {
+                return dispute;
+            }
+        }
+        return Optional.empty();
     }
 
     private void alive(int worker, long incarnation, long nowNanos) {

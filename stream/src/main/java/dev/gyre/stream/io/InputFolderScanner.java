@@ -46,6 +46,10 @@ final class InputFolderScanner {
         this.path = path;
     }
 
+    Path path() {
+        return path;
+    }
+
     /** Returns the names of all {@linkplain #isRead input files}. */
     List<String> names() {
         return List.copyOf(files(true).keySet());

@@ -6,6 +6,7 @@ import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
 
@@ -156,6 +157,12 @@ public final class LogSource<E> implements Source<E> {
             names.add(Integer.toString(i));
         }
         return names;
+    }
+
+    /** Returns the kind of this source and its number of partitions, on which the positions depend. */
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return Map.of("connector", "raft log", "partitions", Integer.toString(parts.size()));
     }
 
     @Override

@@ -41,6 +41,11 @@ final class PartFileNames {
         return "." + prefix + "-" + generation + "-" + worker + "-" + snapshot + ".prepared";
     }
 
+    /** Returns the name of the file with which a cluster's node shows the others that it uses this folder. */
+    String mark(int worker) {
+        return "." + prefix + "-" + worker + ".node";
+    }
+
     boolean isPrepared(String name) {
         return prepared.matcher(name).matches();
     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -24,8 +25,8 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>Instances are immutable; the methods that set an option return a new source. In a cluster, every node must see the
- * same files at the same path, for the source and for the transactional sink. This is not checked: input that only some
- * nodes can see is partly skipped.
+ * same files at the same path, for the source and for the transactional sink. The job checks this, and fails with a
+ * message that names the folder and the nodes if they differ.
  *
  * <h2>Files</h2>
  *
@@ -67,6 +68,8 @@ public final class TextFiles implements Source<String> {
 
     /** The one device that is accepted as input. It reads as an empty file. */
     private static final Path DEV_NULL = Path.of("/dev/null");
+
+    private static final Map<String, String> IDENTITY = Map.of("connector", "text files");
 
     private final Path path;
     private final FileSourcePartition.Options options;
@@ -184,6 +187,44 @@ public final class TextFiles implements Source<String> {
         return true;
     }
 
+    /**
+     * Returns the kind of this source. The path is not included, because positions recognize their files by content,
+     * so that the input may be moved or restored from a backup.
+     */
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return IDENTITY;
+    }
+
+    /** Returns the files of this source as this machine sees them. */
+    SharedFolders.Input files() {
+        return new LocalFiles(this);
+    }
+
+    private record LocalFiles(TextFiles source) implements SharedFolders.Input {
+        @Override
+        public Path folder() {
+            return source.options.folder().path().toAbsolutePath();
+        }
+
+        @Override
+        public List<String> list(boolean isFirstRun) {
+            var names = source.partitions();
+            if (!source.options.isSingleFile() || exists(names.getFirst())) {
+                return names;
+            }
+            if (isFirstRun) {
+                throw SinkFileSystem.failure(source.path, "read", new NoSuchFileException(source.path.toString()));
+            }
+            return List.of();
+        }
+
+        @Override
+        public boolean exists(String partition) {
+            return FileStat.at(source.options.isSingleFile() ? source.path : source.path.resolve(partition)).isPresent();
+        }
+    }
+
     static String name(Path file) {
         var name = file.getFileName();
         return name == null ? file.toString() : name.toString();
@@ -252,7 +293,7 @@ public final class TextFiles implements Source<String> {
         return new TransactionalSink(folder.toAbsolutePath().normalize(), new PartFileNames(prefix), disk);
     }
 
-    private record TransactionalSink(Path folder, PartFileNames names, SinkFileSystem disk) implements Sink<Object> {
+    record TransactionalSink(Path folder, PartFileNames names, SinkFileSystem disk) implements Sink<Object> {
         @Override
         public Writer<Object> open(Context context) {
             SinkFileSystem.makeFolder(folder);
@@ -262,6 +303,12 @@ public final class TextFiles implements Source<String> {
         @Override
         public Optional<String> place() {
             return Optional.of("files \"" + names.prefix() + "\" in " + folder);
+        }
+
+        /** Returns the prefix, with which prepared files are named, but not the folder, which may be moved with them. */
+        @Override
+        public Map<String, String> snapshotIdentity() {
+            return Map.of("connector", "text files", "prefix", names.prefix());
         }
     }
 }

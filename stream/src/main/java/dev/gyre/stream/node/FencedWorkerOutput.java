@@ -1,6 +1,7 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.stream.checkpoint.SnapshotParts;
+import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.snapshot.SnapshotPartWriter;
 import dev.gyre.stream.transport.Frame;
@@ -9,6 +10,7 @@ import dev.gyre.stream.worker.WorkerOutput;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /**
  * The output of a worker in one generation, fenced off once the worker has {@linkplain ReportSender#hasFailed failed}.
@@ -19,6 +21,8 @@ import java.util.function.LongFunction;
  *
  * @param objectNames returns the object name of this worker's part of a snapshot
  * @param onRoom is run when the snapshot store can take more bytes
+ * @param isMissing tests whether a partition has ended only because its file is missing, which the coordinator must
+ *     confirm with the other workers
  */
 record FencedWorkerOutput(
         long generation,
@@ -26,7 +30,8 @@ record FencedWorkerOutput(
         ReportSender reports,
         SnapshotParts parts,
         LongFunction<String> objectNames,
-        Runnable onRoom)
+        Runnable onRoom,
+        Predicate<PartitionId> isMissing)
         implements WorkerOutput {
     @Override
     public void send(int to, Frame frame) {
@@ -86,8 +91,10 @@ record FencedWorkerOutput(
 
     @Override
     public void partitionFinished(String source, String partition) {
-        reports.add(
-                "partition " + source + "/" + partition, new Report.PartitionFinished(generation, source, partition));
+        var id = new PartitionId(source, partition);
+        if (!isMissing.test(id)) {
+            reports.add("partition " + id, new Report.PartitionFinished(generation, source, partition));
+        }
     }
 
     @Override

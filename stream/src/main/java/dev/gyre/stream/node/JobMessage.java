@@ -4,6 +4,7 @@ import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.core.link.LinkMessage;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Solicitation;
@@ -30,6 +31,10 @@ public sealed interface JobMessage {
     /** A worker's report to the coordinator. Nodes other than the leader ignore it. */
     @Requires(Role.MEMBER)
     record Reported(int worker, Report report) implements JobMessage {}
+
+    /** A worker's observation for the coordinator. Nodes other than the leader ignore it. */
+    @Requires(Role.MEMBER)
+    record Observed(int worker, Observation observation) implements JobMessage {}
 
     /** The coordinator's request to repeat all reports that are still valid. */
     @Requires(Role.MEMBER)

@@ -27,12 +27,15 @@ import dev.gyre.stream.control.ControlInput.ProposalOutcome;
 import dev.gyre.stream.control.ControlOutput;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Coordinator;
+import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.FrameTransport;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -70,8 +73,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final StartupMembership startupMembership;
     private final RequestTracker requests;
     private final SavepointWriter savepoints;
+    private final JobLog jobLog;
+    private final InitialSavepoint initialSavepoint;
     private Optional<String> leader = Optional.empty();
     private boolean isReadPending;
+    private boolean isRefused;
     private boolean isRetryScheduled;
     private long coordinatorDeadlineNanos = Long.MAX_VALUE;
     private @Nullable Timer coordinatorTimer;
@@ -118,6 +124,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.requests = new RequestTracker(state, this::forward);
         this.startupMembership = new StartupMembership(node, settings);
         this.coordinator = new Coordinator(state, settings.control(), startupMembership.together());
+        coordinator.nameCluster(node.random().nextLong());
+        this.jobLog = new JobLog(node.nodeId(), node.nodeIds(), state, settings.startsTogether());
+        this.initialSavepoint = new InitialSavepoint(node.nodeId(), state);
         var voters = node.nodeIds()
                 .subList(0, Math.min(settings.controllers(), node.nodeIds().size()));
         var learners = node.nodeIds().subList(voters.size(), node.nodeIds().size());
@@ -142,6 +151,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 parts,
                 state,
                 this::sendReport,
+                this::sendObservation,
                 delay -> node.timers().after(delay, new Signal.Turn()),
                 () -> node.timers().after(Duration.ZERO, new Signal.Carry()));
         node.timers().every(settings.control().heartbeatTimeout().dividedBy(TICKS_PER_TIMEOUT), new Signal.Tick());
@@ -181,6 +191,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     reported(worker, report);
                 }
             }
+            case JobMessage.Observed(var worker, var observation) -> {
+                if (isMember(message.src())) {
+                    carryOut(coordinator.observe(worker, observation, node.nowNanos()));
+                }
+            }
             case JobMessage.Solicited solicited -> supervisor.repeat();
             case JobMessage.Asked(var request) -> ask(request, message);
             case JobMessage.JobSavepoint(var folder) ->
@@ -204,6 +219,19 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      */
     public JobNode startingFrom(Optional<Savepoint> savepoint) {
         savepoint.ifPresent(coordinator::startFrom);
+        savepoint.ifPresent(initialSavepoint::named);
+        return this;
+    }
+
+    /**
+     * Declares, if {@code why} is present, that the savepoint which the program names cannot be read. A job that has run
+     * before does not need it. Any other does not start. Call this right after construction.
+     */
+    public JobNode withoutSavepoint(Optional<String> why) {
+        why.ifPresent(reason -> {
+            coordinator.lackSavepoint();
+            initialSavepoint.missing(reason);
+        });
         return this;
     }
 
@@ -229,6 +257,14 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     }
 
     private Answer status(Request request) {
+        if (!supervisor.hasBegun() && !settings.startsTogether()) {
+            // The state is still being replayed, and may be arbitrarily old.
+            var none = List.<Integer>of();
+            var notice = "node " + node.nodeId() + " does not know the state of the job yet: it is catching up with the"
+                    + " leader, which needs a majority of the voters";
+            return new Answer.Standing(
+                    request.id(), JobPhase.STARTING, 0, 0, none, none, Optional.empty(), Optional.empty(), List.of(notice));
+        }
         var output = coordinator.step(new ControlInput.Requested(request), node.nowNanos());
         carryOut(output);
         return output.answers().stream()
@@ -236,8 +272,15 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                         answer instanceof Answer.Standing && answer.request().equals(request.id()))
                 .findFirst()
                 .map(answer ->
-                        answer instanceof Answer.Standing standing ? standing.with(supervisor.notices()) : answer)
+                        answer instanceof Answer.Standing standing ? standing.with(notices()) : answer)
                 .orElseThrow();
+    }
+
+    private List<String> notices() {
+        var notices = new ArrayList<>(jobLog.exclusions());
+        initialSavepoint.notice().ifPresent(notices::add);
+        notices.addAll(supervisor.notices());
+        return notices;
     }
 
     private void retryRequests() {
@@ -294,12 +337,24 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         }
     }
 
+    /** Sends an observation to the leader, like a report. */
+    private void sendObservation(Observation observation) {
+        if (isLeader()) {
+            carryOut(coordinator.observe(supervisor.id(), observation, node.nowNanos()));
+        } else {
+            leader.ifPresent(id -> node.network().send(id, new JobMessage.Observed(supervisor.id(), observation)));
+        }
+    }
+
     private void handleRaftEvent(RaftEvent<ControlEntry> event) {
         switch (event) {
             case RaftEvent.Committed(var index, var term, var entry, var isOwnProposal) -> {
                 var decisions = state.apply(entry);
                 decisions.forEach(decision -> {
                     log.debug("{}: {} -> {}", node.nodeId(), entry, decision);
+                    if (supervisor.hasBegun()) {
+                        jobLog.decided(decision);
+                    }
                     supervisor.apply(decision);
                     if (supervisor.hasBegun() && isLeader()) {
                         startupMembership.apply(decision);
@@ -340,7 +395,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      * start have been applied. Decisions replayed until then are history, and must not be carried out.
      */
     private void beginWhenCaughtUp() {
-        if (supervisor.hasBegun() || isReadPending || leader.isEmpty()) {
+        if (supervisor.hasBegun() || isRefused || isReadPending || leader.isEmpty()) {
             return;
         }
         isReadPending = true;
@@ -348,7 +403,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             isReadPending = false; // after a failure, the next tick retries
             if (outcome instanceof Outcome.Ok) {
                 reconcileMembers();
-                supervisor.begin();
+                isRefused = !settings.watcher().mayBegin(state.lastCommitted(), state.savepoint());
+                if (!isRefused) {
+                    initialSavepoint.caughtUp();
+                    supervisor.begin();
+                }
             }
         });
     }

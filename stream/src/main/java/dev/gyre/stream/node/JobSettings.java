@@ -2,9 +2,11 @@ package dev.gyre.stream.node;
 
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.stage.OperatorNotice;
@@ -89,6 +91,16 @@ public record JobSettings(
 
     /** An observer of the job at one node. Its methods are called on that node's thread. */
     public interface Watcher {
+        /**
+         * Called once before {@link #began}. If it returns false, this node's worker is never registered.
+         *
+         * @param own the job's last committed snapshot
+         * @param adopted the savepoint from which the job starts, as long as it has no snapshot of its own
+         */
+        default boolean mayBegin(Optional<CommittedSnapshot> own, Optional<Savepoint> adopted) {
+            return true;
+        }
+
         /** Called once when the node has applied all entries from before its start, with the phase that they left. */
         default void began(JobPhase phase) {}
 

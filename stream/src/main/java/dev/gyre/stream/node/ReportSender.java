@@ -27,20 +27,10 @@ final class ReportSender {
 
     private long generation;
     private boolean hasFailed;
-    private long lastHeartbeatNanos;
 
     ReportSender(int workerId, Consumer<Report> coordinator) {
         this.workerId = workerId;
         this.coordinator = coordinator;
-    }
-
-    void sendHeartbeat(long incarnation, long nowNanos) {
-        lastHeartbeatNanos = nowNanos;
-        coordinator.accept(new Report.Alive(workerId, incarnation));
-    }
-
-    boolean isHeartbeatDue(long everyNanos, long nowNanos) {
-        return nowNanos - lastHeartbeatNanos >= everyNanos;
     }
 
     /** Sends a report without retaining it. */

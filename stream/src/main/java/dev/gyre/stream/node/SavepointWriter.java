@@ -160,7 +160,7 @@ final class SavepointWriter {
 
         private void copy(CommittedSnapshot snapshot, long offset) {
             if (ends.isEmpty()) {
-                int groups = state.groups();
+                int groups = state.snapshotGroups().orElse(state.groups());
                 after(
                         node.background(() -> folder.complete(groups, snapshot)),
                         saved -> end(new Answer.Done(id, "snapshot " + saved.snapshot() + " is in " + folder.path())));

@@ -2,6 +2,7 @@ package dev.gyre.stream.node;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Timer;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
@@ -9,7 +10,9 @@ import dev.gyre.stream.checkpoint.StateRestorer;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.PartitionId;
+import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.stage.NonInlinedCall;
@@ -20,6 +23,7 @@ import dev.gyre.stream.worker.RescaleInstruction;
 import dev.gyre.stream.worker.Worker;
 import dev.gyre.stream.worker.WorkerSetup;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -46,6 +50,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final JobSettings settings;
     private final ControlState state;
     private final ReportSender reports;
+    private final Consumer<Observation> observations;
+    private final ProgramDescription program;
+    private final OutputFolders outputFolders;
     private final int workerId;
     private final long heartbeatIntervalNanos;
     private final EarlyFrames earlyFrames = new EarlyFrames();
@@ -58,6 +65,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final FrameTransport transport;
 
     private @Nullable Worker worker;
+    private long lastHeartbeatNanos;
     private long generation;
     private long firstGeneration = Long.MAX_VALUE; // the first in which this process had a worker
     /** Counts generation starts, so that a restore which finishes after the next start is ignored. */
@@ -69,6 +77,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
      * Creates the supervisor.
      *
      * @param coordinator sends a report to the leader
+     * @param observations sends an observation to the leader
      * @param stepTimer has {@link #stepWorker} called after a delay
      * @param transportTimer starts the timer of the {@linkplain FrameTransport.Context transport}
      */
@@ -78,6 +87,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             SnapshotParts parts,
             ControlState state,
             Consumer<Report> coordinator,
+            Consumer<Observation> observations,
             Consumer<Duration> stepTimer,
             Supplier<Timer> transportTimer) {
         this.node = node;
@@ -92,7 +102,10 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         this.steps = new StepScheduler(node::nowNanos, stepTimer);
         this.transport = settings.transportMode()
                 .open(new FrameTransport.Context(node, new FrameSender(node), transportTimer, this));
-        this.discovery = new PartitionDiscovery(settings.plan(), state, workerId);
+        this.discovery = new PartitionDiscovery(settings, state, node.nodeId(), workerId, observations);
+        this.observations = observations;
+        this.program = ProgramFacts.of(settings.plan());
+        this.outputFolders = new OutputFolders(settings, program, state, node.nodeIds(), workerId);
         this.parts = parts;
     }
 
@@ -109,12 +122,18 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
      */
     void begin() {
         incarnation.begin(node.nowNanos());
+        outputFolders.mark(incarnation.number());
         settings.watcher().began(state.phase());
         sendHeartbeat();
     }
 
     private void sendHeartbeat() {
-        reports.sendHeartbeat(incarnation.number(), node.nowNanos());
+        lastHeartbeatNanos = node.nowNanos();
+        if (incarnation.isRegistered()) {
+            reports.sendOnce(new Report.Alive(workerId, incarnation.number()));
+        } else {
+            observations.accept(new Observation.Joining(incarnation.number(), program));
+        }
     }
 
     int id() {
@@ -138,13 +157,13 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         guarded(() -> {
             long now = node.nowNanos();
             boolean isBusy = NonInlinedCall.get(() -> current.step(now, node::nowNanos));
+            if (discovery.wakeAt() <= now) {
+                discovery.listDueSources(reports, now);
+            }
             if (isBusy) {
                 scheduleStep();
             } else {
                 steps.scheduleAt(Math.min(current.wakeAt(now), discovery.wakeAt()));
-            }
-            if (discovery.wakeAt() <= now) {
-                discovery.listDueSources(reports, now);
             }
             settings.watcher().stepped(generation, workerId, current.restored().isUnverified(), isBusy);
         });
@@ -195,7 +214,11 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     /** Returns the operators' notices for the job's status. */
     List<String> notices() {
         updateNotices();
-        return notices.texts();
+        var texts = new ArrayList<>(notices.texts());
+        if (worker != null) {
+            texts.addAll(discovery.notices());
+        }
+        return texts;
     }
 
     private void updateNotices() {
@@ -207,14 +230,15 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     /** Refreshes the notices, and sends a heartbeat and lists partitions if those are due. */
     void tick() {
         updateNotices();
-        if (hasBegun() && reports.isHeartbeatDue(heartbeatIntervalNanos, node.nowNanos())) {
+        if (hasBegun() && node.nowNanos() - lastHeartbeatNanos >= heartbeatIntervalNanos) {
             sendHeartbeat();
         }
         listPartitions();
     }
 
+    /** Lists nothing without a worker: a program that the snapshot refuses must not change the job's partitions. */
     private void listPartitions() {
-        if (hasBegun() && discovery.isLister()) {
+        if (worker != null) {
             guarded(() -> discovery.listDueSources(reports, node.nowNanos()));
         }
     }
@@ -225,6 +249,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             sendHeartbeat();
             reports.repeat();
             listPartitions();
+            if (worker != null && !reports.hasFailed()) {
+                discovery.repeat();
+            }
         }
     }
 
@@ -267,10 +294,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     /** Carries out a decision of the coordinator. */
     void apply(Decision decision) {
         switch (decision) {
-            case Decision.GenerationStarted started -> {
-                start(started);
-                listPartitions();
-            }
+            case Decision.GenerationStarted started -> start(started);
             case Decision.GenerationBroken broken -> closeWorker();
             case Decision.SnapshotBegun(var ofGeneration, var operation) ->
                 withWorker(ofGeneration, current -> current.snapshot(operation.snapshot(), operation.suspends()));
@@ -291,7 +315,10 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             case Decision.PartitionsAssigned(var owners) ->
                 withWorker(generation, current -> discovery.open(current, owners));
             case Decision.PartitionsRemoved(var partitions) ->
-                partitions.forEach(id -> reports.remove("partition " + id));
+                partitions.forEach(id -> {
+                    reports.remove("partition " + id);
+                    discovery.removed(id);
+                });
             case Decision.SourceFinished(var source) ->
                 withWorker(generation, current -> current.sourceFinished(source));
             case Decision.Suspended suspended -> stop(false);
@@ -299,7 +326,10 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             case Decision.WorkerGone gone -> updateIncarnation();
             case Decision.WorkerRegistered registered -> updateIncarnation();
             case Decision.SourceClosed closed -> {}
-            case Decision.Resumed resumed when hasBegun() -> settings.watcher().resumed();
+            case Decision.Resumed resumed when hasBegun() -> {
+                outputFolders.mark(incarnation.number());
+                settings.watcher().resumed();
+            }
             case Decision.Resumed resumed -> {}
             case Decision.Refused(var reason) -> log.debug("{}: refused: {}", node.nodeId(), reason);
         }
@@ -318,6 +348,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private void updateIncarnation() {
         if (incarnation.renew()) {
             closeWorker();
+            outputFolders.mark(incarnation.number());
             sendHeartbeat();
         } else if (incarnation.isFirstRegistration()) {
             settings.watcher().registered();
@@ -346,10 +377,18 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         earlyFrames.dropBefore(generation);
         beginTransport(generation);
         startCount++;
+        if (hasBegun()) {
+            outputFolders.mark(incarnation.number());
+        }
         if (!includesThisWorker(started.assignment().workers())) {
             return;
         }
         firstGeneration = Math.min(firstGeneration, generation);
+        var refusal = otherKeyGroups();
+        if (refusal.isPresent()) {
+            failures.thrown(refusal.get());
+            return;
+        }
         long thisStart = startCount;
         var finished = state.finishedPartitions();
         if (started.snapshot().isEmpty()) {
@@ -369,6 +408,16 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                         }
                     });
         }
+    }
+
+    /** Compares the number of key groups with that of a snapshot of an earlier release, which has no manifest. */
+    private Optional<PermanentFailure> otherKeyGroups() {
+        return state.snapshotGroups()
+                .filter(stored -> stored != program.groups() && state.snapshotProgram().isEmpty())
+                .map(stored -> new PermanentFailure(
+                        "key groups",
+                        "cannot be changed: the snapshot has " + stored + ", but this program has " + program.groups()
+                                + ". Pass " + stored + " to Job.named"));
     }
 
     /** Points the transport at a generation, and at the incarnations that are registered at this point of the log. */
@@ -391,6 +440,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             discovery.begin(current, finished);
             state.finishedSources().forEach(current::sourceFinished);
             deliverEarlyFrames();
+            listPartitions();
         });
     }
 
@@ -421,17 +471,20 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     }
 
     private Worker create(Assignment assignment, Optional<RescaleInstruction> joining, RestoredState restored) {
+        outputFolders.requireShared(assignment.workers());
+        discovery.reset();
         boolean arePeriodic = settings.control().snapshotInterval().isPresent();
-        var snapshots = new SnapshotSettings(settings.types(), this::objectName, settings.portionBytes(), arePeriodic);
+        var manifest = settings.plan().manifest().inCluster(state.cluster().orElseThrow().id());
+        var snapshots = new SnapshotSettings(settings.types(), this::objectName, settings.portionBytes(), arePeriodic, Optional.of(manifest));
         var setup = new WorkerSetup(workerId, generation, assignment, joining, restored, snapshots);
         var output =
-                new FencedWorkerOutput(generation, transport, reports, parts, this::objectName, this::scheduleStep);
+                new FencedWorkerOutput(generation, transport, reports, parts, this::objectName, this::scheduleStep, discovery::isMissing);
         worker = new Worker(settings.plan(), setup, output);
         return worker;
     }
 
     private String objectName(long snapshot) {
-        return parts.objectName(snapshot, generation, incarnation.number());
+        return state.cluster().orElseThrow().objectName(snapshot, workerId, generation, incarnation.number());
     }
 
     private void committed(CommittedSnapshot snapshot) {

@@ -149,8 +149,8 @@ public final class DirectorySnapshots implements AutoCloseable {
 
     /**
      * Returns a factory of stores in a folder that all nodes of a cluster can reach, such as one on a file server. The
-     * job uses a subfolder that is named after it, and deletes objects there that its snapshots do not need. Two
-     * clusters that run jobs with the same name must therefore use different shared folders.
+     * job uses a subfolder that is named after it, and deletes those of its objects there that its snapshots do not
+     * need. Object names include the cluster's id, so several clusters may run jobs with the same name.
      *
      * @param shared the shared folder, which is not created. While a node cannot reach it, snapshots fail, and the job
      *     reports that in its notices.

@@ -95,8 +95,8 @@ public interface SnapshotStore {
     Promise<List<String>> list();
 
     /**
-     * Returns whether all objects in the store belong to one job, which may then delete any that its snapshots do not
-     * need. The default implementation returns false.
+     * Returns whether all objects in the store belong to jobs of one name. Each may then look for objects that it has
+     * left behind, and delete them. The default implementation returns false.
      */
     default boolean isOfOneJob() {
         return false;

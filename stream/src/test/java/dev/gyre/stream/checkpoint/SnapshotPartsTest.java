@@ -6,6 +6,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.control.ClusterIdentity;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
@@ -105,7 +106,7 @@ class SnapshotPartsTest {
     }
 
     private String object(long snapshot) {
-        return parts.objectName(snapshot, 1, 1);
+        return new ClusterIdentity("a1", 0).objectName(snapshot, 1, 1, 1);
     }
 
     private void decide(Decision decision) {

@@ -26,7 +26,7 @@ class FencedWorkerOutputTest {
     private FencedWorkerOutput port(long generation) {
         reports.enterGeneration(generation);
         return new FencedWorkerOutput(
-                generation, carrier, reports, new SnapshotParts(store, 0), snapshot -> "part " + snapshot, () -> {});
+                generation, carrier, reports, new SnapshotParts(store, 0), snapshot -> "part " + snapshot, () -> {}, id -> false);
     }
 
     @Test

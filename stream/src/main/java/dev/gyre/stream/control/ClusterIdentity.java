@@ -1,0 +1,34 @@
+package dev.gyre.stream.control;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Internal. The identity of one replicated log of a job, which distinguishes it from other runs of the same program,
+ * such as a trial that started from its savepoint. It is part of the name of every snapshot object, so clusters that
+ * share a folder neither overwrite nor delete each other's objects.
+ *
+ * @param id a random number in hexadecimal digits
+ * @param lastUnnamedSnapshot the last snapshot that the cluster began under an earlier release, whose object names have
+ *     no id; 0 if there is none
+ */
+public record ClusterIdentity(String id, long lastUnnamedSnapshot) {
+    /** The id precedes {@code -of-}, so that the cleanup of an earlier release does not recognize these objects. */
+    private static final Pattern OBJECT = Pattern.compile("snapshot-([0-9]{1,18})(?:-by-([0-9a-f]+))?-of-.*");
+
+    /** Returns the object name of a worker's part of a snapshot, which is unique to this attempt. */
+    public String objectName(long snapshot, int worker, long generation, long incarnation) {
+        return "snapshot-" + snapshot + "-by-" + id + "-of-" + worker + "-in-" + generation + "-" + incarnation;
+    }
+
+    /** Returns the snapshot for which this cluster wrote an object, or empty if the object is not this cluster's. */
+    public Optional<Long> snapshotOf(String object) {
+        var name = OBJECT.matcher(object);
+        if (!name.matches()) {
+            return Optional.empty();
+        }
+        var writer = name.group(2);
+        return Optional.of(Long.parseLong(name.group(1)))
+                .filter(snapshot -> writer == null ? snapshot <= lastUnnamedSnapshot : writer.equals(id));
+    }
+}

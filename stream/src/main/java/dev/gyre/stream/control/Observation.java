@@ -1,0 +1,33 @@
+package dev.gyre.stream.control;
+
+import java.util.List;
+
+/**
+ * Internal. A message in which a worker tells the {@link Coordinator} about its surroundings, so that these can be
+ * compared with those of the other workers. Like a {@link Report}, it may be lost, and is repeated on request.
+ */
+public sealed interface Observation {
+    /**
+     * The heartbeat of an incarnation that is not registered yet. A leader of an earlier release, which could not
+     * compare programs, does not understand it, and so gives the worker no work.
+     *
+     * @param incarnation the worker's incarnation
+     * @param program the program that it runs
+     */
+    record Joining(long incarnation, ProgramDescription program) implements Observation {}
+
+    /**
+     * The files that a worker finds in the folder of a source. For such a source, these observations of all workers
+     * take the place of {@link Report.PartitionsListed}.
+     *
+     * @param generation the worker's generation
+     * @param source the name of the source
+     * @param place the folder and the node, for messages
+     * @param present the partitions whose files exist there
+     * @param skipped the partitions that the worker has stopped reading and whose files do not exist there
+     * @param closed whether the source has no further partitions to discover
+     */
+    record InputSeen(
+            long generation, String source, String place, List<String> present, List<String> skipped, boolean closed)
+            implements Observation {}
+}

@@ -1,0 +1,49 @@
+package dev.gyre.stream.node;
+
+import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.Savepoint;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The savepoint that a node's program names, and the explanation if the job does not start from it. */
+final class InitialSavepoint {
+    private static final Logger log = LoggerFactory.getLogger(InitialSavepoint.class);
+
+    private final String node;
+    private final ControlState state;
+    private Optional<Savepoint> named = Optional.empty();
+    private Optional<String> whyMissing = Optional.empty();
+
+    InitialSavepoint(String node, ControlState state) {
+        this.node = node;
+        this.state = state;
+    }
+
+    void named(Savepoint savepoint) {
+        named = Optional.of(savepoint);
+    }
+
+    void missing(String why) {
+        whyMissing = Optional.of(why);
+    }
+
+    /** Logs what becomes of the savepoint. Call this once, when the state is up to date. */
+    void caughtUp() {
+        notice().ifPresent(notice -> log.warn("{}: {}", node, notice));
+        if (notice().isEmpty() && state.lastCommitted().isPresent() && (named.isPresent() || whyMissing.isPresent())) {
+            log.info("{}: the job resumes from its own snapshot, and does not need its savepoint", node);
+        }
+    }
+
+    /** Returns a notice if the job waits for the savepoint, or has run before without having started from it. */
+    Optional<String> notice() {
+        if (state.generation() == 0) {
+            return whyMissing.map(why -> "the job cannot start: " + why);
+        }
+        var origin = state.origin().map(Savepoint::snapshot);
+        return named.filter(savepoint -> !origin.equals(Optional.of(savepoint.snapshot())))
+                .map(savepoint -> "the savepoint in " + savepoint.folder() + " is not used, because the job has run"
+                        + " before and resumes from its own state. To start from the savepoint, use empty data folders");
+    }
+}

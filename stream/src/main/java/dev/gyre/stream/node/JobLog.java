@@ -1,0 +1,94 @@
+package dev.gyre.stream.node;
+
+import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.Decision;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** The lines that a node logs about the life of its job: workers, generations, rescales and excluded nodes. */
+final class JobLog {
+    private static final Logger log = LoggerFactory.getLogger(JobLog.class);
+
+    private final String node;
+    private final List<String> nodes;
+    private final ControlState state;
+
+    /** Whether all nodes are threads of one process, whose caller learns about the job from its methods. */
+    private final boolean isLocal;
+
+    private List<String> loggedExclusions = List.of();
+
+    JobLog(String node, List<String> nodes, ControlState state, boolean isLocal) {
+        this.node = node;
+        this.nodes = nodes;
+        this.state = state;
+        this.isLocal = isLocal;
+    }
+
+    /** Logs a decision that is not merely replayed. */
+    void decided(Decision decision) {
+        switch (decision) {
+            case Decision.WorkerRegistered registered -> logExclusions();
+            case Decision.WorkerGone gone -> {
+                write(Level.WARN, "node " + name(gone.worker()) + " is lost: it has stopped sending heartbeats");
+                logExclusions();
+            }
+            case Decision.GenerationBroken(var generation, var reason) ->
+                write(Level.INFO, "generation " + generation + " has ended: " + reason);
+            case Decision.GenerationStarted started -> {
+                var from = started.snapshot().map(last -> "snapshot " + last.snapshot());
+                write(
+                        Level.INFO,
+                        "generation " + started.generation() + " starts on " + names(started.assignment().workers())
+                                + " from " + from.orElse("the beginning"));
+                logExclusions();
+            }
+            case Decision.RescaleBegun begun ->
+                write(
+                        Level.INFO,
+                        "rescaling from " + names(begun.rescale().from().workers()) + " to "
+                                + names(begun.rescale().to().workers()));
+            case Decision.RescaleCommitted committed ->
+                write(Level.INFO, "rescaled to " + names(committed.assignment().workers()));
+            case Decision.RescaleAborted aborted -> write(Level.WARN, "the rescale is aborted: " + aborted.reason());
+            case Decision.Suspended suspended ->
+                state.stoppedBy()
+                        .ifPresentOrElse(
+                                reason -> write(Level.ERROR, "the job is suspended: " + reason),
+                                () -> write(Level.INFO, "the job is suspended at snapshot " + suspended.snapshot()));
+            case Decision.Completed completed -> write(Level.INFO, "the job is complete");
+            default -> {}
+        }
+    }
+
+    /** Returns a notice for each node that gets no work because it runs another program. */
+    List<String> exclusions() {
+        return isLocal
+                ? List.of()
+                : state.excluded().entrySet().stream()
+                        .map(excluded -> "node " + name(excluded.getKey()) + " gets no work, because it runs another"
+                                + " program: " + excluded.getValue()
+                                + ". Restart it with the job's program, or restart all other nodes with its program")
+                        .toList();
+    }
+
+    private void logExclusions() {
+        var exclusions = exclusions();
+        exclusions.stream().filter(line -> !loggedExclusions.contains(line)).forEach(line -> write(Level.WARN, line));
+        loggedExclusions = exclusions;
+    }
+
+    private void write(Level level, String line) {
+        log.atLevel(isLocal ? Level.DEBUG : level).log("{}: {}", node, line);
+    }
+
+    private List<String> names(List<Integer> workers) {
+        return workers.stream().map(this::name).toList();
+    }
+
+    private String name(int worker) {
+        return worker < nodes.size() ? nodes.get(worker) : "number " + worker;
+    }
+}

@@ -1,0 +1,83 @@
+package dev.gyre.stream.node;
+
+import dev.gyre.core.StorageException;
+import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.ProgramDescription;
+import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.io.SharedFolders;
+import dev.gyre.stream.stage.ConnectorCalls;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The check that the nodes of a cluster share the folders of transactional file sinks. After a rescale or a recovery,
+ * one worker commits the files of another, and it must take a missing file for one that was committed and consumed. In
+ * separate folders, output would therefore be lost.
+ *
+ * <p>Each node marks the folders with its incarnation before it asks to be registered. A worker starts only if it finds
+ * the current marks of the other workers, and any mark of those that wrote the snapshot, which may be gone. A missing
+ * mark is an ordinary failure of the sink. The restarts that follow give a file server's cache time to catch up, and a
+ * node time to mark a folder that was emptied.
+ */
+final class OutputFolders {
+    private static final Logger log = LoggerFactory.getLogger(OutputFolders.class);
+
+    private final ProgramDescription program;
+    private final ControlState state;
+    private final List<String> nodes;
+    private final int workerId;
+    private final TreeMap<String, SharedFolders.Output> bySink = new TreeMap<>();
+
+    OutputFolders(JobSettings settings, ProgramDescription program, ControlState state, List<String> nodes, int workerId) {
+        this.program = program;
+        this.state = state;
+        this.nodes = nodes;
+        this.workerId = workerId;
+        for (var vertex : settings.plan().vertices()) {
+            if (!settings.startsTogether() && nodes.size() > 1 && vertex.part() instanceof Vertex.Part.Writes(var sink)) {
+                SharedFolders.output(sink).ifPresent(output -> bySink.put(vertex.name(), output));
+            }
+        }
+    }
+
+    /** Marks the folders that lack this incarnation's mark. A spare node can do without, so a failure is only logged. */
+    void mark(long incarnation) {
+        bySink.forEach((sink, output) -> {
+            try {
+                if (!output.markOf(workerId).equals(Optional.of(incarnation))) {
+                    output.mark(workerId, incarnation);
+                }
+            } catch (StorageException e) {
+                log.warn("{}: sink \"{}\" cannot use its folder: {}", nodes.get(workerId), sink, e.getMessage());
+            }
+        });
+    }
+
+    /** Throws the failure of a sink whose folder is not shared with {@code workers} or the writers of the snapshot. */
+    void requireShared(List<Integer> workers) {
+        var leastMarks = new TreeMap<Integer, Long>();
+        // Another program may not have had these sinks, and an earlier release has left no marks.
+        if (state.snapshotProgram().equals(Optional.of(program))) {
+            state.lastCommitted().orElseThrow().parts().forEach(part -> leastMarks.put(part.worker(), 0L));
+        }
+        workers.forEach(worker -> leastMarks.put(worker, state.incarnation(worker).orElseThrow()));
+        leastMarks.remove(workerId);
+        bySink.forEach((sink, output) ->
+                leastMarks.forEach((worker, least) -> ConnectorCalls.get(sink, () -> require(output, worker, least))));
+    }
+
+    private long require(SharedFolders.Output output, int worker, long leastMark) {
+        var other = worker < nodes.size() ? "node " + nodes.get(worker) : "worker " + worker;
+        return output.markOf(worker)
+                .filter(mark -> mark >= leastMark)
+                .orElseThrow(() -> new StorageException(
+                        StorageException.Kind.FAILED,
+                        output.folder() + " at node " + nodes.get(workerId) + " is not the folder to which " + other
+                                + " writes: it lacks that node's current " + output.file(worker).getFileName()
+                                + ". Put the output on a file system that all nodes share, and move a folder only"
+                                + " together with its hidden files"));
+    }
+}

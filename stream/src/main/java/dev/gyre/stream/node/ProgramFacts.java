@@ -1,0 +1,32 @@
+package dev.gyre.stream.node;
+
+import dev.gyre.stream.control.ProgramDescription;
+import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.Vertex;
+import java.util.LinkedHashMap;
+
+/** The facts about a job in which two nodes must agree before they exchange records. */
+final class ProgramFacts {
+    private ProgramFacts() {}
+
+    /** Describes a job. The order of its operators matters, because it determines the numbers of the edges. */
+    static ProgramDescription of(Plan plan) {
+        var facts = new LinkedHashMap<String, String>();
+        plan.vertices().forEach(vertex -> facts.put("operator " + (vertex.id() + 1), describe(vertex)));
+        facts.putAll(plan.manifest().facts());
+        return ProgramDescription.of(plan.groups(), facts);
+    }
+
+    private static String describe(Vertex vertex) {
+        var kind = switch (vertex.part()) {
+            case Vertex.Part.Reads reads -> "source ";
+            case Vertex.Part.Exchanges exchanges -> "exchange ";
+            case Vertex.Part.Unites unites -> "union ";
+            case Vertex.Part.Applies applies -> "";
+            case Vertex.Part.Writes writes -> "sink ";
+            case Vertex.Part.WritesNumbers writes -> "sink of numbers ";
+        };
+        var inputs = vertex.inputs().stream().map(input -> input.id() + 1).toList();
+        return kind + vertex + (inputs.isEmpty() ? "" : " behind operators " + inputs);
+    }
+}
