@@ -18,7 +18,7 @@ final class BatchCodec {
     private static final int KEYS = 1;
     private static final int LONG_KEYS = 2;
 
-    /** Some values are {@link PreAggregatedValue}s, which an extra column marks. */
+    /** Some values are {@link PreAggregatedValue}s. An extra column has their numbers of records, and 0 for others. */
     private static final int PARTIALS = 4;
 
     private final ColumnCodec codec;
@@ -79,8 +79,8 @@ final class BatchCodec {
         var values = Arrays.copyOf(batch.values, batch.size());
         for (int i = 0; i < values.length; i++) {
             column[i] = 0;
-            if (values[i] instanceof PreAggregatedValue(var accumulator)) {
-                column[i] = 1;
+            if (values[i] instanceof PreAggregatedValue(var accumulator, long records)) {
+                column[i] = records;
                 values[i] = accumulator;
             }
         }
@@ -119,7 +119,7 @@ final class BatchCodec {
                 if (batch.values[i] == null) {
                     throw in.malformed("expected an accumulator, but found null");
                 }
-                batch.values[i] = new PreAggregatedValue(batch.values[i]);
+                batch.values[i] = new PreAggregatedValue(batch.values[i], column[i]);
             }
         }
     }

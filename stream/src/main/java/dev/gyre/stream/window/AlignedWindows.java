@@ -71,12 +71,12 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
     private Object add(SlotTable table, Object key, int hash, Object value) {
         int slot = table.find(key, hash);
         if (slot < 0) {
-            var first = value instanceof PreAggregatedValue(var part) ? part : aggregate.add(aggregate.create(), value);
+            var first = value instanceof PreAggregatedValue(var part, long records) ? part : aggregate.add(aggregate.create(), value);
             table.add(slot, key, hash, first);
             return first;
         }
         var before = table.value(slot);
-        var after = value instanceof PreAggregatedValue(var part)
+        var after = value instanceof PreAggregatedValue(var part, long records)
                 ? aggregate.merge(before, part)
                 : aggregate.add(before, value);
         if (after != before) {

@@ -164,7 +164,7 @@ class JobFrameCodecTest {
         var batch = new Batch();
         for (int i = 0; i < size; i++) {
             boolean isPartial = partials > random.nextInt(2);
-            Object value = isPartial ? new PreAggregatedValue(Optional.ofNullable(values.any(2))) : values.any(2);
+            Object value = isPartial ? new PreAggregatedValue(Optional.ofNullable(values.any(2)), 7) : values.any(2);
             long time = random.nextInt(4) == 0 ? random.nextLong() : values.number();
             batch.add(hasKeys ? values.text() : Operator.NO_KEY, hashed ? random.nextInt() : 0, value, time);
         }
