@@ -1,5 +1,6 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.checkpoint.SavepointFolder;
@@ -11,6 +12,7 @@ import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.io.LogSource;
+import dev.gyre.stream.local.SnapshotCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -166,6 +168,30 @@ public final class Job {
         return missingFolder.map(
                 folder -> folder + " is not a savepoint: the folder does not exist. Job \"" + name
                         + "\" needs it until it has a snapshot of its own: correct the path, or remove the call of startingFrom");
+    }
+
+    /**
+     * Reports what this job would keep, migrate, drop or refuse if it started from a savepoint. This is a dry run: it
+     * writes nothing, opens no source or sink, and processes no record.
+     *
+     * <pre>{@code
+     * CompatibilityReport report = job.check(savepoint);
+     * if (!report.isCompatible()) {
+     *     throw new IllegalStateException(report.toString());
+     * }
+     * }</pre>
+     *
+     * <p>The method compares the savepoint's manifest with this job, and decodes all stored state with this job's types,
+     * as a start does. It blocks meanwhile, and needs enough heap for the state of the largest operator. It cannot see
+     * which types the job's functions return, so a changed key type may be refused only when records arrive.
+     *
+     * @param savepoint a folder that {@link LocalJob#savepoint} or a cluster's savepoint request has written
+     * @throws IllegalArgumentException if the folder is not a complete savepoint
+     * @throws IllegalStateException if the savepoint is damaged
+     * @see LocalJob#check
+     */
+    public CompatibilityReport check(Path savepoint) {
+        return SnapshotCheck.dryRun(new SavepointFolder(savepoint).open(), plan, types);
     }
 
     /**

@@ -7,14 +7,18 @@ import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSender;
 import dev.gyre.core.host.LocalSettings;
 import dev.gyre.raft.core.Timing;
+import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Request;
+import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.local.JobLifecycle;
 import dev.gyre.stream.local.Milestone;
 import dev.gyre.stream.local.RehearsalLoad;
+import dev.gyre.stream.local.SnapshotCheck;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
@@ -23,6 +27,7 @@ import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.TransportMode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -34,6 +39,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -106,10 +112,15 @@ public final class LocalJob implements AutoCloseable {
     /** Delays the retry of a request. */
     private static final Executor RETRY_DELAY = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
+    /** Delays the renewal of a snapshot's lease, which lasts several times as long. */
+    private static final Executor LEASE_RENEWAL = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+
     private final Job job;
     private final LocalHost host;
     private final LocalClient<JobMessage> client;
+    private final LocalSender<JobMessage> leader;
     private final Optional<DirectorySnapshots> directory;
+    private final Function<Executor, SnapshotStore> stores;
     private final JobLifecycle lifecycle;
     private final AtomicLong lastRequest = new AtomicLong();
     private volatile boolean isClosed;
@@ -257,17 +268,20 @@ public final class LocalJob implements AutoCloseable {
 
     private LocalJob(Job job, Settings settings) {
         this.job = job;
-        lifecycle = new JobLifecycle(
-                settings.maxWorkers,
-                settings.data.isPresent() || job.savepoint().isPresent(),
-                failure -> permanentFailure = new JobException(job.name(), failure));
         directory = settings.snapshots.map(DirectorySnapshots::new);
         var memory = new MemorySnapshots();
-        Function<Executor, SnapshotStore> stores =
-                loop -> directory.map(folder -> folder.store(loop)).orElseGet(() -> memory.store(loop));
+        stores = loop -> directory.map(folder -> folder.store(loop)).orElseGet(() -> memory.store(loop));
+        lifecycle = new JobLifecycle(
+                settings.maxWorkers,
+                settings.data.isPresent() || job.readableSavepoint().isPresent(),
+                (own, adopted) -> own.isPresent()
+                        ? refusal(job, new SnapshotCheck(own.get(), stores))
+                        : refusalOfFirstStart(job, adopted),
+                failure -> permanentFailure = new JobException(job.name(), failure));
         var local = settings.data.map(LocalSettings.defaults()::dataIn).orElse(LocalSettings.defaults());
         host = LocalHost.of(settings.maxWorkers, local);
         client = host.client(JobMessage.class);
+        leader = host.sender(LEADER, JobMessage.class);
         // Start the leader last: a node that it cannot reach at first is not contacted again for seconds.
         for (var id : host.nodeIds().reversed()) {
             var loop = new NodeExecutor(id, host.sender(id, JobMessage.class));
@@ -285,10 +299,22 @@ public final class LocalJob implements AutoCloseable {
                     JobSettings.PORTION_BYTES,
                     true,
                     settings.restarts);
-            ServiceFactory<JobMessage, JobNode.Signal> factory =
-                    node -> new JobNode(node, nodeSettings).startingFrom(job.savepoint());
+            ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(node, nodeSettings)
+                    .startingFrom(job.readableSavepoint())
+                    .withoutSavepoint(job.missingSavepoint());
             host.start(id, JobMessage.class, factory);
         }
+    }
+
+    private static Optional<RuntimeException> refusal(Job job, SnapshotCheck check) {
+        return check.refusal(job.plan()).map(failure -> new JobException(job.name(), failure));
+    }
+
+    /** Returns why a job that has no snapshot of its own cannot start, if it cannot. */
+    private static Optional<RuntimeException> refusalOfFirstStart(Job job, Optional<Savepoint> savepoint) {
+        return job.missingSavepoint()
+                .<RuntimeException>map(IllegalArgumentException::new)
+                .or(() -> savepoint.flatMap(first -> refusal(job, SnapshotCheck.of(first))));
     }
 
     /** An executor that runs tasks on a node's thread. The snapshot store uses it to deliver its results. */
@@ -341,13 +367,15 @@ public final class LocalJob implements AutoCloseable {
      * </ul>
      *
      * <p>The job may be a changed version of the one that wrote the snapshot; state is matched to operators by name.
-     * Some incompatible changes show only with the first records, so this method waits up to a second for them. A
-     * mismatch that shows later is thrown by {@link #await()}.
+     * The snapshot's manifest is compared with the job before any worker starts, even if the job is suspended. A changed
+     * type may show only when the state is loaded or with the first records, so this method waits up to a second for
+     * those. A mismatch that shows later is thrown by {@link #await()}.
      *
      * @throws JobException if a source cannot list its partitions, if the job is durable or takes periodic snapshots
      *     and the initial value of some state cannot be serialized, or if the job does not fit the snapshot to resume
      *     from. The snapshot is left intact
-     * @throws IllegalArgumentException if the settings have more workers than the job has key groups
+     * @throws IllegalArgumentException if the settings have more workers than the job has key groups, or if the job
+     *     needs its {@linkplain Job#startingFrom savepoint} and that does not exist
      * @throws InterruptedException if the calling thread is interrupted; the job is then closed
      */
     public static LocalJob start(Job job, Settings settings) throws InterruptedException {
@@ -361,6 +389,11 @@ public final class LocalJob implements AutoCloseable {
                             + " workers: use fewer workers, or pass more key groups to Job.named");
         }
         checkSources(job);
+        if (settings.data.filter(Files::exists).isEmpty()) { // otherwise only the control log tells what is needed
+            refusalOfFirstStart(job, job.readableSavepoint()).ifPresent(refusal -> {
+                throw refusal;
+            });
+        }
         var started = new LocalJob(job, settings);
         try {
             if (!started.lifecycle.awaitWorkers(TIMEOUT)) {
@@ -527,6 +560,61 @@ public final class LocalJob implements AutoCloseable {
                         new JobMessage.JobSavepoint(folder.toAbsolutePath().toString()),
                         SAVEPOINT_TIMEOUT)
                 .thenApply(outcome -> answer(nextId(), outcome, false));
+    }
+
+    /**
+     * Reports what another version of this job would keep, migrate, drop or refuse if it resumed from the last committed
+     * snapshot. It is the dry run of {@link Job#check}, without the need for a savepoint. This job keeps running, and
+     * the calling thread blocks while the snapshot is read.
+     *
+     * @param next the program that is to replace the running one
+     * @throws IllegalStateException if this job is closed, if it has neither committed a snapshot nor started from a
+     *     savepoint, or if the snapshot cannot be read
+     */
+    public CompatibilityReport check(Job next) {
+        if (isClosed) {
+            throw new IllegalStateException("job \"" + job.name() + "\" is closed");
+        }
+        if (lifecycle.lastSnapshot().isEmpty()) {
+            var first = lifecycle
+                    .adoptedSavepoint()
+                    .or(job::readableSavepoint)
+                    .orElseThrow(() -> new IllegalStateException("job \"" + job.name()
+                            + "\" has no snapshot to check a program against: call snapshot() first"));
+            return SnapshotCheck.dryRun(first, next.plan(), next.types());
+        }
+        var isChecked = new AtomicBoolean();
+        try {
+            var snapshot = leaseLastSnapshot();
+            renewLease(snapshot, isChecked);
+            return new SnapshotCheck(snapshot, stores).dryRun(next.plan(), next.types());
+        } finally {
+            isChecked.set(true);
+        }
+    }
+
+    /**
+     * Keeps the last snapshot from being deleted for a few seconds. A lease is certain to be in time only if its
+     * snapshot is still the last one when the leader has it, which the reply to a later request confirms.
+     */
+    private CommittedSnapshot leaseLastSnapshot() {
+        while (true) {
+            var snapshot = lifecycle.lastSnapshot().orElseThrow();
+            leader.send(LEADER, new JobMessage.JobSnapshotInUse(snapshot.snapshot()));
+            status().join();
+            if (lifecycle.lastSnapshot().orElseThrow().equals(snapshot)) {
+                return snapshot;
+            }
+        }
+    }
+
+    private void renewLease(CommittedSnapshot snapshot, AtomicBoolean isReleased) {
+        LEASE_RENEWAL.execute(() -> {
+            if (!isReleased.get() && !isClosed) {
+                leader.send(LEADER, new JobMessage.JobSnapshotInUse(snapshot.snapshot()));
+                renewLease(snapshot, isReleased);
+            }
+        });
     }
 
     /**

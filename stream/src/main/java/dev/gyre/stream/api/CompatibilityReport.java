@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
  * The result of comparing a job with a snapshot or a savepoint: what would become of the state of each source, sink and
  * stateful operator if the job started from it. {@link #toString} formats the report for people.
  *
- * @param findings one for each name that the job or the snapshot has, in alphabetical order
+ * @param findings one for each name that the job or the snapshot has, in alphabetical order. A different number of
+ *     key groups is reported under the name {@code key groups}
  * @param notes remarks that concern the whole job, such as what could not be checked
  */
 public record CompatibilityReport(List<Finding> findings, List<String> notes) {

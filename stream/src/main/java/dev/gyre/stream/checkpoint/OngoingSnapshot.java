@@ -2,6 +2,7 @@ package dev.gyre.stream.checkpoint;
 
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SnapshotPartWriter;
@@ -98,14 +99,21 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
         }
     }
 
-    /** Writes the types of keys and state, against which a later version of the program is checked. */
-    private void writeTypes() {
+    /** Writes the manifest and the types of keys and state, against which a later version of the program is checked. */
+    private void writeDescription() {
+        var manifest = settings.manifest();
         for (var operator : operators) {
             var signature = operator.types(settings.types());
             if (!signature.isEmpty()) {
                 write(new Section(operator.name(), Section.NO_GROUP), signature.toMap());
+                manifest = manifest.map(known ->
+                        known.withTypes(operator.name(), signature.describeKeys(), signature.describeStates()));
             }
         }
+        manifest.map(Manifest::toBytes).ifPresent(bytes -> {
+            writer.begin(StoredSnapshot.MANIFEST).append(bytes, 0, bytes.length);
+            writer.end();
+        });
     }
 
     /**
@@ -191,7 +199,7 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
         }
         if (missingStages == 0 && !isDone && haveSinksCommitted.getAsBoolean()) {
             isDone = true;
-            writeTypes();
+            writeDescription();
             write(RestoredState.WATERMARKS, watermarks);
             var bytes = writer.finish();
             var older = index.partWritten(snapshot, object, writer.sections());

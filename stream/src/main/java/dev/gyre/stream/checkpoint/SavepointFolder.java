@@ -26,49 +26,59 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 
 /**
- * The folder of a savepoint: a copy of each object of a snapshot, and a manifest. The manifest is written last, so a
+ * The folder of a savepoint: a copy of each object of a snapshot, and a listing. The listing is written last, so a
  * folder that has one is complete. The objects carry their own checksums. Methods block on file I/O.
  *
  * @param path the folder
  */
 public record SavepointFolder(Path path) {
-    private static final String MANIFEST = "savepoint.json";
+    private static final String LISTING = "savepoint.json";
     private static final int VERSION = 1;
-    private static final JsonRecords<Manifest> JSON = JsonRecords.of(Manifest.class);
+    private static final JsonRecords<Listing> JSON = JsonRecords.of(Listing.class);
 
-    record Manifest(int version, int groups, CommittedSnapshot snapshot) {}
+    record Listing(int version, int groups, CommittedSnapshot snapshot) {}
 
     /**
-     * Reads the manifest, and checks that all objects exist.
+     * Opens the savepoint for a job, like {@link #open()}.
      *
      * @param groups the number of key groups of the job that is to start from the savepoint
      * @throws IllegalArgumentException if the folder is not a complete savepoint, or does not fit the job
      */
     public Savepoint open(int groups) {
-        Manifest manifest;
-        try {
-            manifest = JSON.decode(Files.readAllBytes(path.resolve(MANIFEST)));
-        } catch (NoSuchFileException e) {
-            throw new IllegalArgumentException(
-                    path + " is not a savepoint, or not a complete one: it has no " + MANIFEST, e);
-        } catch (IOException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(path.resolve(MANIFEST) + " cannot be read: " + e, e);
-        }
-        if (manifest.version != VERSION) {
-            throw new IllegalArgumentException("the savepoint in " + path + " has version " + manifest.version
-                    + ", but this program reads version " + VERSION + ": use the program that wrote it");
-        }
-        if (manifest.groups != groups) {
-            throw new IllegalArgumentException("the savepoint in " + path + " has " + manifest.groups
+        var savepoint = open();
+        if (savepoint.groups() != groups) {
+            throw new IllegalArgumentException("the savepoint in " + path + " has " + savepoint.groups()
                     + " key groups, but the job has " + groups + ": pass the savepoint's number to Job.named");
         }
-        for (var object : manifest.snapshot.objects()) {
+        return savepoint;
+    }
+
+    /**
+     * Reads the listing, and checks that all objects exist.
+     *
+     * @throws IllegalArgumentException if the folder is not a complete savepoint
+     */
+    public Savepoint open() {
+        Listing listing;
+        try {
+            listing = JSON.decode(Files.readAllBytes(path.resolve(LISTING)));
+        } catch (NoSuchFileException e) {
+            throw new IllegalArgumentException(
+                    path + " is not a savepoint, or not a complete one: it has no " + LISTING, e);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new IllegalArgumentException(path.resolve(LISTING) + " cannot be read: " + e, e);
+        }
+        if (listing.version != VERSION) {
+            throw new IllegalArgumentException("the savepoint in " + path + " has version " + listing.version
+                    + ", but this program reads version " + VERSION + ": use the program that wrote it");
+        }
+        for (var object : listing.snapshot.objects()) {
             if (!Files.isReadable(file(object))) {
                 throw new IllegalArgumentException(
                         "the savepoint in " + path + " lacks the file " + object + ": copy the whole folder");
             }
         }
-        return new Savepoint(path.toAbsolutePath().toString(), groups, manifest.snapshot);
+        return new Savepoint(path.toAbsolutePath().toString(), listing.groups, listing.snapshot);
     }
 
     /**
@@ -117,10 +127,10 @@ public record SavepointFolder(Path path) {
         return offset + piece.length;
     }
 
-    /** Writes the manifest durably. Call this after all objects have been written. */
+    /** Writes the listing durably. Call this after all objects have been written. */
     public CommittedSnapshot complete(int groups, CommittedSnapshot snapshot) throws IOException {
         syncNames(path);
-        write(MANIFEST, 0, JSON.encode(new Manifest(VERSION, groups, snapshot)));
+        write(LISTING, 0, JSON.encode(new Listing(VERSION, groups, snapshot)));
         syncNames(path);
         syncNames(path.resolve(".."));
         return snapshot;

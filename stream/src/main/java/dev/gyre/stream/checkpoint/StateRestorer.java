@@ -4,23 +4,24 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.manifest.Compatibility;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
 import dev.gyre.stream.snapshot.SnapshotPart;
 import dev.gyre.stream.snapshot.SnapshotStore;
+import dev.gyre.stream.state.StateTypeSignature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * The reader of a snapshot for one worker. It first reads the sections that belong to no key from every part, and then
+ * The reader of a snapshot for one worker. It compares the manifest with the program, reads the sections that belong to no key from every part, and then
  * the key groups that the worker {@linkplain RestoredState#needs needs}. The snapshot may have been written by any number
  * of workers.
  */
@@ -56,94 +57,66 @@ public final class StateRestorer {
         }
     }
 
-    /** Starts reading. Exactly one of the callbacks is called. */
+    /**
+     * Starts reading, unless the snapshot's manifest forbids the program to resume from it. Exactly one of the callbacks
+     * is called. A refusal is a {@link PermanentFailure}, and every worker comes to the same one.
+     */
     public void run(Consumer<RestoredState> onDone, Consumer<RuntimeException> onFailed) {
-        var snapshot = started.snapshot().orElseThrow();
-        var parts = snapshot.parts();
-        var reads = new ArrayList<Promise<Boolean>>();
-        var opened = new ArrayList<SnapshotPart>();
-        var workers = started.assignment().workers();
-        for (int i = 0; i < parts.size(); i++) {
-            boolean isMine = workers.get(i % workers.size()) == workerId;
-            var stored =
-                    new SnapshotStore.Stored(parts.get(i).object(), parts.get(i).bytes());
-            reads.add(SnapshotPart.open(store, stored).then(outcome -> {
-                if (!(outcome instanceof Outcome.Ok<SnapshotPart>(var part))) {
-                    return Promise.of(outcome.map(never -> true));
-                }
-                opened.add(part);
-                return readUnkeyed(part, isMine);
-            }));
-        }
-        Consumer<RpcError> onError = error ->
-                onFailed.accept(incompatibility.orElseGet(() -> new UnreadableSnapshot(snapshot.snapshot(), error)));
-        whenAll(
-                reads,
-                onError,
-                () -> whenAll(
-                        opened.stream().map(this::readKeyGroups).toList(), onError, () -> onDone.accept(restored)));
+        Outcomes.whenDone(
+                StoredSnapshot.open(store, started.snapshot().orElseThrow()),
+                stored -> Compatibility.refusal(Compatibility.compare(stored.state(), plan.program()))
+                        .ifPresentOrElse(
+                                onFailed,
+                                () -> read(stored, name -> !plan.dropped().contains(name), onDone, onFailed)),
+                error -> onFailed.accept(failure(error)));
     }
 
-    private static void whenAll(List<Promise<Boolean>> reads, Consumer<RpcError> onError, Runnable onDone) {
-        Promise.all(reads).whenDone(all -> {
+    /** Starts reading the state that is stored under some names. Exactly one of the callbacks is called. */
+    public void read(
+            StoredSnapshot stored,
+            Predicate<String> names,
+            Consumer<RestoredState> onDone,
+            Consumer<RuntimeException> onFailed) {
+        stored.parts().forEach(part -> restored.found(part.sections()));
+        Predicate<Section> wanted =
+                section -> !section.equals(StoredSnapshot.MANIFEST) && names.test(section.operator());
+        Predicate<Section> unkeyed = section -> section.group() == Section.NO_GROUP;
+        Predicate<Section> needed = section -> restored.needs(section, started.assignment(), workerId);
+        readAll(
+                stored,
+                wanted.and(unkeyed),
+                onFailed,
+                () -> readAll(
+                        stored, wanted.and(unkeyed.negate()).and(needed), onFailed, () -> onDone.accept(restored)));
+    }
+
+    private void readAll(
+            StoredSnapshot stored, Predicate<Section> sections, Consumer<RuntimeException> onFailed, Runnable onDone) {
+        var workers = started.assignment().workers();
+        var parts = new ArrayList<Promise<Boolean>>();
+        for (var part : stored.parts()) {
+            boolean isMine = workers.get(parts.size() % workers.size()) == workerId;
+            var reads = new BoundedReads();
+            for (var chain : IncrementalSnapshotIndex.chains(part.sections())) {
+                if (sections.test(chain.getFirst().section())) {
+                    reads.add(() -> read(part, chain, isMine));
+                }
+            }
+            parts.add(reads.run());
+        }
+        Promise.all(parts).whenDone(all -> {
             var errors = Outcomes.errors(all.orThrow());
             if (errors.isEmpty()) {
                 onDone.run();
             } else {
-                onError.accept(errors.getFirst());
+                onFailed.accept(failure(errors.getFirst()));
             }
         });
     }
 
-    private Promise<Boolean> readUnkeyed(SnapshotPart part, boolean isMine) {
-        restored.found(part.sections());
-        var known = names();
-        var reads = new BoundedReads();
-        for (var chain : IncrementalSnapshotIndex.chains(part.sections())) {
-            var ref = chain.getFirst();
-            var name = ref.section().operator();
-            if (plan.dropped().contains(name)) {
-                continue;
-            }
-            if (!known.contains(name)) {
-                var failure = missingOperator(name);
-                incompatibility = Optional.of(failure);
-                return Promise.of(new Outcome.Failed<>(
-                        new RpcError(SnapshotStore.DAMAGED, String.valueOf(failure.getMessage()))));
-            }
-            if (ref.section().group() == Section.NO_GROUP) {
-                reads.add(() -> read(part, chain, isMine));
-            }
-        }
-        return reads.run();
-    }
-
-    private Promise<Boolean> readKeyGroups(SnapshotPart part) {
-        var reads = new BoundedReads();
-        for (var chain : IncrementalSnapshotIndex.chains(part.sections())) {
-            var section = chain.getFirst().section();
-            if (section.group() != Section.NO_GROUP
-                    && !plan.dropped().contains(section.operator())
-                    && restored.needs(section, started.assignment(), workerId)) {
-                reads.add(() -> read(part, chain, false));
-            }
-        }
-        return reads.run();
-    }
-
-    private static PermanentFailure missingOperator(String operator) {
-        return new PermanentFailure(
-                operator,
-                "has state in the snapshot to restore, but this job has no operator, source or sink of that name: "
-                        + "restore the name, or discard the state with flow.dropState(\"" + operator
-                        + "\"), or start in a new folder");
-    }
-
-    private Set<String> names() {
-        var names = new TreeSet<String>();
-        names.add(RestoredState.WATERMARKS.operator());
-        plan.vertices().stream().map(Vertex::name).forEach(names::add);
-        return names;
+    private RuntimeException failure(RpcError error) {
+        return incompatibility.orElseGet(
+                () -> new UnreadableSnapshot(started.snapshot().orElseThrow().snapshot(), error));
     }
 
     /** Reads the sections of a chain one after the other, because they have to be added in order. */
@@ -153,7 +126,17 @@ public final class StateRestorer {
             if (!(outcome instanceof Outcome.Ok<byte[]>(var bytes))) {
                 return Promise.of(outcome.map(never -> true));
             }
-            restored.add(ref.section(), bytes, isMine);
+            try {
+                restored.add(ref.section(), bytes, isMine);
+            } catch (CodecException e) { // the checksum has confirmed the bytes, so the program has changed
+                var name = ref.section().operator();
+                incompatibility = Optional.of(new PermanentFailure(
+                        name,
+                        "cannot restore its positions or its prepared output: " + e.getMessage() + "; "
+                                + StateTypeSignature.advice(name),
+                        e));
+                return Promise.of(new Outcome.Failed<>(new RpcError(SnapshotStore.DAMAGED, e.toString())));
+            }
             return chain.size() == 1
                     ? Promise.of(new Outcome.Ok<>(true))
                     : read(part, chain.subList(1, chain.size()), isMine);

@@ -225,6 +225,6 @@ public final class Graph {
             }
         }
         awaitingTypes.forEach(action -> action.accept(serializable));
-        return new Plan(vertices, serializable, program.build(job, vertices, groups, dropped));
+        return new Plan(vertices, serializable, program.build(job, vertices, groups, serializable, dropped));
     }
 }

@@ -1,5 +1,7 @@
 package dev.gyre.stream.graph;
 
+import dev.gyre.stream.codec.TypeShape;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.manifest.Program;
@@ -54,7 +56,7 @@ final class ProgramBuilder {
      *
      * @param vertices all vertices in topological order
      */
-    Program build(String job, List<Vertex> vertices, int groups, Set<String> dropped) {
+    Program build(String job, List<Vertex> vertices, int groups, Types types, Set<String> dropped) {
         var origins = new ArrayList<Manifest.Input>();
         var timestampsBySource = new TreeMap<String, List<String>>();
         for (var vertex : vertices) {
@@ -80,8 +82,21 @@ final class ProgramBuilder {
             operators.put(name, new Manifest.Operator(declaration.kind(), inputs(vertex, origins), values));
             parameters.put(name, declaration.parameters());
         });
-        var manifest = new Manifest(job, Optional.empty(), groups, operators, Map.of());
+        var manifest = new Manifest(job, Optional.empty(), groups, operators, members(types));
         return new Program(manifest, parameters, dropped, accepted);
+    }
+
+    /** Returns the declared types of the members of each record and bean. */
+    private static Map<String, Map<String, String>> members(Types types) {
+        var all = new TreeMap<String, Map<String, String>>();
+        types.shapes().forEach((name, shape) -> {
+            if (shape.kind() == TypeShape.Kind.RECORD || shape.kind() == TypeShape.Kind.BEAN) {
+                var members = new TreeMap<String, String>();
+                shape.members().forEach(member -> members.put(member.name(), member.type()));
+                all.put(name, members);
+            }
+        });
+        return all;
     }
 
     private static List<Manifest.Input> inputs(Vertex vertex, List<Manifest.Input> origins) {

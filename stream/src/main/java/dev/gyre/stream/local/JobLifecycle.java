@@ -1,8 +1,10 @@
 package dev.gyre.stream.local;
 
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.stage.OperatorNotice;
 import java.time.Duration;
@@ -29,10 +31,28 @@ public final class JobLifecycle {
     /** By worker, the latest notices of its operators. */
     private final ConcurrentSkipListMap<Integer, List<OperatorNotice>> notices = new ConcurrentSkipListMap<>();
 
+    private final Gate gate;
+
+    private volatile Optional<CommittedSnapshot> lastSnapshot = Optional.empty();
+    private volatile Optional<Savepoint> adoptedSavepoint = Optional.empty();
+    private volatile @Nullable RuntimeException refusal;
     private volatile boolean isCheckingRestore;
     private volatile boolean wasComplete;
     private volatile @Nullable RuntimeException workerFailure;
     private volatile Optional<RuntimeException> snapshotFailure = Optional.empty();
+
+    /** The decision whether the program may continue from what earlier runs have left. */
+    @FunctionalInterface
+    public interface Gate {
+        /**
+         * Returns the exception with which the start fails, if any. It is called on each node's thread, before that
+         * node's worker is registered.
+         *
+         * @param own the job's last committed snapshot
+         * @param adopted the savepoint from which the job starts, as long as it has no snapshot of its own
+         */
+        Optional<RuntimeException> refusal(Optional<CommittedSnapshot> own, Optional<Savepoint> adopted);
+    }
 
     /**
      * Creates the life cycle of a job that is about to start.
@@ -41,7 +61,8 @@ public final class JobLifecycle {
      * @param mayRestore whether the job may start from a snapshot or a savepoint
      * @param onPermanentFailure is called on a node's thread, before any waiting thread is released
      */
-    public JobLifecycle(int workers, boolean mayRestore, Consumer<PermanentFailure> onPermanentFailure) {
+    public JobLifecycle(int workers, boolean mayRestore, Gate gate, Consumer<PermanentFailure> onPermanentFailure) {
+        this.gate = gate;
         this.registered = new CountDownLatch(workers);
         this.isCheckingRestore = mayRestore;
         this.onPermanentFailure = onPermanentFailure;
@@ -62,9 +83,28 @@ public final class JobLifecycle {
         return completed;
     }
 
-    /** Blocks until all workers are registered, and returns false if the timeout elapses first. */
+    /**
+     * Blocks until all workers are registered, and returns false if the timeout elapses first.
+     *
+     * @throws RuntimeException the refusal of the {@link Gate}
+     */
     public boolean awaitWorkers(Duration timeout) throws InterruptedException {
-        return registered.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        boolean areRegistered = registered.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        var refused = refusal;
+        if (refused != null) {
+            throw refused;
+        }
+        return areRegistered;
+    }
+
+    /** Returns the last snapshot that this or an earlier run has committed. */
+    public Optional<CommittedSnapshot> lastSnapshot() {
+        return lastSnapshot;
+    }
+
+    /** Returns the savepoint that the job had adopted when it began, if it had no snapshot of its own. */
+    public Optional<Savepoint> adoptedSavepoint() {
+        return adoptedSavepoint;
     }
 
     /** Returns whether an earlier run had left the job complete. */
@@ -106,6 +146,18 @@ public final class JobLifecycle {
         }
 
         @Override
+        public boolean mayBegin(Optional<CommittedSnapshot> own, Optional<Savepoint> adopted) {
+            var refused = gate.refusal(own, adopted);
+            if (refused.isPresent()) {
+                refusal = refused.get();
+                while (registered.getCount() > 0) {
+                    registered.countDown();
+                }
+            }
+            return refused.isEmpty();
+        }
+
+        @Override
         public void registered() {
             registered.countDown();
         }
@@ -125,6 +177,13 @@ public final class JobLifecycle {
     }
 
     private final class LeaderWatcher extends WorkerWatcher {
+        @Override
+        public boolean mayBegin(Optional<CommittedSnapshot> own, Optional<Savepoint> adopted) {
+            lastSnapshot = own;
+            adoptedSavepoint = adopted;
+            return super.mayBegin(own, adopted);
+        }
+
         @Override
         public void began(JobPhase phase) {
             wasComplete = phase == JobPhase.COMPLETE;
@@ -155,6 +214,9 @@ public final class JobLifecycle {
 
         @Override
         public void decided(long term, Decision decision) {
+            if (decision instanceof Decision.SnapshotCommitted(var snapshot)) {
+                lastSnapshot = Optional.of(snapshot);
+            }
             if (isCheckingRestore) {
                 restoreCheck.apply(decision);
             }

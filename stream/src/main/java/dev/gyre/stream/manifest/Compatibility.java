@@ -16,10 +16,13 @@ import java.util.TreeSet;
  * it another meaning than it had. A change of what the program computes from here on is the author's business, and is
  * at most reported. A name without stored state has nothing to misread, and may change in any way.
  *
- * <p>The types of keys and values are not compared here, because erasure hides them until state is decoded or records
- * flow; see {@code StateTypeSignature}.
+ * <p>Only the declarations of registered types are compared here. Erasure hides which types a program's functions
+ * produce, so those are checked when state is decoded and records flow; see {@code StateTypeSignature}.
  */
 public final class Compatibility {
+    /** The name under which a different number of key groups is reported, which concerns all operators. */
+    public static final String KEY_GROUPS = "key groups";
+
     private Compatibility() {}
 
     /** Returns the verdict for each name that the snapshot or the program has. */
@@ -28,8 +31,26 @@ public final class Compatibility {
         names.addAll(program.manifest().operators().keySet());
         stored.manifest()
                 .ifPresent(manifest -> names.addAll(manifest.operators().keySet()));
-        return new CompatibilityReport(
-                names.stream().map(name -> compare(name, stored, program)).toList(), notes(stored, program));
+        var findings = new ArrayList<Finding>();
+        if (!stored.keyedNames().isEmpty()) {
+            stored.manifest()
+                    .flatMap(manifest -> compareKeyGroups(manifest.keyGroups(), program))
+                    .ifPresent(findings::add);
+        }
+        names.forEach(name -> findings.add(compare(name, stored, program)));
+        return new CompatibilityReport(findings, notes(stored, program));
+    }
+
+    /** Returns the refusal of a program that has another number of key groups than a snapshot. */
+    public static Optional<Finding> compareKeyGroups(int stored, Program program) {
+        int groups = program.manifest().keyGroups();
+        return groups == stored
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        KEY_GROUPS,
+                        Verdict.REFUSE,
+                        "cannot be changed: the snapshot has " + stored + " key groups, but the job has " + groups
+                                + ", so keys would not find their state; pass " + stored + " to Job.named"));
     }
 
     /** Returns the failure that stops a job whose report has refusals. It names the first, and explains all. */
@@ -74,9 +95,6 @@ public final class Compatibility {
         }
         var changes = new OperatorChanges(name, manifest, program);
         changes.compare(former, current);
-        if (stored.keyedNames().contains(name)) {
-            changes.compareKeyGroups();
-        }
         return changes.finding(hasState);
     }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The description of a program that each of its snapshots stores. It refers to operators by name only, so it does not
@@ -36,12 +37,38 @@ public record Manifest(
      * @param kind see {@link Declaration#kind}
      * @param inputs none for a source, two for a join, and otherwise one
      * @param parameters the values of its {@linkplain Declaration#parameters parameters}, by name
+     * @param keyTypes the types of the stored keys, as each worker has observed them; empty for a running program
+     * @param stateTypes likewise, the types of the stored values
      */
-    public record Operator(String kind, List<Input> inputs, Map<String, String> parameters) {
+    public record Operator(
+            String kind,
+            List<Input> inputs,
+            Map<String, String> parameters,
+            List<String> keyTypes,
+            List<String> stateTypes) {
         /** Copies the collections. */
         public Operator {
             inputs = List.copyOf(inputs);
             parameters = sorted(parameters);
+            keyTypes = List.copyOf(keyTypes);
+            stateTypes = List.copyOf(stateTypes);
+        }
+
+        /** Creates an operator whose types have not been observed. */
+        public Operator(String kind, List<Input> inputs, Map<String, String> parameters) {
+            this(kind, inputs, parameters, List.of(), List.of());
+        }
+
+        private Operator withTypes(List<String> keys, List<String> states) {
+            return new Operator(kind, inputs, parameters, union(keyTypes, keys), union(stateTypes, states));
+        }
+
+        private static List<String> union(List<String> first, List<String> second) {
+            return Stream.concat(first.stream(), second.stream())
+                    .filter(type -> !type.isEmpty())
+                    .distinct()
+                    .sorted()
+                    .toList();
         }
     }
 
@@ -83,6 +110,21 @@ public record Manifest(
     /** Returns a copy for the snapshots of the cluster with the given identity. */
     public Manifest inCluster(String id) {
         return new Manifest(job, Optional.of(id), keyGroups, operators, types);
+    }
+
+    /** Returns a copy that also lists the given types, unless they are empty, for an operator's keys and state. */
+    public Manifest withTypes(String operator, String keyType, String stateType) {
+        var all = new TreeMap<>(operators);
+        all.computeIfPresent(operator, (name, known) -> known.withTypes(List.of(keyType), List.of(stateType)));
+        return new Manifest(job, cluster, keyGroups, all, types);
+    }
+
+    /** Returns a copy that also lists the types which another worker has observed for the same snapshot. */
+    public Manifest withTypesOf(Manifest other) {
+        var all = new TreeMap<>(operators);
+        other.operators.forEach((operator, observed) -> all.computeIfPresent(
+                operator, (name, known) -> known.withTypes(observed.keyTypes, observed.stateTypes)));
+        return new Manifest(job, cluster, keyGroups, all, types);
     }
 
     /** Returns the stored form, which is JSON. */

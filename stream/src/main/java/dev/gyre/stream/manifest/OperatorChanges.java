@@ -54,15 +54,25 @@ final class OperatorChanges {
         if (!former.inputs().equals(current.inputs())) {
             compareInputs(former, current);
         }
+        compareTypes(former);
     }
 
-    void compareKeyGroups() {
-        int groups = program.manifest().keyGroups();
-        if (groups != stored.keyGroups()) {
-            changes.add(new Change(
-                    Verdict.REFUSE,
-                    "has " + groups + " key groups, but the snapshot has " + stored.keyGroups(),
-                    "keys would not find their state: pass " + stored.keyGroups() + " to Job.named"));
+    private void compareTypes(Manifest.Operator former) {
+        var ofKeys = TypeChanges.reachable(former.keyTypes(), stored);
+        var all = TypeChanges.reachable(former.stateTypes(), stored);
+        all.addAll(ofKeys);
+        for (var type : all) {
+            for (var member : TypeChanges.retyped(type, stored, program.manifest())) {
+                refuseUnlessAccepted(
+                        differs(member.member() + " of type", member.current(), member.former()),
+                        "stored values would have elements of the wrong type",
+                        member.member(),
+                        member.former());
+            }
+            for (var member : TypeChanges.added(type, stored, program.manifest())) {
+                var where = ofKeys.contains(type) ? " in its keys, which are re-keyed" : " in its state";
+                changes.add(new Change(Verdict.MIGRATE, "has the new component " + member + where, ""));
+            }
         }
     }
 
@@ -192,9 +202,10 @@ final class OperatorChanges {
                     "; ", refusals.stream().map(Change::why).distinct().toList());
             return new Finding(name, Verdict.REFUSE, what + ": " + why);
         }
+        boolean migrates = hasState && changes.stream().anyMatch(change -> change.verdict == Verdict.MIGRATE);
         return new Finding(
                 name,
-                Verdict.KEEP,
+                migrates ? Verdict.MIGRATE : Verdict.KEEP,
                 String.join(", and ", changes.stream().map(Change::what).toList()));
     }
 }

@@ -1,0 +1,201 @@
+package dev.gyre.stream.local;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.stream.api.CompatibilityReport;
+import dev.gyre.stream.api.CompatibilityReport.Finding;
+import dev.gyre.stream.api.CompatibilityReport.Verdict;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.checkpoint.RestoredState;
+import dev.gyre.stream.checkpoint.SavepointFolder;
+import dev.gyre.stream.checkpoint.StateRestorer;
+import dev.gyre.stream.checkpoint.StoredSnapshot;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.control.CommittedSnapshot;
+import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.Savepoint;
+import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.io.LogSource;
+import dev.gyre.stream.manifest.Compatibility;
+import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.snapshot.SnapshotStore;
+import dev.gyre.stream.stage.OperatorChain;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * A comparison of a program with one snapshot that writes nothing, and opens no source or sink. It blocks the calling
+ * thread, which stands in for a worker's: the store completes its promises there.
+ */
+public final class SnapshotCheck {
+    private final ConcurrentLinkedQueue<Runnable> completions = new ConcurrentLinkedQueue<>();
+    private final Semaphore completed = new Semaphore(0);
+    private final CommittedSnapshot snapshot;
+    private final SnapshotStore store;
+
+    /**
+     * Creates the check of a snapshot.
+     *
+     * @param stores returns a view of the store that completes its promises on the given executor
+     */
+    public SnapshotCheck(CommittedSnapshot snapshot, Function<Executor, SnapshotStore> stores) {
+        this.snapshot = snapshot;
+        this.store = stores.apply(completion -> {
+            completions.add(completion);
+            completed.release();
+        });
+    }
+
+    /** Returns the check of a savepoint. */
+    public static SnapshotCheck of(Savepoint savepoint) {
+        var folder = new SavepointFolder(Path.of(savepoint.folder()));
+        return new SnapshotCheck(savepoint.snapshot(), loop -> folder.store(SnapshotCheck::readNow));
+    }
+
+    private static Promise<byte[]> readNow(Callable<byte[]> read) {
+        try {
+            return Promise.of(new Outcome.Ok<>(read.call()));
+        } catch (Exception e) {
+            var error = e instanceof RpcError known ? known : new RpcError(SnapshotStore.DAMAGED, e.toString());
+            return Promise.of(new Outcome.Failed<>(error));
+        }
+    }
+
+    /**
+     * Returns why the manifest forbids the program to resume from the snapshot. No state is read. A snapshot that cannot
+     * be read is not refused here, because the workers retry and report that when they restore it.
+     */
+    public Optional<PermanentFailure> refusal(Plan plan) {
+        return open() instanceof Outcome.Ok<StoredSnapshot>(var stored)
+                ? Compatibility.refusal(Compatibility.compare(stored.state(), plan.program()))
+                : Optional.empty();
+    }
+
+    /**
+     * Compares the manifest with the program, and restores the state of each operator that it accepts, as a worker
+     * would. Only one operator's state is in memory at a time.
+     *
+     * @throws IllegalStateException if the snapshot cannot be read
+     */
+    public CompatibilityReport dryRun(Plan plan, Types types) {
+        return dryRun(plan, types, List.of());
+    }
+
+    /** Runs the {@linkplain #dryRun(Plan, Types) dry run} for a savepoint, from which not every job can start. */
+    public static CompatibilityReport dryRun(Savepoint savepoint, Plan plan, Types types) {
+        var refusals = new ArrayList<Finding>();
+        Compatibility.compareKeyGroups(savepoint.groups(), plan.program()).ifPresent(refusals::add);
+        for (var vertex : plan.vertices()) {
+            if (vertex.part() instanceof Vertex.Part.Reads(LogSource<?> log)) {
+                refusals.add(new Finding(
+                        vertex.name(),
+                        Verdict.REFUSE,
+                        "reads the log of its own cluster, and positions in that log are meaningless in another"
+                                + " cluster: upgrade the job on its own data folders instead"));
+            }
+        }
+        return of(savepoint).dryRun(plan, types, refusals);
+    }
+
+    private CompatibilityReport dryRun(Plan plan, Types types, List<Finding> refusals) {
+        var outcome = open();
+        Outcomes.error(outcome).ifPresent(error -> {
+            throw new IllegalStateException("the snapshot cannot be read: " + error.text());
+        });
+        var stored = outcome.orThrow();
+        var report = Compatibility.compare(stored.state(), plan.program());
+        var operators = keyedOperators(plan);
+        var byName = new TreeMap<String, Finding>();
+        report.findings().forEach(finding -> byName.put(finding.operator(), finding));
+        refusals.forEach(finding -> byName.put(finding.operator(), finding));
+        boolean hasSameGroups = !byName.containsKey(Compatibility.KEY_GROUPS);
+        var findings = new ArrayList<Finding>();
+        for (var finding : byName.values()) {
+            var operator = Optional.<KeyedStateOperator<?>>ofNullable(operators.remove(finding.operator()));
+            boolean isRestored = finding.verdict() == Verdict.KEEP || finding.verdict() == Verdict.MIGRATE;
+            findings.add(isRestored && hasSameGroups ? restore(finding, operator, stored, plan, types) : finding);
+        }
+        var notes = new ArrayList<>(report.notes());
+        if (!stored.state().keyedNames().isEmpty()) {
+            notes.add("The types of the keys, and of state without an initial value, are known only to the job's"
+                    + " functions. They are compared with the stored types when the first records arrive.");
+        }
+        return new CompatibilityReport(findings, notes);
+    }
+
+    private static Map<String, KeyedStateOperator<?>> keyedOperators(Plan plan) {
+        var operators = new TreeMap<String, KeyedStateOperator<?>>();
+        var chains = OperatorChain.Factory.forInspection(plan);
+        for (var stage : plan.stages()) {
+            chains.create(stage.root()).keyedOperators().forEach(operator -> operators.put(operator.name(), operator));
+        }
+        return operators;
+    }
+
+    /** Returns the finding for a name, amended by what restoring its state reveals. */
+    private Finding restore(
+            Finding finding, Optional<KeyedStateOperator<?>> operator, StoredSnapshot stored, Plan plan, Types types) {
+        var name = finding.operator();
+        var everything = Assignment.of(0, plan.groups(), List.of(0));
+        var started = new Decision.GenerationStarted(1, everything, List.of(), List.of(), Optional.of(snapshot));
+        var read = new CompletableFuture<RestoredState>();
+        new StateRestorer(plan, types, store, 0, started, true)
+                .read(stored, name::equals, read::complete, read::completeExceptionally);
+        runUntil(read::isDone);
+        try {
+            if (read.isCompletedExceptionally()) {
+                throw (RuntimeException) read.exceptionNow();
+            }
+            var restored = read.resultNow();
+            restored.open(operator.stream().toList(), everything, 0);
+            var details = new ArrayList<String>();
+            if (!finding.explanation().isEmpty()) {
+                details.add(finding.explanation());
+            }
+            var signature = restored.signature(name);
+            if (operator.isPresent() && !signature.isEmpty()) {
+                var states = signature.describeStates();
+                details.add("has stored keys of type " + signature.describeKeys()
+                        + (states.isEmpty() ? "" : " and state of type " + states));
+            }
+            long moved = restored.movedKeys(name);
+            if (moved > 0) {
+                details.add("keys that move to another key group: " + moved);
+            }
+            return new Finding(name, moved > 0 ? Verdict.MIGRATE : finding.verdict(), String.join("; ", details));
+        } catch (PermanentFailure refusal) {
+            var reason = String.valueOf(refusal.getMessage()).substring(("\"" + refusal.operator() + "\" ").length());
+            return new Finding(name, Verdict.REFUSE, reason);
+        }
+    }
+
+    private Outcome<StoredSnapshot> open() {
+        var outcome = new CompletableFuture<Outcome<StoredSnapshot>>();
+        StoredSnapshot.open(store, snapshot).whenDone(outcome::complete);
+        runUntil(outcome::isDone);
+        return outcome.resultNow();
+    }
+
+    /** Runs the store's completions. Like a read from a file, the wait for one cannot be interrupted. */
+    private void runUntil(BooleanSupplier isDone) {
+        while (!isDone.getAsBoolean()) {
+            completed.acquireUninterruptibly();
+            completions.remove().run();
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package dev.gyre.stream.manifest;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.stream.api.CompatibilityReport;
+import dev.gyre.stream.api.CompatibilityReport.Finding;
+import dev.gyre.stream.api.CompatibilityReport.Verdict;
+import dev.gyre.stream.manifest.Manifest.Input;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** Tests the verdicts that whole jobs rarely reach. {@code AllowedChangesTest} has the others. */
+class CompatibilityTest {
+    private static Program program(Declaration declaration, Input... inputs) {
+        var values = new TreeMap<String, String>();
+        declaration.parameters().forEach(parameter -> values.put(parameter.name(), parameter.value()));
+        var operator = new Manifest.Operator(declaration.kind(), List.of(inputs), values);
+        var manifest = new Manifest("job", Optional.empty(), 8, Map.of("n", operator), Map.of());
+        return new Program(manifest, Map.of("n", declaration.parameters()), Set.of(), Set.of());
+    }
+
+    private static Verdict verdict(Program old, Set<String> withState, Program next) {
+        var stored = new StoredState(Optional.of(old.manifest()), withState, withState);
+        return Compatibility.compare(stored, next).finding("n").orElseThrow().verdict();
+    }
+
+    private static Input input(String operator, String key) {
+        return new Input(List.of("in"), List.of(operator), List.of(key));
+    }
+
+    private static Program join(Input left, Input right) {
+        return program(Declaration.of("join"), left, right);
+    }
+
+    @Test
+    void sidesOfAJoinWithOneSourceAreToldApartByOperatorsAndThenByKeys() {
+        var state = Set.of("n");
+        var byOperators = join(input("a", "left"), input("b", "right"));
+        assertThat(verdict(byOperators, state, join(input("b", "left"), input("a", "right"))))
+                .isEqualTo(Verdict.REFUSE);
+        assertThat(verdict(byOperators, state, join(input("a", "right"), input("new", "left"))))
+                .isEqualTo(Verdict.KEEP);
+        var byKeys = join(input("in", "buyer"), input("in", "seller"));
+        assertThat(verdict(byKeys, state, join(input("in", "seller"), input("in", "buyer"))))
+                .isEqualTo(Verdict.REFUSE);
+    }
+
+    @Test
+    void nameWithoutStateMayChangeInAnyWay() {
+        var old = program(Declaration.of("windows").fixed("size", 1, "harm"));
+        assertThat(verdict(old, Set.of(), program(Declaration.of("windows").fixed("size", 2, "harm"))))
+                .isEqualTo(Verdict.KEEP);
+        assertThat(verdict(old, Set.of(), program(Declaration.SINK))).isEqualTo(Verdict.NEW);
+    }
+
+    @Test
+    void parameterThatOnlyOneSideHasIsNotCompared() {
+        var plain = program(Declaration.SOURCE);
+        var identified = program(Declaration.SOURCE.identifiedBy(Map.of("table", "orders"), "harm"));
+        assertThat(verdict(plain, Set.of("n"), identified)).isEqualTo(Verdict.KEEP);
+        assertThat(verdict(identified, Set.of("n"), plain)).isEqualTo(Verdict.KEEP);
+    }
+
+    @Test
+    void snapshotWithoutManifestIsJudgedByItsSections() {
+        var stored = new StoredState(Optional.empty(), Set.of("gone", "n"), Set.of("n"));
+        CompatibilityReport report = Compatibility.compare(stored, program(Declaration.KEYED_STATE));
+        assertThat(report.findings()).extracting(Finding::verdict).containsExactly(Verdict.REFUSE, Verdict.KEEP);
+        assertThat(report.notes()).singleElement().asString().contains("no manifest");
+        assertThat(Compatibility.refusal(Compatibility.compare(stored, program(Declaration.SINK)))
+                        .orElseThrow())
+                .hasMessageContainingAll("\"gone\" has state", "Also, \"n\" is a sink");
+    }
+
+    @Test
+    void manifestsOfWorkersAreMergedAndOtherVersionsRejected() {
+        var manifest = program(Declaration.KEYED_STATE, input("in", "key")).manifest().inCluster("c1");
+        var merged = manifest.withTypes("n", "Name", "").withTypesOf(manifest.withTypes("n", "Id", "Long"));
+        assertThat(merged.operators().values())
+                .flatExtracting(Manifest.Operator::keyTypes, Manifest.Operator::stateTypes)
+                .containsExactly(List.of("Id", "Name"), List.of("Long"));
+        assertThat(Manifest.fromBytes(merged.toBytes())).isEqualTo(merged);
+        var later = new String(merged.toBytes(), UTF_8).replace("\"version\":1", "\"version\":2");
+        assertThatThrownBy(() -> Manifest.fromBytes(later.getBytes(UTF_8))).hasMessageContaining("has version 2");
+    }
+}
