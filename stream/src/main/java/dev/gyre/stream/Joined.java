@@ -6,6 +6,8 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.graph.FailedRecordPolicy;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.graph.WindowDeclarations;
+import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.operator.GuardedFunctions;
 import dev.gyre.stream.window.EventTimeOperator;
 import dev.gyre.stream.window.IntervalBounds;
@@ -27,7 +29,10 @@ import java.util.function.Consumer;
  *
  * <p>Both are inner joins: a record without a partner produces no output. The join's watermark is the lower of its
  * inputs' watermarks. Records that wait for partners are kept in memory and in snapshots, with no limit on their
- * number, so both record types must be {@linkplain Job.Flow#types(Class[]) serializable} and no record may be null.
+ * number, so both record types must be {@linkplain Job.Flow#types(Class[]) serializable}.
+ *
+ * <p>A job that resumes from a snapshot may narrow the bounds of an interval join. Wider bounds and other windows are
+ * refused, because the records that they need may have been dropped.
  *
  * @param <K> the type of the keys
  * @param <T> the type of the left input's records
@@ -56,7 +61,9 @@ public final class Joined<K, T, U> {
      * <p>A record is late if all of its windows have already fired.
      */
     public Pairs<K, T, U> window(Windows.Aligned windows) {
-        return pairs((settings, function) -> TimeOperators.join(settings, windows, function));
+        return pairs(new Matching(
+                WindowDeclarations.join(windows),
+                (settings, function) -> TimeOperators.join(settings, windows, function)));
     }
 
     /**
@@ -84,18 +91,19 @@ public final class Joined<K, T, U> {
                     "within: the bounds must not be negative, but were " + before + " before and " + after + " after");
         }
         var bounds = new IntervalBounds(EventTime.nanos(before), EventTime.nanos(after));
-        return pairs((settings, function) -> TimeOperators.join(settings, bounds, function));
+        return pairs(new Matching(
+                WindowDeclarations.join(bounds),
+                (settings, function) -> TimeOperators.join(settings, bounds, function)));
     }
 
-    private Pairs<K, T, U> pairs(JoinFactory range) {
-        return new Pairs<>(this, range, Optional.empty(), Optional.empty(), FailedRecordPolicy.NONE);
+    private Pairs<K, T, U> pairs(Matching matching) {
+        return new Pairs<>(this, matching, Optional.empty(), Optional.empty(), FailedRecordPolicy.NONE);
     }
 
-    /** Creates the operators for one kind of join. */
-    @FunctionalInterface
-    private interface JoinFactory {
-        Vertex.PortsFactory join(EventTimeOperator.Settings settings, BiFunction<?, ?, ?> function);
-    }
+    /** One kind of join: what its state depends on, and the factory of its operators. */
+    private record Matching(
+            Declaration declaration,
+            BiFunction<EventTimeOperator.Settings, BiFunction<?, ?, ?>, Vertex.PortsFactory> operators) {}
 
     /**
      * A join whose matching rule has been chosen, and which awaits its join function in {@link #with}. By default, late
@@ -109,19 +117,19 @@ public final class Joined<K, T, U> {
      */
     public static final class Pairs<K, T, U> {
         private final Joined<K, T, U> joined;
-        private final JoinFactory joinFactory;
+        private final Matching matching;
         private final Optional<Consumer<KeyedStream<K, T>>> lateLeft;
         private final Optional<Consumer<KeyedStream<K, U>>> lateRight;
         private final FailedRecordPolicy errors;
 
         private Pairs(
                 Joined<K, T, U> joined,
-                JoinFactory joinFactory,
+                Matching matching,
                 Optional<Consumer<KeyedStream<K, T>>> lateLeft,
                 Optional<Consumer<KeyedStream<K, U>>> lateRight,
                 FailedRecordPolicy errors) {
             this.joined = joined;
-            this.joinFactory = joinFactory;
+            this.matching = matching;
             this.lateLeft = lateLeft;
             this.lateRight = lateRight;
             this.errors = errors;
@@ -144,7 +152,7 @@ public final class Joined<K, T, U> {
          *     by adding a sink
          */
         public Pairs<K, T, U> lateLeftTo(Consumer<KeyedStream<K, T>> handler) {
-            return new Pairs<>(joined, joinFactory, Optional.of(handler), lateRight, errors);
+            return new Pairs<>(joined, matching, Optional.of(handler), lateRight, errors);
         }
 
         /**
@@ -154,7 +162,7 @@ public final class Joined<K, T, U> {
          *     by adding a sink
          */
         public Pairs<K, T, U> lateRightTo(Consumer<KeyedStream<K, U>> handler) {
-            return new Pairs<>(joined, joinFactory, lateLeft, Optional.of(handler), errors);
+            return new Pairs<>(joined, matching, lateLeft, Optional.of(handler), errors);
         }
 
         /**
@@ -169,7 +177,7 @@ public final class Joined<K, T, U> {
          * }</pre>
          */
         public Pairs<K, T, U> onError() {
-            return new Pairs<>(joined, joinFactory, lateLeft, lateRight, FailedRecordPolicy.SKIP);
+            return new Pairs<>(joined, matching, lateLeft, lateRight, FailedRecordPolicy.SKIP);
         }
 
         /**
@@ -189,7 +197,7 @@ public final class Joined<K, T, U> {
          */
         public Pairs<K, T, U> onError(Consumer<KeyedStream<K, FailedRecord<Map.Entry<T, U>>>> handler) {
             var policy = FailedRecordPolicy.divertTo(failed -> handler.accept(joined.left.derive(failed)));
-            return new Pairs<>(joined, joinFactory, lateLeft, lateRight, policy);
+            return new Pairs<>(joined, matching, lateLeft, lateRight, policy);
         }
 
         /**
@@ -213,8 +221,9 @@ public final class Joined<K, T, U> {
             var graph = left.graph();
             boolean keepsLate = lateLeft.isPresent() || lateRight.isPresent();
             BiFunction<?, ?, ?> guarded = errors.wrap(function, GuardedFunctions::join);
-            var factory = joinFactory.join(new EventTimeOperator.Settings(name, 0, keepsLate), guarded);
+            var factory = matching.operators.apply(new EventTimeOperator.Settings(name, 0, keepsLate), guarded);
             var pairs = graph.join(name, factory, left.withEventTime(name), joined.right.withEventTime(name));
+            graph.declare(name, matching.declaration);
             var vertex = errors.guardJoin(graph, name, pairs);
             if (!keepsLate) {
                 return left.derive(vertex);

@@ -13,7 +13,6 @@ import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.FailedRecordPolicy;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Operators;
-import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.operator.GuardedFunctions;
@@ -425,7 +424,7 @@ public final class KeyedStream<K, T> {
      * }</pre>
      */
     public Windowed<K, T> window(Windows windows) {
-        return new Windowed<>(this, (settings, aggregate) -> TimeOperators.windows(settings, windows, aggregate));
+        return new Windowed<>(this, windows);
     }
 
     /**
@@ -440,7 +439,7 @@ public final class KeyedStream<K, T> {
      * }</pre>
      */
     public Windowed<K, T> window(Spans spans) {
-        return new Windowed<>(this, (settings, aggregate) -> TimeOperators.windows(settings, spans, aggregate));
+        return new Windowed<>(this, spans);
     }
 
     /**

@@ -2,20 +2,26 @@ package dev.gyre.stream;
 
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.Spans;
 import dev.gyre.stream.api.WindowResult;
+import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.graph.ResultReaders;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.graph.WindowDeclarations;
+import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.window.Aggregates;
 import dev.gyre.stream.window.EventTimeOperator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 /**
  * A keyed stream that has been divided into windows of event time and awaits an aggregation, as returned by
- * {@link KeyedStream#window(dev.gyre.stream.api.Windows)}.
+ * {@link KeyedStream#window(Windows)}.
  *
  * <pre>{@code
  * KeyedStream<String, WindowResult<Long>> counts =
@@ -28,43 +34,60 @@ import java.util.function.Consumer;
  *
  * <p>A record is <em>late</em> if all of its windows have already been closed. Late records are dropped and counted in
  * the job's status, unless {@link #allowedLateness} keeps windows open for longer or {@link #lateTo} diverts the
- * records.
+ * records. For sessions, a record is also late if it could make a session overlap one that has been closed.
  *
- * <p>Open windows are included in snapshots, but the window definition is not, so a change to it goes unnoticed. If a
- * job resumes with another size, slide or gap, its open windows keep their old bounds and yield partial results that
- * overlap the new ones. To change the definition, give the aggregation a new name and call {@link Job.Flow#dropState}
- * with the old one.
+ * <p>Open windows are included in snapshots, and a job refuses to resume from them with another size, slide, offset,
+ * time zone or gap. To change the definition, give the aggregation a new name and call {@link Job.Flow#dropState} with
+ * the old one.
  *
- * <p>Instances are immutable: {@code allowedLateness} and {@code lateTo} return a new one.
+ * <p>Instances are immutable: {@code allowedLateness}, {@code lateTo} and {@code inAnyOrder} return a new one.
  *
  * @param <K> the type of the keys
  * @param <T> the type of the records
  */
 public final class Windowed<K, T> {
     private final KeyedStream<K, T> stream;
-    private final WindowFactory windowFactory;
+    private final Definition definition;
     private final long latenessNanos;
     private final Optional<Consumer<KeyedStream<K, T>>> lateHandler;
+    private final boolean isOrderFree;
 
-    /** Creates the operator for one kind of window. */
-    @FunctionalInterface
-    interface WindowFactory {
-        Vertex.OperatorFactory operator(EventTimeOperator.Settings settings, Aggregate<?, ?, ?> aggregate);
+    /** One kind of window: what its state depends on, and the factory of its operator. */
+    private record Definition(
+            Declaration declaration,
+            BiFunction<EventTimeOperator.Settings, Aggregate<?, ?, ?>, Vertex.OperatorFactory> operator) {}
+
+    Windowed(KeyedStream<K, T> stream, Windows windows) {
+        this(
+                stream,
+                new Definition(
+                        WindowDeclarations.aggregation(windows),
+                        (settings, aggregate) -> TimeOperators.windows(settings, windows, aggregate)));
     }
 
-    Windowed(KeyedStream<K, T> stream, WindowFactory windowFactory) {
-        this(stream, windowFactory, 0, Optional.empty());
+    Windowed(KeyedStream<K, T> stream, Spans spans) {
+        this(
+                stream,
+                new Definition(
+                        WindowDeclarations.aggregation(spans),
+                        (settings, aggregate) -> TimeOperators.windows(settings, spans, aggregate)));
+    }
+
+    private Windowed(KeyedStream<K, T> stream, Definition definition) {
+        this(stream, definition, 0, Optional.empty(), false);
     }
 
     private Windowed(
             KeyedStream<K, T> stream,
-            WindowFactory windowFactory,
+            Definition definition,
             long latenessNanos,
-            Optional<Consumer<KeyedStream<K, T>>> lateHandler) {
+            Optional<Consumer<KeyedStream<K, T>>> lateHandler,
+            boolean isOrderFree) {
         this.stream = stream;
-        this.windowFactory = windowFactory;
+        this.definition = definition;
         this.latenessNanos = latenessNanos;
         this.lateHandler = lateHandler;
+        this.isOrderFree = isOrderFree;
     }
 
     /**
@@ -79,11 +102,15 @@ public final class Windowed<K, T> {
      * }</pre>
      *
      * <p>So that these updates are not late themselves, the watermark that the window operator passes on lags by
-     * {@code lateness}, and downstream windows and timers fire that much later. Updates are ordinary records: a
-     * downstream aggregation counts both the first result and each update.
+     * {@code lateness}, and downstream windows and timers fire that much later.
      *
-     * <p>If the lateness is raised for a job that resumes from a snapshot, a window that was already closed can open
-     * again, and its update then covers only the late records.
+     * <p>Another window would count both a result and its updates. If the results go only into other window
+     * aggregations, each window therefore emits just its final result, which makes theirs no later. If they also go
+     * elsewhere, all readers get the updates, and the job's status says so: aggregate twice, under different names, to
+     * serve both kinds of reader.
+     *
+     * <p>The lateness may be changed for a job that resumes from a snapshot. Windows that were closed stay closed, so a
+     * higher lateness takes full effect only when the watermark has advanced by the difference.
      *
      * @param lateness a duration in event time
      * @throws IllegalArgumentException if {@code lateness} is negative
@@ -93,7 +120,7 @@ public final class Windowed<K, T> {
             throw new IllegalArgumentException(
                     "allowedLateness: the lateness must not be negative, but was " + lateness);
         }
-        return new Windowed<>(stream, windowFactory, EventTime.nanos(lateness), lateHandler);
+        return new Windowed<>(stream, definition, EventTime.nanos(lateness), lateHandler, isOrderFree);
     }
 
     /**
@@ -113,12 +140,28 @@ public final class Windowed<K, T> {
      *     for example by adding a sink
      */
     public Windowed<K, T> lateTo(Consumer<KeyedStream<K, T>> handler) {
-        return new Windowed<>(stream, windowFactory, latenessNanos, Optional.of(handler));
+        return new Windowed<>(stream, definition, latenessNanos, Optional.of(handler), isOrderFree);
     }
 
     /**
-     * Aggregates the records of each key and window incrementally, and emits the result when the window fires. Only one
-     * accumulator per key and window is kept.
+     * Declares that the aggregation that follows gives the same result in whatever order its records are added and its
+     * accumulators are merged, like a sum or a maximum. This makes sliding windows cheaper, and has no effect on
+     * others.
+     *
+     * <p>Sliding windows add a record once, to a slice of time, and merge the slices into windows. Without this
+     * declaration they preserve the order of arrival, so a record that arrives after one of its key from a later slice
+     * costs work for each of its windows. So does every record under {@link Stream#onError()}, or if merging does not
+     * give the same results as adding for the first few records. With the declaration, slices are always used, and
+     * {@code onError} skips the records that cannot be added to their slice. {@link #count} needs no declaration, and
+     * {@link #collect} ignores it.
+     */
+    public Windowed<K, T> inAnyOrder() {
+        return new Windowed<>(stream, definition, latenessNanos, lateHandler, true);
+    }
+
+    /**
+     * Aggregates the records of each key and window incrementally, and emits the result when the window fires. Only
+     * accumulators are kept, about one per key and window.
      *
      * <pre>{@code
      * Aggregate<Order, Long, Double> euros =
@@ -128,8 +171,8 @@ public final class Windowed<K, T> {
      * }</pre>
      *
      * <p>{@link Aggregate#merge} is called when two sessions grow together. It is also called for tumbling windows,
-     * whose records may be pre-aggregated on each sending worker to reduce the traffic between workers. The result must
-     * therefore not depend on how the records are divided among accumulators.
+     * whose records may be pre-aggregated on each sending worker to reduce the traffic between workers, and for
+     * the {@linkplain #inAnyOrder slices} of sliding windows. The result must therefore not depend on how the records are divided among accumulators.
      *
      * @param name the name of the state; unique in the job
      * @param <A> the type of the accumulator, which the job must be able to serialize
@@ -139,18 +182,34 @@ public final class Windowed<K, T> {
      */
     public <A, R> KeyedStream<K, WindowResult<R>> aggregate(
             String name, Aggregate<? super T, A, ? extends R> aggregate) {
-        Aggregate<?, ?, ?> guarded = stream.errors().wrap(aggregate, Aggregates::guarded);
-        var factory = windowFactory.operator(
-                new EventTimeOperator.Settings(name, latenessNanos, lateHandler.isPresent()), guarded);
-        return splitLate(stream.addStateful(name, factory, stream.partitionedWithEventTime(name)));
+        return aggregate(name, aggregate, definition.declaration);
     }
 
-    private <U> KeyedStream<K, U> splitLate(Vertex vertex) {
+    /** Adds a built-in aggregation, whose accumulators no other built-in one could continue. */
+    private <A, R> KeyedStream<K, WindowResult<R>> builtIn(String method, String name, Aggregate<T, A, R> aggregate) {
+        return aggregate(name, aggregate, WindowDeclarations.withMethod(definition.declaration, method));
+    }
+
+    private <R> KeyedStream<K, WindowResult<R>> aggregate(
+            String name, Aggregate<?, ?, ?> aggregate, Declaration declaration) {
+        Aggregate<?, ?, ?> guarded = stream.errors().wrap(aggregate, Aggregates::guarded);
+        var readers = new ResultReaders(stream.graph());
+        var settings =
+                new EventTimeOperator.Settings(name, latenessNanos, lateHandler.isPresent(), isOrderFree, readers);
+        var factory = definition.operator.apply(settings, guarded);
+        var results = splitLate(stream.addStateful(name, factory, stream.partitionedWithEventTime(name)));
+        stream.graph().declare(name, WindowDeclarations.withLateness(declaration, latenessNanos));
+        readers.follow(results);
+        return stream.derive(results);
+    }
+
+    /** Passes the late records to their handler, if there is one, and returns the vertex that emits the results. */
+    private Vertex splitLate(Vertex all) {
         if (lateHandler.isEmpty()) {
-            return stream.derive(vertex);
+            return all;
         }
-        lateHandler.get().accept(stream.derive(TimeOperators.tooLate(stream.graph(), vertex, 0)));
-        return stream.derive(TimeOperators.onTime(stream.graph(), vertex));
+        lateHandler.get().accept(stream.derive(TimeOperators.tooLate(stream.graph(), all, 0)));
+        return TimeOperators.onTime(stream.graph(), all);
     }
 
     /**
@@ -165,7 +224,7 @@ public final class Windowed<K, T> {
      * @throws IllegalArgumentException as for {@link #aggregate}
      */
     public KeyedStream<K, WindowResult<Long>> count(String name) {
-        return aggregate(name, new Aggregates.Count<T>());
+        return builtIn("count", name, new Aggregates.Count<T>());
     }
 
     /**
@@ -181,16 +240,16 @@ public final class Windowed<K, T> {
      * order of their arrival rather than by timestamp, and records from different workers arrive in no particular
      * order, so it should usually be commutative too.
      *
-     * <p>It is safest to return a new value. The function may modify and return its first argument only if the records
-     * can be copied (see {@link KeyedStream#fold}) and no lateness is allowed. Otherwise it would change a record that
-     * other windows share, or a result that has already been emitted. It must never modify its second argument.
+     * <p>The function may modify and return its first argument, which is a {@linkplain dev.gyre.stream.codec.Types
+     * copy} that only this window holds; results are copied too. For a class that the job can neither serialize nor
+     * clone, return a new value instead. The function must never modify its second argument.
      *
      * @param name the name of the state; unique in the job
      * @param function combines two records or partial results; it must not return null
      * @throws IllegalArgumentException as for {@link #aggregate}
      */
     public KeyedStream<K, WindowResult<T>> reduce(String name, BinaryOperator<T> function) {
-        return aggregate(name, new Aggregates.Reduce<>(function));
+        return builtIn("reduce", name, new Aggregates.Reduce<>(function));
     }
 
     /**
@@ -210,6 +269,6 @@ public final class Windowed<K, T> {
      * @throws IllegalArgumentException as for {@link #aggregate}
      */
     public KeyedStream<K, WindowResult<List<T>>> collect(String name) {
-        return aggregate(name, new Aggregates.Collect<T>());
+        return builtIn("collect", name, new Aggregates.Collect<T>());
     }
 }

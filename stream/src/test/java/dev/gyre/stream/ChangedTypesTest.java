@@ -3,6 +3,7 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.State;
@@ -153,11 +154,13 @@ class ChangedTypesTest {
             read.await();
             assertThat(running.suspend().get()).isInstanceOf(Answer.Done.class);
         }
-        try (var running = start(read, windows -> windows.collect("n"))) {
+        Aggregate<Long, String, String> text =
+                Aggregate.of(() -> "", (all, number) -> all + number, String::concat, all -> all);
+        try (var running = start(read, windows -> windows.aggregate("n", text))) {
             running.resume().get();
             assertThatThrownBy(running::awaitComplete)
                     .isInstanceOf(JobException.class)
-                    .hasMessageContainingAll("\"n\" has an initial value of type List", "of type long[]");
+                    .hasMessageContainingAll("\"n\" has an initial value of type String", "of type long[]");
         }
     }
 
@@ -169,8 +172,8 @@ class ChangedTypesTest {
                         .keyBy("rest", number -> number % 4)
                         .window(Windows.session(Duration.ofNanos(4)))
                         .count("n"),
-                "an initial value of type long[]",
-                "of type Long");
+                "has kind \"session aggregation\"",
+                "the snapshot has \"keyed state\"");
     }
 
     @Test

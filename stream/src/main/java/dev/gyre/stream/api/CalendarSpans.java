@@ -6,6 +6,7 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAdjusters;
+import java.util.Locale;
 
 /** Calendar days, weeks or months in a time zone, each starting at the local time {@code begin}. */
 record CalendarSpans(ZoneId zone, ChronoUnit unit, LocalTime begin) implements Spans {
@@ -17,6 +18,11 @@ record CalendarSpans(ZoneId zone, ChronoUnit unit, LocalTime begin) implements S
     @Override
     public long end(long time) {
         return at(first(time).plus(1, unit));
+    }
+
+    @Override
+    public String snapshotIdentity() {
+        return "calendar " + unit.name().toLowerCase(Locale.ROOT) + " in " + zone.normalized() + " from " + begin;
     }
 
     private long at(LocalDate date) {

@@ -1,9 +1,12 @@
 package dev.gyre.stream.api;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.StringJoiner;
 
 /**
  * A division of event time into consecutive windows that have no gaps, do not overlap, and are the same for all keys.
@@ -16,7 +19,7 @@ import java.time.temporal.ChronoUnit;
  *
  * <p>Pass it to {@link dev.gyre.stream.KeyedStream#window(Spans)}. An application may implement this interface. The
  * implementation must be thread-safe, and must divide time in the same way on every worker and in every run, because
- * open windows are restored from snapshots.
+ * open windows are restored from snapshots; see {@link #snapshotIdentity}.
  */
 public interface Spans {
     /**
@@ -30,6 +33,27 @@ public interface Spans {
      * are {@linkplain EventTime event times} in nanoseconds.
      */
     long end(long time);
+
+    /**
+     * Returns a text that identifies this division of time. Snapshots store it, and a job refuses to resume from
+     * windows that were stored under another one. It must be the same in every JVM.
+     *
+     * <p>The default lists the windows of a few fixed times in the past, so it survives a renaming of the class, but
+     * misses a change that affects none of them. Such a change is still refused if it moves the bounds of an open
+     * window. Override this method to return a name and a version instead.
+     */
+    default String snapshotIdentity() {
+        var samples = new StringJoiner(", ", "windows such as ", "");
+        for (var sample : List.of("2001-09-09T01:46:40Z", "2020-02-29T23:59:59.999Z", "2025-07-16T12:34:56.789Z")) {
+            long time = EventTime.of(Instant.parse(sample));
+            try {
+                samples.add(EventTime.instant(start(time)) + "/" + EventTime.instant(end(time)));
+            } catch (RuntimeException e) {
+                samples.add("none at " + sample); // an implementation need not cover the past
+            }
+        }
+        return samples.toString();
+    }
 
     /**
      * Returns windows of a fixed size that start {@code offset} after each multiple of {@code size} since 1970.

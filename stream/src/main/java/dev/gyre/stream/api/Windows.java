@@ -14,8 +14,7 @@ import java.time.Duration;
  *
  * <p>For calendar days, weeks and months, and for windows that start at an offset, use {@link Spans}.
  *
- * <p>Snapshots store open windows, but not the rule that created them. A job that is restarted with another size, slide
- * or gap is not rejected, and may emit overlapping windows of the old and the new kind.
+ * <p>Snapshots record the rule, and a job refuses to resume from them with another size, slide or gap.
  */
 public sealed interface Windows {
     /**
@@ -30,8 +29,8 @@ public sealed interface Windows {
 
     /**
      * Returns overlapping windows of a fixed size, one of which starts at each multiple of {@code slide} since 1970.
-     * Each record is added to about {@code size / slide} windows. State grows in proportion to that number, and CPU
-     * time at least as fast.
+     * Each record belongs to about {@code size / slide} windows, but is usually added only once, to a slice of time
+     * that they share; see {@link dev.gyre.stream.Windowed#inAnyOrder} for the exceptions.
      *
      * @throws IllegalArgumentException if {@code slide} is not positive or exceeds {@code size}, or if a record could
      *     belong to more than {@value Aligned#MAX_OVERLAP} windows

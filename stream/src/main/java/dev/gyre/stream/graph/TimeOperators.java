@@ -17,6 +17,7 @@ import dev.gyre.stream.window.IntervalBounds;
 import dev.gyre.stream.window.IntervalJoin;
 import dev.gyre.stream.window.JoinOperator;
 import dev.gyre.stream.window.SessionWindows;
+import dev.gyre.stream.window.SlidingWindows;
 import dev.gyre.stream.window.WindowAssigner;
 import dev.gyre.stream.window.WindowJoin;
 import java.util.List;
@@ -52,7 +53,10 @@ public final class TimeOperators {
             EventTimeOperator.Settings settings, Windows windows, Aggregate<?, ?, ?> aggregate) {
         var aggregates = FunctionCopies.of(aggregate);
         return switch (windows) {
-            case Windows.Aligned aligned -> aligned(settings, aligned, aggregates);
+            case Windows.Aligned aligned
+            when aligned.size() == aligned.slide() -> tumbling(settings, aligned, aggregates);
+            case Windows.Aligned sliding ->
+                new SpecialisedFactory(SlidingWindows.class, settings, sliding, aggregates, GROUPS, BACKEND);
             case Windows.Session session ->
                 new SpecialisedFactory(SessionWindows.class, settings, session, aggregates, GROUPS, BACKEND);
         };
@@ -66,18 +70,14 @@ public final class TimeOperators {
                 AlignedWindows.class, settings, uneven, FunctionCopies.of(aggregate), GROUPS, BACKEND);
     }
 
-    /**
-     * Adds a {@link Combiner} where possible. A partial result can be merged into only one window, which rules out
-     * sliding windows, and it cannot be taken apart again, which rules out diverting late records.
-     */
-    private static OperatorFactory aligned(
+    /** Adds a {@link Combiner} unless late records are diverted, since a partial result cannot be taken apart again. */
+    private static OperatorFactory tumbling(
             EventTimeOperator.Settings settings, Windows.Aligned windows, FunctionCopies aggregates) {
         var even = new WindowAssigner.Fixed(windows);
         var operators = new SpecialisedFactory(AlignedWindows.class, settings, even, aggregates, GROUPS, BACKEND);
-        boolean isCombined = windows.size() == windows.slide() && !settings.keepsLate();
-        return isCombined
-                ? new Vertex.CombiningFactory(operators, new SpecialisedFactory(Combiner.class, windows, aggregates))
-                : operators;
+        return settings.keepsLate()
+                ? operators
+                : new Vertex.CombiningFactory(operators, new SpecialisedFactory(Combiner.class, windows, aggregates));
     }
 
     /** Returns a factory for a {@link WindowJoin}. */

@@ -1,19 +1,21 @@
 package dev.gyre.stream.window;
 
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Spans;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
-import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.GroupStates;
+import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.state.ValueFormat;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Records arrive roughly in timestamp order, so a record usually belongs to the same windows as the one before.
  * Those windows are cached in {@link #selected}, together with the range of timestamps for which the selection holds,
- * and a record then costs two comparisons and one table lookup. The panes are sorted by their end, so those that are
- * due are at the front.
+ * and a record then costs two comparisons and one table lookup. Any other window is found in logarithmic time, and a
+ * watermark visits only the windows that it fires or closes.
  */
-final class AlignedWindowState extends EventTimeOperator.TimedGroup {
+sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     private static final Pane[] NONE = new Pane[0];
 
     /**
@@ -38,15 +40,27 @@ final class AlignedWindowState extends EventTimeOperator.TimedGroup {
      * The table of the selected window if there is just one and it has not fired. This saves two loads in the common
      * case.
      */
-    @Nullable SlotTable onlyTable;
+    @Nullable
+    SlotTable onlyTable;
 
-    /** The open windows, sorted by their end. */
-    private final List<Pane> panes = new ArrayList<>();
+    /** The windows that have yet to fire. */
+    private final TreeMap<Bounds, Pane> pending = new TreeMap<>();
+
+    /** The windows that have fired, and stay open for the allowed lateness. */
+    private final TreeMap<Bounds, Pane> fired = new TreeMap<>();
 
     /** Whether the accumulators are {@link WindowJoinBuffer}s rather than values of a user's type. */
     private final boolean isOfJoin;
 
     private final StateBackend backend;
+
+    /** Orders by end and then by start, since clamping at the limits of {@code long} can give windows the same end. */
+    private record Bounds(long start, long last) implements Comparable<Bounds> {
+        @Override
+        public int compareTo(Bounds other) {
+            return last == other.last ? Long.compare(start, other.start) : Long.compare(last, other.last);
+        }
+    }
 
     /** One window, from {@code start} to {@code last} inclusive. It fires when the watermark reaches {@code last}. */
     static final class Pane {
@@ -77,22 +91,22 @@ final class AlignedWindowState extends EventTimeOperator.TimedGroup {
         void fire(Pane pane, Object key, int hash, Object accumulator);
     }
 
-    AlignedWindowState(StateBackend backend, long watermark, boolean isOfJoin) {
-        super(watermark);
+    AlignedWindowState(StateBackend backend, long watermark, long lateness, boolean isOfJoin) {
+        super(watermark, lateness);
         this.backend = backend;
         this.isOfJoin = isOfJoin;
     }
 
     @Override
     int size() {
-        return panes.size();
+        return pending.size() + fired.size();
     }
 
     /**
      * Selects the windows that contain {@code time} and are not yet closed, creating them as needed. The selection is
      * empty if the time is late for all of them.
      */
-    void select(long time, Windows.Aligned windows, long lateness) {
+    final void select(long time, Windows.Aligned windows) {
         long slide = windows.slide();
         long sinceLatestStart = Math.floorMod(time, slide);
         long overlap = (windows.size() - 1 - sinceLatestStart) / slide; // the number of earlier windows
@@ -103,7 +117,7 @@ final class AlignedWindowState extends EventTimeOperator.TimedGroup {
         for (long i = overlap; i >= 0; i--) {
             long sinceStart = sinceLatestStart + i * slide;
             long last = EventTime.plus(time, windows.size() - 1 - sinceStart);
-            if (watermark == Operator.NO_TIME || EventTime.plus(last, lateness) > watermark) {
+            if (!isClosed(last)) {
                 found.add(pane(EventTime.minus(time, sinceStart), last));
             }
         }
@@ -112,7 +126,7 @@ final class AlignedWindowState extends EventTimeOperator.TimedGroup {
     }
 
     /** Selects the one window of {@code spans} that contains {@code time}, unless it is closed. */
-    void select(long time, Spans spans, long lateness) {
+    final void select(long time, Spans spans) {
         selectedFrom = spans.start(time);
         selectedTo = spans.end(time) - 1;
         if (selectedFrom > time || selectedTo < time) {
@@ -120,87 +134,161 @@ final class AlignedWindowState extends EventTimeOperator.TimedGroup {
                     + " to " + EventTime.instant(selectedTo) + " for " + EventTime.instant(time)
                     + ": Spans must return a window that contains the given time");
         }
-        boolean isExpired = watermark != Operator.NO_TIME && EventTime.plus(selectedTo, lateness) <= watermark;
-        selected = isExpired ? NONE : new Pane[] {pane(selectedFrom, selectedTo)};
-        onlyTable = !isExpired && !selected[0].isFired ? selected[0].table : null;
+        selected = isClosed(selectedTo) ? NONE : new Pane[] {pane(selectedFrom, selectedTo)};
+        onlyTable = selected.length == 1 && !selected[0].isFired ? selected[0].table : null;
     }
 
     private SlotTable newTable() {
         return backend.newTable(isOfJoin ? WindowJoinBuffer.FORMAT : ValueFormat.IDENTITY);
     }
 
-    private Pane pane(long start, long last) {
-        int i = panes.size();
-        while (i > 0 && isBefore(start, last, panes.get(i - 1))) {
-            i--;
+    /** Returns a window that is not closed, creating it if necessary. */
+    final Pane pane(long start, long last) {
+        // After re-keying, a window from a group that was behind may have ended without having fired.
+        boolean isOverdue = hasEnded(last) && pending.containsKey(new Bounds(start, last));
+        return pane(start, last, hasEnded(last) && !isOverdue);
+    }
+
+    /** Returns a window that has yet to fire, even if the watermark that will fire it is being processed. */
+    final Pane pendingPane(long start, long last) {
+        return pane(start, last, false);
+    }
+
+    private Pane pane(long start, long last, boolean isFired) {
+        var panes = isFired ? fired : pending;
+        var bounds = new Bounds(start, last);
+        var pane = panes.get(bounds);
+        if (pane == null) {
+            pane = new Pane(start, last, newTable());
+            pane.isFired = isFired;
+            panes.put(bounds, pane);
         }
-        if (i > 0 && panes.get(i - 1).start == start && panes.get(i - 1).last == last) {
-            return panes.get(i - 1);
-        }
-        var pane = new Pane(start, last, newTable());
-        pane.isFired = watermark != Operator.NO_TIME && last <= watermark;
-        panes.add(i, pane);
         return pane;
     }
 
-    /** Orders by end and then by start, since clamping at the limits of {@code long} can give windows the same end. */
-    private static boolean isBefore(long start, long last, Pane pane) {
-        return last < pane.last || (last == pane.last && start < pane.start);
+    /** Returns whether a window that ends at or before {@code time} has yet to fire. */
+    final boolean hasPendingThrough(long time) {
+        return !pending.isEmpty() && pending.firstKey().last <= time;
     }
 
     /**
-     * Fires, in order, the windows that end at or before the watermark {@code time}, and drops those whose allowed
-     * lateness has passed.
+     * Fires, in order, the windows that end at or before the watermark {@code time}, and drops those that are closed.
+     * The final watermark drops the windows that it cuts short, but keeps those that await corrections, in case the
+     * job later reads more input.
      */
-    void advance(long time, long lateness, Listener listener) {
-        if (panes.isEmpty() || panes.getFirst().last > time) {
-            return;
+    final void advance(long time, Listener listener) {
+        while (!fired.isEmpty() && isClosed(fired.firstKey().last)) {
+            fired.pollFirstEntry().getValue().table.discard();
+            deselect();
         }
-        int expired = 0;
-        for (int i = 0; i < panes.size() && panes.get(i).last <= time; i++) {
-            var pane = panes.get(i);
-            if (!pane.isFired) {
-                pane.isFired = true;
-                pane.table.forEachEntry((key, hash, accumulator) -> listener.fire(pane, key, hash, accumulator));
-            }
-            if (EventTime.plus(pane.last, lateness) <= time) {
+        while (hasPendingThrough(time)) {
+            var first = pending.pollFirstEntry();
+            var pane = first.getValue();
+            pane.isFired = true;
+            pane.table.forEachEntry((key, hash, accumulator) -> listener.fire(pane, key, hash, accumulator));
+            if (hasEnded(pane.last) && !isClosed(pane.last)) {
+                fired.put(first.getKey(), pane);
+            } else {
                 pane.table.discard();
-                expired = i + 1;
             }
+            deselect();
         }
-        panes.subList(0, expired).clear();
+    }
+
+    private void deselect() {
         selectedFrom = Long.MAX_VALUE;
         selectedTo = Long.MIN_VALUE;
         selected = NONE;
         onlyTable = null;
     }
 
+    private void forEachPane(Consumer<Pane> action) {
+        fired.values().forEach(action);
+        pending.values().forEach(action);
+    }
+
+    /**
+     * Checks restored windows, for changes that a snapshot's manifest does not show.
+     *
+     * @throws PermanentFailure if one of them is not a window of {@code assigner}
+     */
+    final void checkBounds(WindowAssigner assigner, String operator) {
+        forEachPane(pane -> {
+            if (!assigner.isWindow(pane.start, pane.last)) {
+                throw new PermanentFailure(
+                        operator,
+                        "has a stored window from " + EventTime.instant(pane.start)
+                                + " to " + EventTime.instant(pane.end())
+                                + ", which is not one of the program's windows ("
+                                + assigner
+                                + "): restore the old definition, or rename the operator and call flow.dropState(\""
+                                + operator + "\")");
+            }
+        });
+    }
+
+    @Override
+    final void moveKeys(KeyMove<? extends EventTimeOperator.TimedGroup> move) {
+        forEachPane(pane -> {
+            pane.table.forEachEntry((key, hash, accumulator) -> {
+                if (move.destination(hash) instanceof AlignedWindowState to) {
+                    var table = to.paneLike(pane).table;
+                    if (table.find(key, hash) >= 0) {
+                        throw move.collision(key);
+                    }
+                    table.put(key, hash, accumulator);
+                }
+            });
+            pane.table.discard();
+        });
+    }
+
+    /** Returns the window with the bounds of another group's. It counts as fired only if it has for all its keys. */
+    private Pane paneLike(Pane other) {
+        var bounds = new Bounds(other.start, other.last);
+        if (!other.isFired && fired.containsKey(bounds)) {
+            var pane = Objects.requireNonNull(fired.remove(bounds));
+            pane.isFired = false;
+            pending.put(bounds, pane);
+        }
+        return pane(other.start, other.last, other.isFired && !pending.containsKey(bounds));
+    }
+
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
-        for (var pane : panes) {
+        forEachPane(pane -> {
             if (isOfJoin) {
                 pane.table.observeKeyTypes(keys);
             } else {
                 pane.table.observeTypes(keys, states);
             }
-        }
+        });
     }
 
     @Override
     void writeEntries(ValueWriter out) {
-        for (var pane : panes) {
+        forEachPane(pane -> {
             out.write(pane.start);
             out.write(pane.last);
             out.write(pane.isFired);
             pane.table.write(out);
-        }
+        });
     }
 
     @Override
     void readEntry(ValueReader in) {
-        var pane = new Pane(GroupStates.readLong(in), GroupStates.readLong(in), newTable());
-        pane.isFired = (Boolean) Objects.requireNonNull(in.read());
-        pane.table.readFrom(in);
-        panes.add(pane);
+        readPane(GroupStates.readLong(in), in);
+    }
+
+    /** Reads the rest of a window's entry, after its start. */
+    final void readPane(long start, ValueReader in) {
+        long last = GroupStates.readLong(in);
+        boolean isFired = (Boolean) Objects.requireNonNull(in.read());
+        pane(start, last, isFired).table.readFrom(in);
+    }
+
+    @Override
+    final void readOldEntry(ValueReader in) {
+        readEntry(in);
     }
 }

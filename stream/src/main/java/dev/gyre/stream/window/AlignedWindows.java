@@ -8,7 +8,7 @@ import dev.gyre.stream.state.StateBackend;
 import java.util.Optional;
 
 /**
- * The operator that aggregates records in windows whose bounds are the same for all keys: tumbling, sliding and
+ * The operator that aggregates records in consecutive windows whose bounds are the same for all keys: tumbling and
  * calendar windows. For tumbling windows, its input may also contain {@link PreAggregatedValue}s from a
  * {@link Combiner}.
  */
@@ -32,38 +32,16 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
     public void record(Object key, int hash, Object value, long time) {
         var group = writableState(key, hash);
         if (time < group.selectedFrom || time > group.selectedTo) {
-            assigner.select(group, time, lateness);
+            assigner.select(group, time);
         }
         var only = group.onlyTable;
         if (only != null) {
             add(only, key, hash, value);
-        } else {
-            addToEach(group.selected, key, hash, value, time);
-        }
-    }
-
-    private void addToEach(AlignedWindowState.Pane[] panes, Object key, int hash, Object value, long time) {
-        if (panes.length == 0) {
+        } else if (group.selected.length == 0) {
             handleLate(key, hash, value, time);
-        }
-        if (aggregate instanceof Aggregates.Guarded && panes.length > 1) {
-            tryEach(panes, key, hash, value);
-        }
-        for (var pane : panes) {
-            var accumulator = add(pane.table, key, hash, value);
-            if (pane.isFired) {
-                fire(pane, key, hash, accumulator);
-            }
-        }
-    }
-
-    /**
-     * Adds the record to a copy of each accumulator first, so that a record that fails in one window is added to none.
-     */
-    private void tryEach(AlignedWindowState.Pane[] panes, Object key, int hash, Object value) {
-        for (var pane : panes) {
-            var before = pane.table.get(key, hash);
-            aggregate.add(before == null ? aggregate.create() : before, value);
+        } else {
+            var corrected = group.selected[0];
+            fire(corrected, key, hash, add(corrected.table, key, hash, value));
         }
     }
 
@@ -71,13 +49,15 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
     private Object add(SlotTable table, Object key, int hash, Object value) {
         int slot = table.find(key, hash);
         if (slot < 0) {
-            var first = value instanceof PreAggregatedValue(var part, long records) ? part : aggregate.add(aggregate.create(), value);
+            var first = value instanceof PreAggregatedValue partial
+                    ? partial.accumulator()
+                    : aggregate.add(aggregate.create(), value);
             table.add(slot, key, hash, first);
             return first;
         }
         var before = table.value(slot);
-        var after = value instanceof PreAggregatedValue(var part, long records)
-                ? aggregate.merge(before, part)
+        var after = value instanceof PreAggregatedValue partial
+                ? aggregate.merge(before, partial.accumulator())
                 : aggregate.add(before, value);
         if (after != before) {
             table.set(slot, after);
@@ -94,12 +74,17 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
 
     @Override
     void advance(AlignedWindowState group, long time) {
-        group.advance(time, lateness, this);
+        group.advance(time, this);
+    }
+
+    @Override
+    void check(AlignedWindowState group) {
+        group.checkBounds(assigner, name());
     }
 
     @Override
     AlignedWindowState create(long watermark) {
-        return new AlignedWindowState(backend, watermark, false);
+        return new AlignedWindowState(backend, watermark, lateness, false);
     }
 
     @Override

@@ -12,8 +12,8 @@ import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.operator.SpecialisedClass;
 import dev.gyre.stream.state.LongLongTable;
 import dev.gyre.stream.state.ObjectTable;
-import java.util.ArrayDeque;
-import java.util.Iterator;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +55,8 @@ public final class Combiner extends PreExchangeBuffer {
     private final long[] gathered = new long[GATHERED * WIDTH];
 
     private int gatheredEnd;
-    private final ArrayDeque<Pane> panes = new ArrayDeque<>();
+    /** The buffered windows by their last nanosecond. */
+    private final TreeMap<Long, Pane> panes = new TreeMap<>();
     /** The window of the previous record. */
     private Pane latest = new Pane(Long.MAX_VALUE, Long.MIN_VALUE);
 
@@ -72,6 +73,7 @@ public final class Combiner extends PreExchangeBuffer {
     private static final class Pane {
         final long from;
         final long last;
+        /** The {@link Partial} of each key. */
         final ObjectTable table = new ObjectTable();
         /**
          * The sums of {@code long} keys, if the aggregate is a {@link Aggregates.LongSum}. All other keys are in
@@ -79,9 +81,12 @@ public final class Combiner extends PreExchangeBuffer {
          */
         final LongLongTable sums = new LongLongTable(0);
         /** The key added last, which saves the lookup when all records have the same key. */
-        @Nullable Object newest;
+        @Nullable
+        Object newest;
 
-        int newestSlot;
+        @Nullable
+        Partial newestPartial;
+
         long records;
 
         Pane(long from, long last) {
@@ -91,6 +96,16 @@ public final class Combiner extends PreExchangeBuffer {
 
         int keys() {
             return table.size() + sums.size();
+        }
+    }
+
+    /** The accumulator of one key and window. It counts its records, which the receiver reports if they are late. */
+    static final class Partial {
+        Object accumulator;
+        long records;
+
+        Partial(Object accumulator) {
+            this.accumulator = accumulator;
         }
     }
 
@@ -207,16 +222,11 @@ public final class Combiner extends PreExchangeBuffer {
      */
     @SuppressWarnings("ReferenceEquality") // identity is a fast path for keys, and detects in-place updates
     private void add(Pane pane, Object key, int hash, Object value) {
-        pane.records++;
-        var table = pane.table;
-        int slot = key == pane.newest ? pane.newestSlot : table.find(key, hash);
-        if (slot < 0) {
-            slot = table.add(slot, key, hash, aggregate.create());
-            pane.newest = key;
-            pane.newestSlot = slot;
-            keys++;
+        var partial = pane.newestPartial;
+        if (key != pane.newest || partial == null) {
+            partial = partial(pane, key, hash);
         }
-        var before = table.value(slot);
+        var before = partial.accumulator;
         Object after;
         try {
             after = aggregate.add(before, value);
@@ -224,9 +234,24 @@ public final class Combiner extends PreExchangeBuffer {
             throw RecordFailure.of(this, value, e);
         }
         if (after != before) {
-            table.set(slot, after);
+            partial.accumulator = Objects.requireNonNull(after, "the accumulator must not be null");
         }
+        partial.records++;
+        pane.records++;
         flushIfFull();
+    }
+
+    private Partial partial(Pane pane, Object key, int hash) {
+        int slot = pane.table.find(key, hash);
+        if (slot >= 0) {
+            return (Partial) pane.table.value(slot);
+        }
+        var partial = new Partial(aggregate.create());
+        pane.table.add(slot, key, hash, partial);
+        pane.newest = key;
+        pane.newestPartial = partial;
+        keys++;
+        return partial;
     }
 
     private void flushIfFull() {
@@ -236,15 +261,13 @@ public final class Combiner extends PreExchangeBuffer {
     }
 
     private Pane pane(long from, long last) {
-        for (var pane : panes) {
-            if (pane.from == from && pane.last == last) {
-                return pane;
-            }
+        var pane = panes.get(last);
+        if (pane == null) {
+            pane = new Pane(from, last);
+            pane.sums.reserve(expectedSums);
+            expectedSums = 0;
+            panes.put(last, pane);
         }
-        var pane = new Pane(from, last);
-        pane.sums.reserve(expectedSums);
-        expectedSums = 0;
-        panes.add(pane);
         return pane;
     }
 
@@ -272,15 +295,12 @@ public final class Combiner extends PreExchangeBuffer {
         addGathered();
         int sent = 0;
         long records = 0;
-        for (Iterator<Pane> each = panes.iterator(); each.hasNext(); ) {
-            var pane = each.next();
-            if (pane.last <= time) {
-                each.remove();
-                send(pane);
-                expectedSums = pane.sums.size();
-                sent += pane.keys();
-                records += pane.records;
-            }
+        while (!panes.isEmpty() && panes.firstKey() <= time) {
+            var pane = panes.pollFirstEntry().getValue();
+            send(pane);
+            expectedSums = pane.sums.size();
+            sent += pane.keys();
+            records += pane.records;
         }
         if (sent > 0) {
             keys -= sent;
@@ -299,16 +319,21 @@ public final class Combiner extends PreExchangeBuffer {
         var table = pane.table;
         for (int i = 0; i < table.capacity(); i++) {
             if (table.isOccupied(i)) {
-                next.record(table.keyAt(i), table.hashAt(i), new PreAggregatedValue(table.value(i)), pane.last);
+                var partial = (Partial) table.value(i);
+                var value = new PreAggregatedValue(partial.accumulator, partial.records);
+                next.record(table.keyAt(i), table.hashAt(i), value, pane.last);
             }
         }
     }
 
-    /** Emits sums as partial results. It is not a lambda because of the rules of {@link SpecialisedClass}. */
+    /**
+     * Emits sums as partial results. The only {@link Aggregates.LongSum} counts records, so a sum is also their number.
+     * This is not a lambda because of the rules of {@link SpecialisedClass}.
+     */
     record Sender(Operator next, Aggregates.LongSum<Object> numbers, long time) implements BiConsumer<Long, Long> {
         @Override
         public void accept(Long key, Long sum) {
-            next.record(key, KeyHash.of(key.longValue()), new PreAggregatedValue(numbers.accumulator(sum)), time);
+            next.record(key, KeyHash.of(key.longValue()), new PreAggregatedValue(numbers.accumulator(sum), sum), time);
         }
     }
 }

@@ -9,14 +9,19 @@ import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.GroupStates;
+import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.StateBackend;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The base class of keyed operators that emit results as the watermark advances: windows, joins and timers.
  *
  * <p><b>Output is never late.</b> Results are emitted before the watermark that triggered them is forwarded. With
- * allowed lateness, a result can still be updated afterwards, so the forwarded watermark lags by that lateness.
+ * allowed lateness, a result can still be updated afterwards, so the forwarded watermark lags by that lateness. If
+ * only other windows read the results, the operator holds back its own watermark instead. It then accepts the same
+ * records and forwards the same watermarks, but emits only final results.
  *
  * <p><b>The watermark is part of each key group's state.</b> A worker that receives a group from a snapshot or a
  * rescale thus knows how far the group had come. Late records stay late and no window fires twice, even if the new
@@ -35,11 +40,17 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
 
     final StateBackend backend;
 
+    /** How far this operator holds back the watermarks that it receives, in nanoseconds. */
+    private final long delay;
+
+    private final Readers readers;
     private final boolean keepsLate;
     private long watermark = NO_TIME;
     private long lastForwarded = NO_TIME;
     private long dropped;
     private long lastDroppedTime;
+    /** An empty group that is as far in time as any that was re-keyed, so that nothing closed opens again. */
+    private @Nullable G furthestMoved;
 
     /** The state of one key group. It is written as its watermark, the number of its entries, and the entries. */
     abstract static class TimedGroup implements GroupState {
@@ -51,6 +62,19 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
          */
         TimedGroup(long watermark) {
             this.watermark = watermark == Long.MAX_VALUE ? NO_TIME : watermark;
+        }
+
+        /** Sets the watermark to a higher one that is not the final one. */
+        void raiseWatermark(long time) {
+            watermark = time;
+        }
+
+        /** Moves all entries to the groups of their keys, while the state is re-keyed. */
+        abstract void moveKeys(KeyMove<? extends TimedGroup> move);
+
+        /** Makes this group's time at least that of {@code other}, whose keys it may have received. */
+        void catchUp(TimedGroup other) {
+            watermark = Math.max(watermark, other.watermark);
         }
 
         /** Returns the number of entries, which are windows or keys. */
@@ -69,8 +93,21 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
         @Override
         public final void write(ValueWriter out) {
             out.write(watermark);
+            writeContent(out);
+        }
+
+        /** Writes what follows the watermark. */
+        void writeContent(ValueWriter out) {
             out.write((long) size());
             writeEntries(out);
+        }
+
+        /** Reads what {@link #writeContent} has written. */
+        void readContent(ValueReader in) {
+            long entries = GroupStates.readLong(in);
+            for (long i = 0; i < entries; i++) {
+                readEntry(in);
+            }
         }
     }
 
@@ -80,13 +117,30 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
      * @param name the name under which the state is stored
      * @param lateness how long a window stays open after it has fired, in nanoseconds
      * @param keepsLate whether late records are emitted as {@link LateRecord}s rather than dropped
+     * @param isOrderFree whether the application has declared that the order of the records does not matter
+     * @param readers tells who reads the results; it may be asked only when the graph is complete
      */
-    public record Settings(String name, long lateness, boolean keepsLate) {}
+    public record Settings(
+            String name, long lateness, boolean keepsLate, boolean isOrderFree, Supplier<Readers> readers) {
+        /** Creates the settings of an operator that preserves the order of records, and emits all updates. */
+        public Settings(String name, long lateness, boolean keepsLate) {
+            this(name, lateness, keepsLate, false, () -> Readers.NO_WINDOWS);
+        }
+    }
+
+    /** Whether the results go into window aggregations, which would add an update to the result that it replaces. */
+    public enum Readers {
+        NO_WINDOWS,
+        SOME_WINDOWS,
+        ONLY_WINDOWS
+    }
 
     EventTimeOperator(Settings settings, int groups, StateBackend backend, Operator next) {
         super(settings.name, groups, next);
         this.backend = backend;
-        this.lateness = settings.lateness;
+        this.readers = settings.readers.get();
+        this.delay = readers == Readers.ONLY_WINDOWS ? settings.lateness : 0;
+        this.lateness = settings.lateness - delay;
         this.keepsLate = settings.keepsLate;
     }
 
@@ -95,6 +149,9 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
      * has already been raised, unless {@code time} is the final watermark.
      */
     abstract void advance(G group, long time);
+
+    /** Checks that a group that was read fits this operator, and throws if not. */
+    void check(G group) {}
 
     /** Creates the state of an empty group with the given watermark. */
     abstract G create(long watermark);
@@ -107,20 +164,37 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
     @Override
     public final G read(ValueReader in) {
         var group = create(GroupStates.readLong(in));
-        long entries = GroupStates.readLong(in);
-        for (long i = 0; i < entries; i++) {
-            group.readEntry(in);
-        }
+        group.readContent(in);
+        check(group);
         return group;
     }
 
     @Override
-    public void watermark(long time) {
-        boolean isEnd = time == Long.MAX_VALUE;
+    protected void moveKeys(G from, KeyMove<G> move) {
+        if (furthestMoved == null) {
+            furthestMoved = create(NO_TIME);
+        }
+        furthestMoved.catchUp(from);
+        from.moveKeys(move);
+    }
+
+    @Override
+    protected final void keysMoved(G group) {
+        if (furthestMoved != null) {
+            group.catchUp(furthestMoved);
+        }
+    }
+
+    @Override
+    public void watermark(long received) {
+        boolean isEnd = received == Long.MAX_VALUE;
+        long time = isEnd ? received : EventTime.minus(received, delay);
         watermark = isEnd ? watermark : Math.max(watermark, time);
         forEachOwned(group -> {
             if (time > group.watermark) {
-                group.watermark = isEnd ? group.watermark : time;
+                if (!isEnd) {
+                    group.raiseWatermark(time);
+                }
                 advance(group, time);
             }
         });
@@ -141,13 +215,19 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
         if (keepsLate) {
             next.record(key, hash, new LateRecord(value, side), time);
         } else {
-            dropped++;
+            dropped += value instanceof PreAggregatedValue partial ? partial.records() : 1;
             lastDroppedTime = time;
         }
     }
 
     @Override
     public Optional<Notice> notice() {
+        if (dropped == 0 && lateness > 0 && readers == Readers.SOME_WINDOWS) {
+            return Optional.of(new Notice(
+                    0,
+                    "sends updates to another window, which counts them in addition to the results that they replace:"
+                            + " give that window an aggregation of its own, which then emits only final results"));
+        }
         return dropped == 0
                 ? Optional.empty()
                 : Optional.of(new Notice(

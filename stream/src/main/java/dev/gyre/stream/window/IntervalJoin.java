@@ -42,8 +42,9 @@ public final class IntervalJoin extends JoinOperator<IntervalJoinState> {
         var waiting = group.find(key, hash, EventTime.plus(time, ahead));
         var others = waiting.side(1 - side);
         long last = EventTime.plus(time, ahead);
-        for (int i = others.from(EventTime.minus(time, back)); i < others.size() && others.time(i) <= last; i++) {
-            emitPair(side, key, hash, value, others.value(i), Math.max(time, others.time(i)));
+        long at = others.from(EventTime.minus(time, back));
+        for (; others.has(at) && others.time(at) <= last; at = others.after(at)) {
+            emitPair(side, key, hash, value, others.value(at), Math.max(time, others.time(at)));
         }
         waiting.side(side).add(time, value);
     }

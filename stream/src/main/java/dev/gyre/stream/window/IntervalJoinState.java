@@ -4,12 +4,11 @@ import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
+import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
-import java.util.Comparator;
 import java.util.Objects;
-import java.util.PriorityQueue;
 
 /**
  * The records of one key group that wait for partners in an interval join.
@@ -19,21 +18,16 @@ import java.util.PriorityQueue;
  */
 final class IntervalJoinState extends EventTimeOperator.TimedGroup {
     private final SlotTable byKey;
-    private final PriorityQueue<Waiting> queue =
-            new PriorityQueue<>(Comparator.comparingLong((Waiting waiting) -> waiting.dueAt)
-                    .thenComparingLong(waiting -> waiting.sequence));
+    private final DueQueue<Waiting> queue = new DueQueue<>();
     private final long leftRetention;
     private final long rightRetention;
-    private long nextSequence;
 
     /** The buffered records of one key. */
-    static final class Waiting {
+    static final class Waiting extends DueQueue.Entry {
         final Object key;
         final int hash;
         final TimeSortedRecords left = new TimeSortedRecords();
         final TimeSortedRecords right = new TimeSortedRecords();
-        private long dueAt;
-        private long sequence;
 
         Waiting(Object key, int hash) {
             this.key = key;
@@ -71,42 +65,55 @@ final class IntervalJoinState extends EventTimeOperator.TimedGroup {
         }
         var waiting = new Waiting(key, hash);
         byKey.add(slot, key, hash, waiting);
-        enqueue(waiting, dueAt);
+        queue.schedule(waiting, dueAt);
         return waiting;
-    }
-
-    private void enqueue(Waiting waiting, long dueAt) {
-        waiting.dueAt = dueAt;
-        waiting.sequence = nextSequence++;
-        queue.add(waiting);
     }
 
     /** Drops the records that can find no more partners at the watermark {@code time}. */
     void advance(long time) {
-        while (!queue.isEmpty() && queue.peek().dueAt <= time) {
-            var waiting = queue.poll();
+        for (var waiting = queue.firstDue(time); waiting != null; waiting = queue.firstDue(time)) {
             drop(waiting.left, time, leftRetention);
             drop(waiting.right, time, rightRetention);
             if (waiting.left.size() == 0 && waiting.right.size() == 0) {
+                queue.remove(waiting);
                 byKey.remove(byKey.find(waiting.key, waiting.hash));
             } else {
-                enqueue(waiting, dueAt(waiting));
+                queue.schedule(waiting, dueAt(waiting));
             }
         }
     }
 
-    private static void drop(TimeSortedRecords timeline, long time, long retention) {
-        int expired = 0;
-        while (expired < timeline.size() && EventTime.plus(timeline.time(expired), retention) <= time) {
-            expired++;
+    private static void drop(TimeSortedRecords records, long time, long retention) {
+        while (records.size() > 0 && expiry(records, retention) <= time) {
+            records.removeFirst();
         }
-        timeline.drop(expired);
     }
 
     private long dueAt(Waiting waiting) {
-        long left = waiting.left.size() == 0 ? Long.MAX_VALUE : EventTime.plus(waiting.left.time(0), leftRetention);
-        long right = waiting.right.size() == 0 ? Long.MAX_VALUE : EventTime.plus(waiting.right.time(0), rightRetention);
-        return Math.min(left, right);
+        return Math.min(expiry(waiting.left, leftRetention), expiry(waiting.right, rightRetention));
+    }
+
+    /** Returns the watermark at which the earliest of the records expires. */
+    private static long expiry(TimeSortedRecords records, long retention) {
+        return records.size() == 0 ? Long.MAX_VALUE : EventTime.plus(records.firstTime(), retention);
+    }
+
+    @Override
+    void moveKeys(KeyMove<? extends EventTimeOperator.TimedGroup> move) {
+        byKey.forEachEntry((key, hash, value) -> {
+            if (move.destination(hash) instanceof IntervalJoinState to) {
+                if (to.byKey.find(key, hash) >= 0) {
+                    throw move.collision(key);
+                }
+                queue.remove((Waiting) value);
+                to.add((Waiting) value);
+            }
+        });
+    }
+
+    private void add(Waiting waiting) {
+        byKey.put(waiting.key, waiting.hash, waiting);
+        queue.schedule(waiting, dueAt(waiting));
     }
 
     @Override
@@ -130,7 +137,6 @@ final class IntervalJoinState extends EventTimeOperator.TimedGroup {
         var waiting = new Waiting(key, hash);
         waiting.left.read(in);
         waiting.right.read(in);
-        byKey.add(byKey.find(key, hash), key, hash, waiting);
-        enqueue(waiting, dueAt(waiting));
+        add(waiting);
     }
 }

@@ -1,65 +1,40 @@
 package dev.gyre.stream.window;
 
+import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.GroupStates;
+import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
-import java.util.Comparator;
+import dev.gyre.stream.window.KeySessions.Session;
 import java.util.Objects;
-import java.util.PriorityQueue;
-import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The open sessions of one key group.
  *
- * <p>The sessions of a key form a linked list in time order, which usually has one element. Every session is also in a
- * priority queue, by the time when it is due to fire or expire. A session that grows is not moved in the queue; it is
- * queued again when its old time comes up, so most records cause no work there.
+ * <p>Every session is in one of two queues, by its end: first until it fires, and then until it closes. A session that
+ * grows is not moved in the first queue; it is queued again when its old time comes up, so most records cause no work
+ * there.
+ *
+ * <p><b>Sessions never overlap</b>, not even with closed ones. A key remembers where its last closed session ended for
+ * one more gap, after which any record that could fall into that session is too late to open a new one. A key that is
+ * not known assumes the latest end that it could have forgotten, so that a session cannot grow back that far.
  */
-final class SessionWindowState extends EventTimeOperator.TimedGroup {
+final class SessionWindowState extends WindowGroup {
     private final SlotTable byKey;
-    private final PriorityQueue<Session> queue =
-            new PriorityQueue<>(Comparator.comparingLong((Session session) -> session.dueAt)
-                    .thenComparingLong(session -> session.sequence));
-    private long nextSequence;
+    /** The gap less one nanosecond. */
+    private final long reach;
 
-    /** One session, from its first timestamp to {@code last}, the final nanosecond of the gap after its last record. */
-    static final class Session {
-        final Object key;
-        final int hash;
-        long start;
-        long last;
-        Object accumulator;
-        boolean isFired;
-        /** The next later session of the same key. */
-        @Nullable Session next;
-
-        /** The session's position in the queue, which is no later than the time when it is really due. */
-        private long dueAt;
-
-        private long sequence;
-        /** Whether the session has expired or was merged into another, so that its queue entry is obsolete. */
-        private boolean isRemoved;
-
-        Session(Object key, int hash, long start, long last, Object accumulator) {
-            this.key = key;
-            this.hash = hash;
-            this.start = start;
-            this.last = last;
-            this.accumulator = accumulator;
-        }
-
-        /** Returns the exclusive end, clamped to the range of {@code long}. */
-        long end() {
-            return EventTime.plus(last, 1);
-        }
-    }
+    private final DueQueue<Session> pending = new DueQueue<>();
+    private final DueQueue<Session> fired = new DueQueue<>();
+    /** The keys without an open session, by the last nanosecond of a new session that overlaps a closed one. */
+    private final DueQueue<KeySessions> idle = new DueQueue<>();
 
     /**
      * The receiver of firing sessions. The operator implements it itself, since its specialised copies cannot use
@@ -71,9 +46,10 @@ final class SessionWindowState extends EventTimeOperator.TimedGroup {
         void fire(Session session);
     }
 
-    SessionWindowState(StateBackend backend, long watermark) {
-        super(watermark);
+    SessionWindowState(StateBackend backend, long watermark, long lateness, long reach) {
+        super(watermark, lateness);
         this.byKey = backend.newResidentTable();
+        this.reach = reach;
     }
 
     @Override
@@ -81,138 +57,147 @@ final class SessionWindowState extends EventTimeOperator.TimedGroup {
         return byKey.size();
     }
 
-    /** Returns whether a session that ends at {@code last} can still take records. */
-    boolean isOpen(long last, long lateness) {
-        return watermark == Operator.NO_TIME || EventTime.plus(last, lateness) > watermark;
+    /** Returns the sessions of a key, or null if nothing is known about it. */
+    @Nullable
+    KeySessions sessionsOf(Object key, int hash) {
+        return (KeySessions) byKey.get(key, hash);
     }
 
-    /**
-     * Returns the key's earliest session that overlaps the range from {@code start} to {@code last}, or null if there
-     * is none.
-     */
-    @Nullable Session find(Object key, int hash, long start, long last) {
-        int slot = byKey.find(key, hash);
-        var session = slot < 0 ? null : (Session) byKey.value(slot);
-        while (session != null && session.last < start) {
-            session = session.next;
+    /** Adds a session that is not closed and overlaps no other session of its key, and returns it. */
+    Session open(Object key, int hash, long start, long last, Object accumulator) {
+        var sessions = sessionsOf(key, hash);
+        if (sessions == null) {
+            sessions = new KeySessions(key, hash, EventTime.minus(closedThrough(), reach));
+            byKey.put(key, hash, sessions);
         }
-        return session == null || session.start > last ? null : session;
+        idle.remove(sessions);
+        var session = sessions.add(start, last, accumulator);
+        enqueue(session, hasEnded(last));
+        return session;
     }
 
-    /** Adds a session that overlaps no other session of its key. */
-    void add(Session session) {
-        int slot = byKey.find(session.key, session.hash);
-        if (slot < 0) {
-            byKey.add(slot, session.key, session.hash, session);
-        } else {
-            insert(slot, session);
-        }
-        enqueue(session, session.last);
+    private void enqueue(Session session, boolean isFired) {
+        queueOf(session).remove(session);
+        session.isFired = isFired;
+        queueOf(session).schedule(session, session.last);
     }
 
-    private void insert(int slot, Session session) {
-        Session before = null;
-        var after = (Session) byKey.value(slot);
-        while (after != null && after.start < session.start) {
-            before = after;
-            after = after.next;
-        }
-        session.next = after;
-        if (before == null) {
-            byKey.set(slot, session);
-        } else {
-            before.next = session;
-        }
-    }
-
-    private void enqueue(Session session, long dueAt) {
-        session.dueAt = dueAt;
-        session.sequence = nextSequence++;
-        queue.add(session);
+    private DueQueue<Session> queueOf(Session session) {
+        return session.isFired ? fired : pending;
     }
 
     /** Extends a session to cover the given range, and merges into it the later sessions that it then overlaps. */
-    void extend(Session session, long start, long last, BinaryOperator<Object> merge) {
-        session.start = Math.min(session.start, start);
-        session.last = Math.max(session.last, last);
-        var next = session.next;
-        while (next != null && next.start <= session.last) {
-            session.accumulator = merge.apply(session.accumulator, next.accumulator);
-            session.last = Math.max(session.last, next.last);
-            next.isRemoved = true;
-            next = next.next;
-            session.next = next;
+    void extend(Session session, long start, long last, Aggregate<Object, Object, Object> aggregate) {
+        if (start < session.start) {
+            session.owner.moveStart(session, start);
         }
-        if (session.isFired && session.last > watermark) { // it now ends after the watermark, and must fire again
-            session.isFired = false;
-            queue.remove(session);
-            enqueue(session, session.last);
+        session.last = Math.max(session.last, last);
+        for (var next = session.next; next != null && next.start <= session.last; next = session.next) {
+            session.accumulator = aggregate.merge(session.accumulator, next.accumulator);
+            session.last = Math.max(session.last, next.last);
+            queueOf(next).remove(next);
+            session.owner.remove(next);
+        }
+        if (session.isFired) { // if it ends after the watermark, it must fire again
+            enqueue(session, hasEnded(session.last));
         }
     }
 
     /**
-     * Fires, in order, the sessions that end at or before the watermark {@code time}, and drops those whose allowed
-     * lateness has passed.
+     * Fires, in order, the sessions that end at or before the watermark {@code time}, and drops those that are closed.
+     * The final watermark drops the sessions that it cuts short, but keeps those that await corrections, in case the
+     * job later reads more input.
      */
-    void advance(long time, long lateness, Listener listener) {
-        while (!queue.isEmpty() && queue.peek().dueAt <= time) {
-            var session = queue.poll();
-            if (session.isRemoved) {
+    void advance(long time, Listener listener) {
+        for (var session = pending.firstDue(time); session != null; session = pending.firstDue(time)) {
+            if (session.last > session.dueAt()) {
+                pending.schedule(session, session.last);
                 continue;
             }
-            if (session.last > time) {
-                enqueue(session, session.last);
-                continue;
-            }
-            if (!session.isFired) {
-                session.isFired = true;
-                listener.fire(session);
-            }
-            long expiry = EventTime.plus(session.last, lateness);
-            if (expiry > time) {
-                enqueue(session, expiry);
+            listener.fire(session);
+            if (isClosed(session.last)) {
+                close(session);
+            } else if (hasEnded(session.last)) {
+                enqueue(session, true);
             } else {
                 remove(session);
             }
         }
+        dropClosed();
     }
 
-    @SuppressWarnings("ReferenceEquality") // sessions are compared by identity
+    private void dropClosed() {
+        long time = closedThrough();
+        for (var each = fired.firstDue(time); each != null && isClosed(each.last); each = fired.firstDue(time)) {
+            close(each);
+        }
+        for (var each = idle.firstDue(time); each != null; each = idle.firstDue(time)) {
+            idle.remove(each);
+            byKey.remove(byKey.find(each.key, each.hash));
+        }
+    }
+
+    private void close(Session session) {
+        session.owner.closedThrough = Math.max(session.owner.closedThrough, session.last);
+        remove(session);
+    }
+
     private void remove(Session session) {
-        session.isRemoved = true;
-        int slot = byKey.find(session.key, session.hash);
-        var first = (Session) byKey.value(slot);
-        if (first == session) {
-            if (session.next == null) {
-                byKey.remove(slot);
-            } else {
-                byKey.set(slot, session.next);
+        queueOf(session).remove(session);
+        session.owner.remove(session);
+        scheduleIfIdle(session.owner);
+    }
+
+    private void scheduleIfIdle(KeySessions sessions) {
+        if (sessions.first() == null) {
+            boolean hasClosed = sessions.closedThrough != Operator.NO_TIME;
+            idle.schedule(sessions, hasClosed ? EventTime.plus(sessions.closedThrough, reach) : Operator.NO_TIME);
+        }
+    }
+
+    @Override
+    void moveKeys(KeyMove<? extends EventTimeOperator.TimedGroup> move) {
+        byKey.forEachEntry((key, hash, value) -> {
+            if (move.destination(hash) instanceof SessionWindowState to) {
+                if (to.sessionsOf(key, hash) != null) {
+                    throw move.collision(key);
+                }
+                to.addCopy((KeySessions) value);
             }
-            return;
+        });
+    }
+
+    private void addCopy(KeySessions other) {
+        var sessions = new KeySessions(other.key, other.hash, other.closedThrough);
+        byKey.put(other.key, other.hash, sessions);
+        for (var session = other.first(); session != null; session = session.next) {
+            enqueue(sessions.add(session.start, session.last, session.accumulator), session.isFired);
         }
-        var before = first;
-        while (before.next != null && before.next != session) {
-            before = before.next;
-        }
-        before.next = session.next;
+        scheduleIfIdle(sessions);
     }
 
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
         byKey.observeKeyTypes(keys);
-        byKey.forEachEntry((key, hash, first) -> states.observe(((Session) first).accumulator));
+        byKey.forEachEntry((key, hash, sessions) -> {
+            for (var session = ((KeySessions) sessions).first(); session != null; session = session.next) {
+                states.observe(session.accumulator);
+            }
+        });
     }
 
     @Override
     void writeEntries(ValueWriter out) {
-        byKey.forEachEntry((key, hash, first) -> {
+        byKey.forEachEntry((key, hash, value) -> {
+            var sessions = (KeySessions) value;
             out.write(key);
+            out.write(sessions.closedThrough);
             long count = 0;
-            for (var session = (Session) first; session != null; session = session.next) {
+            for (var session = sessions.first(); session != null; session = session.next) {
                 count++;
             }
             out.write(count);
-            for (var session = (Session) first; session != null; session = session.next) {
+            for (var session = sessions.first(); session != null; session = session.next) {
                 out.write(session.start);
                 out.write(session.last);
                 out.write(session.isFired);
@@ -223,16 +208,29 @@ final class SessionWindowState extends EventTimeOperator.TimedGroup {
 
     @Override
     void readEntry(ValueReader in) {
-        var key = Objects.requireNonNull(in.read());
-        int hash = KeyHash.of(key);
+        readSessions(Objects.requireNonNull(in.read()), GroupStates.readLong(in), in);
+    }
+
+    @Override
+    void readOldEntry(ValueReader in) {
+        readSessions(Objects.requireNonNull(in.read()), Operator.NO_TIME, in);
+    }
+
+    private void readSessions(Object key, long closedThrough, ValueReader in) {
+        var sessions = new KeySessions(key, KeyHash.of(key), closedThrough);
+        byKey.put(key, sessions.hash, sessions);
         long count = GroupStates.readLong(in);
         for (long i = 0; i < count; i++) {
             long start = GroupStates.readLong(in);
             long last = GroupStates.readLong(in);
             boolean isFired = (Boolean) Objects.requireNonNull(in.read());
-            var session = new Session(key, hash, start, last, Objects.requireNonNull(in.read()));
-            session.isFired = isFired;
-            add(session);
+            var accumulator = Objects.requireNonNull(in.read());
+            if (isFired && isClosed(last)) { // the allowed lateness was lowered
+                sessions.closedThrough = Math.max(sessions.closedThrough, last);
+            } else {
+                enqueue(sessions.add(start, last, accumulator), isFired);
+            }
         }
+        scheduleIfIdle(sessions);
     }
 }

@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /**
  * The operator that aggregates records in session windows. Each record covers the gap that follows its timestamp, and
- * overlapping ranges of a key merge into one session.
+ * overlapping ranges of a key merge into one session. A record is late if its range is closed and touches no open
+ * session, or if it would make a session overlap one that is closed.
  */
 public final class SessionWindows extends EventTimeOperator<SessionWindowState> implements SessionWindowState.Listener {
     private final long reach;
@@ -32,17 +33,17 @@ public final class SessionWindows extends EventTimeOperator<SessionWindowState> 
     public void record(Object key, int hash, Object value, long time) {
         var group = writableState(key, hash);
         long last = EventTime.plus(time, reach);
-        var session = group.find(key, hash, time, last);
-        if (session != null) {
-            session.accumulator = aggregate.add(session.accumulator, value);
-            group.extend(session, time, last, aggregate::merge);
-        } else if (group.isOpen(last, lateness)) {
-            session = new SessionWindowState.Session(key, hash, time, last, aggregate.add(aggregate.create(), value));
-            session.isFired = group.watermark != NO_TIME && last <= group.watermark;
-            group.add(session);
-        } else {
+        var sessions = group.sessionsOf(key, hash);
+        var session = sessions == null ? null : sessions.find(time, last);
+        if ((sessions != null && sessions.isInClosedTime(time)) || (session == null && group.isClosed(last))) {
             handleLate(key, hash, value, time);
             return;
+        }
+        if (session == null) {
+            session = group.open(key, hash, time, last, aggregate.add(aggregate.create(), value));
+        } else {
+            session.accumulator = aggregate.add(session.accumulator, value);
+            group.extend(session, time, last, aggregate);
         }
         if (session.isFired) {
             fire(session);
@@ -50,22 +51,22 @@ public final class SessionWindows extends EventTimeOperator<SessionWindowState> 
     }
 
     @Override
-    public void fire(SessionWindowState.Session session) {
+    public void fire(KeySessions.Session session) {
         next.record(
-                session.key,
-                session.hash,
+                session.owner.key,
+                session.owner.hash,
                 new WindowResult<>(session.start, session.end(), aggregate.result(session.accumulator)),
                 session.last);
     }
 
     @Override
     void advance(SessionWindowState group, long time) {
-        group.advance(time, lateness, this);
+        group.advance(time, this);
     }
 
     @Override
     SessionWindowState create(long watermark) {
-        return new SessionWindowState(backend, watermark);
+        return new SessionWindowState(backend, watermark, lateness, reach);
     }
 
     @Override

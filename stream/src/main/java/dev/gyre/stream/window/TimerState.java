@@ -7,6 +7,7 @@ import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.GroupStates;
 import dev.gyre.stream.state.IncrementalState;
+import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
@@ -229,6 +230,29 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
             deferred.add(entry);
         }
         removeIfEmpty(entry);
+    }
+
+    @Override
+    void moveKeys(KeyMove<? extends EventTimeOperator.TimedGroup> move) {
+        byKey.forEachEntry((key, hash, value) -> {
+            if (move.destination(hash) instanceof TimerState to) {
+                if (to.byKey.find(key, hash) >= 0) {
+                    throw move.collision(key);
+                }
+                var old = (Entry) value;
+                var entry = to.entry(key, hash);
+                entry.state = old.state;
+                if (old.hasTimer) {
+                    to.setTimer(entry, old.timer);
+                }
+            }
+        });
+    }
+
+    @Override
+    void catchUp(EventTimeOperator.TimedGroup other) {
+        super.catchUp(other);
+        earliestOutputTime = after(watermark);
     }
 
     @Override

@@ -32,7 +32,7 @@ public final class WindowJoin extends JoinOperator<AlignedWindowState> implement
     void process(int side, Object key, int hash, Object value, long time) {
         var group = writableState(key, hash);
         if (time < group.selectedFrom || time > group.selectedTo) {
-            group.select(time, windows, 0);
+            group.select(time, windows);
         }
         if (group.selected.length == 0) {
             handleLate(side, key, hash, value, time);
@@ -60,11 +60,16 @@ public final class WindowJoin extends JoinOperator<AlignedWindowState> implement
 
     @Override
     void advance(AlignedWindowState group, long time) {
-        group.advance(time, 0, this);
+        group.advance(time, this);
+    }
+
+    @Override
+    void check(AlignedWindowState group) {
+        group.checkBounds(new WindowAssigner.Fixed(windows), name());
     }
 
     @Override
     AlignedWindowState create(long watermark) {
-        return new AlignedWindowState(backend, watermark, true);
+        return new AlignedWindowState(backend, watermark, 0, true);
     }
 }

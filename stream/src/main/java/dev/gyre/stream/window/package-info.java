@@ -6,7 +6,8 @@
  *
  * <ul>
  *   <li>{@code AlignedWindows} and {@code WindowJoin} use {@code AlignedWindowState};
- *   <li>{@code SessionWindows} uses {@code SessionWindowState};
+ *   <li>{@code SlidingWindows} uses {@code SlidingWindowState}, which adds slices to those whole windows;
+ *   <li>{@code SessionWindows} uses {@code SessionWindowState}, with the {@code KeySessions} of each key;
  *   <li>{@code IntervalJoin} uses {@code IntervalJoinState};
  *   <li>{@code TimedStateOperator} uses {@code TimerState}.
  * </ul>

@@ -28,8 +28,8 @@ class CombinerTest {
         combiner.record(key, KeyHash.of(key), value, time);
     }
 
-    private static Recorder.Out partial(long key, long sum, long time) {
-        return new Recorder.Out(key, new PreAggregatedValue(sum), time);
+    private static Recorder.Out partial(long key, long sum, long records, long time) {
+        return new Recorder.Out(key, new PreAggregatedValue(sum, records), time);
     }
 
     @Test
@@ -40,9 +40,9 @@ class CombinerTest {
         combiner.watermark(8);
         assertThat(out.out).isEmpty();
         combiner.watermark(9);
-        assertThat(out.order).containsExactly("epoch 8", "PreAggregatedValue[accumulator=12]@9", "epoch 9");
+        assertThat(out.order).containsExactly("epoch 8", "PreAggregatedValue[accumulator=12, records=2]@9", "epoch 9");
         combiner.watermark(30);
-        assertThat(out.out).containsExactly(partial(1, 12, 9), partial(1, 1, 19));
+        assertThat(out.out).containsExactly(partial(1, 12, 2, 9), partial(1, 1, 1, 19));
     }
 
     @Test
@@ -70,7 +70,10 @@ class CombinerTest {
         combiner.end();
         assertThat(out.order)
                 .containsExactly(
-                        "PreAggregatedValue[accumulator=5]@9", "idle", "PreAggregatedValue[accumulator=6]@9", "end");
+                        "PreAggregatedValue[accumulator=5, records=1]@9",
+                        "idle",
+                        "PreAggregatedValue[accumulator=6, records=1]@9",
+                        "end");
     }
 
     @Test
@@ -97,7 +100,7 @@ class CombinerTest {
         LongStream.range(0, 1000).forEach(key -> record(key, 1, 3));
         combiner.watermark(9);
         record(5, 3, 12);
-        assertThat(out.order).endsWith("epoch 9", "3@12").contains("PreAggregatedValue[accumulator=1]@19");
+        assertThat(out.order).endsWith("epoch 9", "3@12").contains("PreAggregatedValue[accumulator=1, records=1]@19");
     }
 
     @Test
@@ -145,6 +148,7 @@ class CombinerTest {
             var counted = new TreeMap<String, Long>();
             for (var one : end.take()) {
                 var partial = (PreAggregatedValue) one.value();
+                assertThat(partial.records()).isEqualTo(((long[]) partial.accumulator())[0]);
                 assertThat(one.time() % 10).isEqualTo(9);
                 counted.merge(one.key() + " in " + one.time() / 10, ((long[]) partial.accumulator())[0], Long::sum);
             }
@@ -225,7 +229,7 @@ class CombinerTest {
         record(1, 6, Long.MAX_VALUE);
         assertThat(out.out).isEmpty();
         combiner.watermark(Long.MAX_VALUE);
-        assertThat(out.out).containsExactly(partial(1, 11, Long.MAX_VALUE));
+        assertThat(out.out).containsExactly(partial(1, 11, 2, Long.MAX_VALUE));
         out.epochs.clear(); // these records are meant to be late
         record(1, 7, Long.MAX_VALUE);
         assertThat(out.out).endsWith(new Recorder.Out(1L, 7L, Long.MAX_VALUE));

@@ -7,7 +7,9 @@ import dev.gyre.stream.operator.Recorder;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** A naive reference for windows, which keeps them all in one list and searches it for every event. */
 final class WindowReference {
@@ -17,6 +19,9 @@ final class WindowReference {
     private final Windows windows;
     private final BigInteger lateness;
     private final List<Window> open = new ArrayList<>();
+    /** The time that the sessions of a key must not reach back to, for as long as the key is remembered. */
+    private final Map<Long, BigInteger> floors = new HashMap<>();
+
     private BigInteger frontier = LEAST;
     private boolean hasFrontier;
 
@@ -109,9 +114,11 @@ final class WindowReference {
                         && other.start.compareTo(window.last) <= 0
                         && window.start.compareTo(other.last) <= 0)
                 .toList();
-        if (others.isEmpty() && isShut(window.last)) {
+        var floor = floors.getOrDefault(key, LEAST);
+        if ((others.isEmpty() && isShut(window.last)) || (floor.compareTo(LEAST) > 0 && time.compareTo(floor) <= 0)) {
             return List.of();
         }
+        floors.putIfAbsent(key, latestForgotten(session));
         for (var other : others) {
             window.start = window.start.min(other.start);
             window.last = window.last.max(other.last);
@@ -120,6 +127,13 @@ final class WindowReference {
         open.removeAll(others);
         open.add(window);
         return List.of(window);
+    }
+
+    /** Returns the latest end of a closed session that no new session can overlap. */
+    private BigInteger latestForgotten(Windows.Session session) {
+        return frontier.subtract(lateness)
+                .subtract(BigInteger.valueOf(session.gap() - 1))
+                .max(LEAST);
     }
 
     /** Returns the output for a watermark. */
@@ -134,7 +148,15 @@ final class WindowReference {
                 out.add(window.out());
             }
         }
+        open.stream()
+                .filter(window -> isShut(window.last))
+                .forEach(window -> floors.merge(window.key, window.last, BigInteger::max));
         open.removeIf(window -> isShut(window.last));
+        if (windows instanceof Windows.Session session) {
+            floors.entrySet()
+                    .removeIf(floor -> floor.getValue().compareTo(latestForgotten(session)) <= 0
+                            && open.stream().noneMatch(window -> window.key == floor.getKey()));
+        }
         return out;
     }
 }

@@ -6,6 +6,7 @@ import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.graph.TimeOperators;
@@ -32,23 +33,39 @@ class WindowsTest {
         Seeds.each(WindowsTest.class, "windows", 2000, WindowsTest::run);
     }
 
-    /** Collects the values of a window. The result is sorted, since sessions may be merged in any order. */
-    private static Aggregate<Long, List<Long>, List<Long>> sorted() {
-        return Aggregate.of(
-                ArrayList::new,
-                (list, value) -> {
-                    list.add(value);
-                    return list;
-                },
-                (earlier, later) -> {
-                    earlier.addAll(later);
-                    return earlier;
-                },
-                list -> list.stream().sorted().toList());
+    /** The ways in which an aggregate can collect the values of a window, which arrive in ascending order. */
+    private enum Collecting {
+        IN_ORDER_OF_ARRIVAL,
+        IN_ANY_ORDER,
+        WITHOUT_MERGING,
+        WITH_A_PLACEHOLDER_FOR_MERGE;
+
+        Aggregate<Long, List<Long>, List<Long>> aggregate() {
+            return Aggregate.of(
+                    ArrayList::new,
+                    (list, value) -> {
+                        list.add(value);
+                        return list;
+                    },
+                    this::merge,
+                    list -> this == IN_ANY_ORDER ? list.stream().sorted().toList() : List.copyOf(list));
+        }
+
+        /** Spoils its second argument, as an aggregate may. */
+        private List<Long> merge(List<Long> earlier, List<Long> later) {
+            if (this == WITHOUT_MERGING) {
+                throw new UnsupportedOperationException();
+            }
+            if (this != WITH_A_PLACEHOLDER_FOR_MERGE) {
+                earlier.addAll(later);
+            }
+            later.clear();
+            return earlier;
+        }
     }
 
     private static Windows windows(Random random) {
-        return switch (random.nextInt(3)) {
+        return switch (random.nextInt(5)) {
             case 0 -> new Windows.Session(1 + random.nextInt(12));
             case 1 -> {
                 long size = 1L + random.nextInt(20);
@@ -64,14 +81,24 @@ class WindowsTest {
     private static void run(Random random) {
         var windows = windows(random);
         long lateness = random.nextBoolean() ? 0 : random.nextInt(30);
-        var factory = new EventTimeOperator.Settings("windows", lateness, true);
-        var instances = new Instances<>(1 + random.nextInt(2), next -> List.of(operator(windows, factory, next)));
+        var collecting = windows instanceof Windows.Session
+                ? Collecting.IN_ANY_ORDER
+                : Collecting.values()[random.nextInt(4) == 0 ? 2 + random.nextInt(2) : random.nextInt(2)];
+        var settings = new EventTimeOperator.Settings(
+                "windows",
+                lateness,
+                true,
+                collecting == Collecting.IN_ANY_ORDER,
+                () -> EventTimeOperator.Readers.NO_WINDOWS);
+        var instances =
+                new Instances<>(1 + random.nextInt(2), next -> List.of(operator(windows, settings, collecting, next)));
+        int disorder = random.nextBoolean() ? 20 : 1 + random.nextInt(40);
         var reference = new WindowReference(windows, lateness);
         long[] origins = {0, -40, 1_000_000_007, Long.MAX_VALUE - 60, Long.MIN_VALUE + 1};
         long origin = origins[random.nextInt(origins.length)];
         long epoch = origin;
         int keys = 1 + random.nextInt(6);
-        int upheaval = random.nextInt(3) == 0 ? 1 : 2 + random.nextInt(30);
+        int upheaval = random.nextInt(3) == 0 ? 1 : 2 + random.nextInt(100);
         boolean isRestored = random.nextBoolean();
         for (long number = 0; number < 200; number++) {
             if (random.nextInt(6) == 0 && epoch < LAST) {
@@ -80,7 +107,7 @@ class WindowsTest {
                 same(instances.take(), reference.epoch(epoch));
             } else {
                 long time = EventTime.plus(epoch, random.nextInt(25));
-                time = EventTime.minus(time, random.nextInt(20));
+                time = EventTime.minus(time, random.nextInt(disorder));
                 long key = random.nextInt(keys);
                 instances.record(0, key, KeyHash.of(key), number, time);
                 same(instances.take(), reference.record(key, number, time));
@@ -98,9 +125,14 @@ class WindowsTest {
     }
 
     @SuppressWarnings({"unchecked", "rawtypes"}) // an operator takes objects
-    private static Operator operator(Windows windows, EventTimeOperator.Settings frame, Operator next) {
-        var aggregate = (Aggregate<Object, Object, Object>) (Aggregate) sorted();
+    private static Operator operator(
+            Windows windows, EventTimeOperator.Settings frame, Collecting collecting, Operator next) {
+        var aggregate = (Aggregate<Object, Object, Object>) (Aggregate) collecting.aggregate();
         return switch (windows) {
+            case Windows.Aligned sliding
+            when sliding.slide() < sliding.size() ->
+                new SlidingWindows(
+                        frame, sliding, aggregate, Instances.GROUPS, HeapBackend.INSTANCE, Types.builtIn(), next);
             case Windows.Aligned aligned ->
                 new AlignedWindows(
                         frame,

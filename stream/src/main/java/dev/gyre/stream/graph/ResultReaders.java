@@ -1,0 +1,49 @@
+package dev.gyre.stream.graph;
+
+import dev.gyre.stream.window.EventTimeOperator.Readers;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out who reads the results of a window aggregation, looking through operators without state. It is asked when
+ * the operator is created, because the readers are added to the graph after the window.
+ */
+public final class ResultReaders implements Supplier<Readers> {
+    private final Graph graph;
+    private @Nullable Vertex results;
+
+    public ResultReaders(Graph graph) {
+        this.graph = graph;
+    }
+
+    /** Sets the vertex that emits the results, without late and failed records. */
+    public void follow(Vertex vertex) {
+        results = vertex;
+    }
+
+    @Override
+    public Readers get() {
+        boolean hasWindows = false;
+        boolean hasOthers = false;
+        var seen = new HashSet<Vertex>();
+        var unvisited = new ArrayDeque<>(Objects.requireNonNull(results).consumers());
+        while (!unvisited.isEmpty()) {
+            var vertex = unvisited.poll().vertex();
+            var declaration = graph.declarationOf(vertex);
+            if (declaration.isPresent()) {
+                boolean isWindow = WindowDeclarations.isAggregation(declaration.get());
+                hasWindows |= isWindow;
+                hasOthers |= !isWindow;
+            } else if (seen.add(vertex)) {
+                unvisited.addAll(vertex.consumers());
+            }
+        }
+        if (!hasWindows) {
+            return Readers.NO_WINDOWS;
+        }
+        return hasOthers ? Readers.SOME_WINDOWS : Readers.ONLY_WINDOWS;
+    }
+}
