@@ -3,6 +3,7 @@ package dev.gyre.stream.checkpoint;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -36,6 +37,8 @@ public record SavepointFolder(Path path) {
     private static final int VERSION = 1;
     private static final JsonRecords<Listing> JSON = JsonRecords.of(Listing.class);
 
+    /** The content of the listing. Its JSON type is part of the stored format. */
+    @JsonTypeName("manifest")
     record Listing(int version, int groups, CommittedSnapshot snapshot) {}
 
     /**
