@@ -1,7 +1,7 @@
 package dev.gyre.stream.window;
 
 import dev.gyre.stream.api.Output;
-import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.codec.Copies;
 import dev.gyre.stream.codec.Types;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,14 +46,14 @@ final class TimerDrain implements Output<Object> {
      */
     boolean drain(TimerState group, TimerState.Entry entry, Caller caller) {
         held.clear();
-        var before = serialized(entry);
-        int size = before.length;
+        var before = entry.state == null ? null : Copies.orSame(entry.state, types);
+        int size = serializedSize(entry);
         long nextCheck = FREE_CALLS;
         for (long calls = 0; entry.hasTimer(); calls++) {
             if (calls == nextCheck) {
-                int newSize = serialized(entry).length;
+                int newSize = serializedSize(entry);
                 if (newSize >= size) {
-                    entry.state = types.fromBytes(before, where());
+                    entry.state = before;
                     entry.noTimer();
                     held.clear();
                     return false;
@@ -70,16 +70,16 @@ final class TimerDrain implements Output<Object> {
         return true;
     }
 
-    private byte[] serialized(TimerState.Entry entry) {
+    /**
+     * Returns the size of a key's state. A job without snapshots may have state that cannot be serialized, which then
+     * never counts as shrinking.
+     */
+    private int serializedSize(TimerState.Entry entry) {
         try {
-            return types.toBytes(entry.state, where());
-        } catch (IllegalArgumentException e) {
-            throw new PermanentFailure(operator, "has state that cannot be stored in a snapshot: " + e.getMessage(), e);
+            return types.toBytes(entry.state, "state of \"" + operator + "\"").length;
+        } catch (IllegalArgumentException unserializable) {
+            return Integer.MAX_VALUE;
         }
-    }
-
-    private String where() {
-        return "state of \"" + operator + "\"";
     }
 
     @Override

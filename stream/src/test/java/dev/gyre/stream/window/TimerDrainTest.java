@@ -47,9 +47,31 @@ class TimerDrainTest {
         }
     }
 
+    /** Fires periodically, and keeps a state whose type is not registered. */
+    private static final class Heartbeat implements TimedFunction<Object, Object, Object, Object> {
+        private record Beats(int count) {}
+
+        @Override
+        public void apply(Object key, Object first, TimedState<Object> state, Output<Object> out) {
+            state.set(new Beats(0));
+            state.timerAt((Long) first);
+        }
+
+        @Override
+        public void ring(Object key, TimedState<Object> state, Output<Object> out) {
+            out.emit(state.time());
+            state.set(new Beats(((Beats) state.get().orElseThrow()).count + 1));
+            state.timerAt(state.time() + 10);
+        }
+    }
+
     private TimedStateOperator end(boolean isPeriodic, List<Long> deadlines) {
+        return end(new Deadlines(isPeriodic), deadlines);
+    }
+
+    private TimedStateOperator end(TimedFunction<Object, Object, Object, Object> function, List<Long> deadlines) {
         var timers = new TimedStateOperator(
-                "timers", Instances.GROUPS, HeapBackend.INSTANCE, new Deadlines(isPeriodic), Types.builtIn(), recorder);
+                "timers", Instances.GROUPS, HeapBackend.INSTANCE, function, Types.builtIn(), recorder);
         for (int group = 0; group < Instances.GROUPS; group++) {
             timers.open(group);
         }
@@ -78,5 +100,12 @@ class TimerDrainTest {
         var entry = ((TimerState) timers.release(hash >>> 29).orElseThrow()).entry(1L, hash);
         assertThat(entry.state).isEqualTo(List.of(20L));
         assertThat(entry.hasTimer()).isFalse();
+    }
+
+    /** A job that takes no snapshots need not register the types of its state. */
+    @Test
+    void periodicTimerFiresOnceEvenIfItsStateCannotBeSerialized() {
+        end(new Heartbeat(), List.of(10L));
+        assertThat(recorder.out).extracting(Recorder.Out::value).containsExactly(10L);
     }
 }
