@@ -388,6 +388,8 @@
         <disks.seeds>6</disks.seeds>
         <job.seeds>10000</job.seeds>
         <joblife.seeds>20000</joblife.seeds>
+        <eventtime.seeds>500</eventtime.seeds>
+        <types.seeds>2000</types.seeds>
         <job.kills.stride>1</job.kills.stride>
         <stream.count.seeds>1000</stream.count.seeds>
         <workload.seeds>200</workload.seeds>
@@ -418,6 +420,8 @@
                 <disks.seeds>${disks.seeds}</disks.seeds>
                 <job.seeds>${job.seeds}</job.seeds>
                 <joblife.seeds>${joblife.seeds}</joblife.seeds>
+                <eventtime.seeds>${eventtime.seeds}</eventtime.seeds>
+                <types.seeds>${types.seeds}</types.seeds>
                 <job.kills.stride>${job.kills.stride}</job.kills.stride>
                 <stream.count.seeds>${stream.count.seeds}</stream.count.seeds>
                 <workload.seeds>${workload.seeds}</workload.seeds>
