@@ -5,6 +5,7 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
@@ -18,8 +19,9 @@ import java.util.stream.IntStream;
  * }</pre>
  *
  * <p>Their records have no event time. The position of a partition is the index of its next record, so a job that
- * resumes from a snapshot must be given the same values, in the same order and the same number of partitions. Only a
- * position that lies outside its partition is detected, and makes the job fail.
+ * resumes from a snapshot must be given the same values, in the same order and the same number of partitions. A
+ * source with one partition may grow at its end. A job refuses to resume if the bounds of the partitions have changed in
+ * any other way, but it cannot detect other values.
  */
 public final class Sources {
     private Sources() {}
@@ -83,6 +85,10 @@ public final class Sources {
         return new Indexed<>(from, to, partitions, index -> index);
     }
 
+    private static Map<String, String> identity(String partitions) {
+        return Map.of("connector", "values in memory", "partitions", partitions);
+    }
+
     private static long checked(Optional<Object> position, long from, long to, String name) {
         if (position.isEmpty()) {
             return from;
@@ -110,6 +116,11 @@ public final class Sources {
         @Override
         public List<String> partitions() {
             return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+        }
+
+        @Override
+        public Map<String, String> snapshotIdentity() {
+            return identity(count == 1 ? "1 from index " + from : count + " from index " + from + " to " + to);
         }
 
         /** Returns the first index of a partition. The first partitions take the remainder, one record each. */
@@ -158,6 +169,11 @@ public final class Sources {
         @Override
         public List<String> partitions() {
             return List.of("0");
+        }
+
+        @Override
+        public Map<String, String> snapshotIdentity() {
+            return identity("1 from index 0");
         }
 
         @Override

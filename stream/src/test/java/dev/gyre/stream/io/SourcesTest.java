@@ -73,4 +73,14 @@ class SourcesTest {
                 .hasMessage("invalid range from 9 to 0: its length must be between 0 and Long.MAX_VALUE");
         assertThatThrownBy(() -> Sources.range(Long.MIN_VALUE, Long.MAX_VALUE)).hasMessageContaining("invalid range");
     }
+
+    @Test
+    void identityChangesUnlessASinglePartitionGrows() {
+        assertThat(Sources.range(0, 9).snapshotIdentity())
+                .isEqualTo(Sources.range(0, 5).snapshotIdentity())
+                .isNotEqualTo(Sources.range(1, 9).snapshotIdentity());
+        assertThat(Sources.range(0, 9, 2).snapshotIdentity())
+                .isNotEqualTo(Sources.range(0, 8, 2).snapshotIdentity())
+                .isNotEqualTo(Sources.range(0, 9, 3).snapshotIdentity());
+    }
 }
