@@ -52,7 +52,8 @@ import java.util.stream.Stream;
  * fails, the job restarts from its last committed snapshot, on a spare node if there is one and otherwise with fewer
  * workers. It does not grow again by itself when the node returns; send a {@code rescale} request. A node that has lost
  * its disk is started with an empty folder under its old id, and rejoins automatically. For a node that will not
- * return, see {@link #remove}.
+ * return, see {@link #remove}. A node that shuts down gracefully is replaced by a spare one without waiting for the
+ * heartbeat timeout.
  *
  * <p>When a function, source or sink throws, the job restarts as described for {@link LocalJob.Settings#restarts(int)}.
  * If the failure persists, the job is suspended and its status gives the reason. Restart the nodes with a corrected
@@ -228,8 +229,7 @@ public final class ClusterJob {
         }
 
         private Settings with(Duration interval, Duration timeout, Optional<Path> folder, int limit) {
-            return new Settings(
-                    workers, controllers, interval, timeout, timing, links, snapshots, folder, limit);
+            return new Settings(workers, controllers, interval, timeout, timing, links, snapshots, folder, limit);
         }
 
         private SnapshotStores stores(String job) {
@@ -257,6 +257,8 @@ public final class ClusterJob {
      *
      * @param groups the node's Raft groups, to which the job adds its own
      * @return the handle through which the enclosing service can control the job
+     * @throws JobException if the initial value of a fold cannot be serialized; the message names the operator and the
+     *     type
      */
     public static ClusterJob embed(NodeContext<?, ?> node, RaftGroups<?> groups, Job job, Settings settings) {
         return embed(node, groups, job, settings, () -> 0);
@@ -268,6 +270,7 @@ public final class ClusterJob {
      *
      * @param records supplies the {@code records} field of this node's {@code job_status} replies, usually from a
      *     counter that the application's source maintains. It is called on the node's thread
+     * @throws JobException if the initial value of a fold cannot be serialized
      */
     public static ClusterJob embed(
             NodeContext<?, ?> node, RaftGroups<?> groups, Job job, Settings settings, LongSupplier records) {
@@ -285,6 +288,7 @@ public final class ClusterJob {
     }
 
     private static JobNode embedJobNode(NodeContext<?, ?> node, RaftGroups<?> groups, Job job, Settings settings) {
+        job.checkInitialValues();
         var nodeSettings = new JobSettings(
                 job.plan(),
                 job.types(),
@@ -301,8 +305,9 @@ public final class ClusterJob {
                 settings.restarts());
         return node.embed(
                 JobMessage.class,
-                (NodeContext<JobMessage, JobNode.Signal> own) ->
-                        new JobNode(own, nodeSettings, groups).startingFrom(job.savepoint()));
+                (NodeContext<JobMessage, JobNode.Signal> own) -> new JobNode(own, nodeSettings, groups)
+                        .startingFrom(job.readableSavepoint())
+                        .withoutSavepoint(job.missingSavepoint()));
     }
 
     /**

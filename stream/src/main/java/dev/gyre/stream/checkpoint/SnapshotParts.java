@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotParts {
     private static final Logger log = LoggerFactory.getLogger(SnapshotParts.class);
 
-
     /** The most bytes in flight to the store: enough to keep a disk busy, and small compared to a large state. */
     private static final long MAX_BYTES_IN_FLIGHT = 16 << 20;
 

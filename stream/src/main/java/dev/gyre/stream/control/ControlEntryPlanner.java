@@ -176,11 +176,14 @@ final class ControlEntryPlanner {
         for (int worker : state.alive()) {
             long heardNanos = heard.aliveNanos.computeIfAbsent(worker, unknown -> nowNanos);
             if (nowNanos - heardNanos > settings.heartbeatTimeout().toNanos()) {
-                return Optional.of(new ControlEntry.WorkerLost(
-                        worker, state.incarnation(worker).orElseThrow()));
+                return Optional.of(lost(worker));
             }
         }
-        return Optional.empty();
+        return heard.replaceable().map(this::lost);
+    }
+
+    private ControlEntry lost(int worker) {
+        return new ControlEntry.WorkerLost(worker, state.incarnation(worker).orElseThrow());
     }
 
     private Optional<ControlEntry> finishOperation(long nowNanos) {

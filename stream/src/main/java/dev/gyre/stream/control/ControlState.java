@@ -139,6 +139,11 @@ public final class ControlState {
         return job.workers.life(worker).map(WorkerRegistry.Life::incarnation);
     }
 
+    /** Returns whether the latest incarnation of a worker was registered with {@code program}. */
+    public boolean hasProgram(int worker, ProgramDescription program) {
+        return job.programs.of(worker).map(ProgramDescription::fingerprint).equals(Optional.of(program.fingerprint()));
+    }
+
     /** Returns whether a worker is registered and not lost. */
     public boolean isAlive(int worker) {
         return job.workers.isAlive(worker);

@@ -139,7 +139,7 @@ public final class Coordinator {
      */
     public ControlOutput observe(int worker, Observation observation, long nowNanos) {
         advance(nowNanos);
-        if (isLeading) {
+        if (isLeading || observation instanceof Observation.Leaving) {
             reports.observe(worker, observation, nowNanos);
         }
         return react(new ArrayList<>(), true, nowNanos);

@@ -16,11 +16,14 @@ import java.util.TreeSet;
  * times. A dispute that lasts is reported, and eventually fails the job.
  */
 final class InputViews {
-    /** How long a dispute lasts before it is reported: workers list their folders at least once a second. */
-    static final Duration NOTICE_AFTER = Duration.ofSeconds(3);
+    /** How long a dispute lasts, beyond {@link #LISTINGS_TO_AGREE} listings, before it is reported. */
+    static final Duration NOTICE_AFTER = Duration.ofSeconds(2);
 
     /** How long it lasts before the job fails. By default, an NFS client may use a cached listing for a minute. */
     static final Duration FAIL_AFTER = Duration.ofSeconds(90);
+
+    /** The listings that a worker may need to report a file, because it withholds a renamed one from two of them. */
+    private static final int LISTINGS_TO_AGREE = 3;
 
     private final ControlState state;
     private final String source;
@@ -73,7 +76,8 @@ final class InputViews {
         var partitions = new TreeSet<>(state.knownPartitions(source));
         partitions.addAll(seenByAll);
         boolean isBounded = views.values().stream().allMatch(Observation.InputSeen::closed);
-        boolean closed = isBounded && (state.isClosed(source) || awaited.orElseThrow().isEmpty());
+        boolean closed =
+                isBounded && (state.isClosed(source) || awaited.orElseThrow().isEmpty());
         return new Report.PartitionsListed(state.generation(), source, List.copyOf(partitions), closed);
     }
 
@@ -89,13 +93,17 @@ final class InputViews {
         return deleted;
     }
 
-    /** Describes the first dispute that has lasted for {@code duration}, if there is one. */
+    /** Describes the first dispute that has outlasted the listings of the workers by {@code duration}, if any. */
     Optional<String> dispute(Duration duration, long nowNanos) {
         if (disputedSinceNanos.isEmpty() || state.finishedSources().contains(source)) {
             return Optional.empty(); // a source that has ended is not listed again
         }
+        long intervalNanos = views.values().stream()
+                .mapToLong(Observation.InputSeen::intervalNanos)
+                .max()
+                .orElseThrow();
         for (var file : disputedSinceNanos.entrySet()) {
-            if (nowNanos - file.getValue() >= duration.toNanos()) {
+            if (nowNanos - file.getValue() >= LISTINGS_TO_AGREE * intervalNanos + duration.toNanos()) {
                 return Optional.of("source \"" + source + "\" finds " + file.getKey() + " in "
                         + place(file.getKey(), true) + ", but not in " + place(file.getKey(), false)
                         + ". All nodes must see the same input files, for example on a shared file system");

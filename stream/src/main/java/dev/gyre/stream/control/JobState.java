@@ -120,7 +120,8 @@ final class JobState {
                 .or(() -> wanted.stream()
                         .filter(worker -> !programs.areSame(worker, reference))
                         .findFirst()
-                        .map(worker -> "worker " + worker + " runs another program: " + programs.difference(worker, reference)));
+                        .map(worker -> "worker " + worker + " runs another program: "
+                                + programs.difference(worker, reference)));
     }
 
     /** Returns why the job cannot be rescaled onto {@code wanted}, or empty if it can. */

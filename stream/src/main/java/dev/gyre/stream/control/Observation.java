@@ -17,6 +17,14 @@ public sealed interface Observation {
     record Joining(long incarnation, ProgramDescription program) implements Observation {}
 
     /**
+     * The announcement that a worker's node is shutting down. It is sent once, to all nodes, because the leadership may
+     * be moving. If it is lost, the heartbeat timeout applies.
+     *
+     * @param incarnation the worker's incarnation
+     */
+    record Leaving(long incarnation) implements Observation {}
+
+    /**
      * The files that a worker finds in the folder of a source. For such a source, these observations of all workers
      * take the place of {@link Report.PartitionsListed}.
      *
@@ -26,8 +34,15 @@ public sealed interface Observation {
      * @param present the partitions whose files exist there
      * @param skipped the partitions that the worker has stopped reading and whose files do not exist there
      * @param closed whether the source has no further partitions to discover
+     * @param intervalNanos the time between two listings of the folder
      */
     record InputSeen(
-            long generation, String source, String place, List<String> present, List<String> skipped, boolean closed)
+            long generation,
+            String source,
+            String place,
+            List<String> present,
+            List<String> skipped,
+            boolean closed,
+            long intervalNanos)
             implements Observation {}
 }

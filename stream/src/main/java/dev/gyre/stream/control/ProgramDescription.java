@@ -42,7 +42,8 @@ public record ProgramDescription(int groups, String fingerprint, List<Fact> fact
      */
     public static ProgramDescription of(int groups, SequencedMap<String, String> facts) {
         var text = new StringBuilder().append(groups);
-        facts.forEach((topic, value) -> text.append('\0').append(topic).append('\0').append(value));
+        facts.forEach(
+                (topic, value) -> text.append('\0').append(topic).append('\0').append(value));
         var kept = facts.entrySet().stream()
                 .limit(MAX_FACTS)
                 .map(fact -> new Fact(fact.getKey(), abbreviated(fact.getValue())))

@@ -18,7 +18,8 @@ final class ProgramRegistry {
     record Installed(int worker, ProgramDescription program) {}
 
     /** The serialized form of the registry. */
-    record Kept(List<Installed> workers, Optional<ProgramDescription> current, Optional<ProgramDescription> ofSnapshot) {}
+    record Kept(
+            List<Installed> workers, Optional<ProgramDescription> current, Optional<ProgramDescription> ofSnapshot) {}
 
     private final SortedMap<Integer, ProgramDescription> byWorker = new TreeMap<>();
     private Optional<ProgramDescription> current = Optional.empty();

@@ -11,8 +11,7 @@ import java.util.TreeSet;
 /** Applies the entries that concern rescales. */
 record RescaleTransitions(JobState job) {
     List<Decision> begin(ControlEntry.BeginRescale begin) {
-        var refusal = job.notNow(begin.generation(), begin.request())
-                .or(() -> job.whyNotOn(begin.workers()));
+        var refusal = job.notNow(begin.generation(), begin.request()).or(() -> job.whyNotOn(begin.workers()));
         if (refusal.isPresent()) {
             return JobState.refused(refusal.get());
         }

@@ -21,6 +21,9 @@ final class WorkerReports {
     /** The latest incarnation of each worker that has described its program. */
     private final SortedMap<Integer, Observation.Joining> joining = new TreeMap<>();
 
+    /** The incarnations that are shutting down, by worker. They outlast a change of leader, since they are sent once. */
+    private final SortedMap<Integer, Long> leaving = new TreeMap<>();
+
     /** The workers' views of the sources that they all list, by source. */
     private final SortedMap<String, InputViews> inputs = new TreeMap<>();
 
@@ -156,9 +159,11 @@ final class WorkerReports {
         follow();
         switch (observation) {
             case Observation.Joining next -> {
-                joining.merge(worker, next, (known, other) -> known.incarnation() > other.incarnation() ? known : other);
+                joining.merge(
+                        worker, next, (known, other) -> known.incarnation() > other.incarnation() ? known : other);
                 alive(worker, next.incarnation(), nowNanos);
             }
+            case Observation.Leaving(var incarnation) -> leaving.merge(worker, incarnation, Math::max);
             case Observation.InputSeen view -> {
                 if (view.generation() == generation && state.workers().contains(worker)) {
                     var input = inputs.computeIfAbsent(view.source(), source -> new InputViews(state, source));
@@ -178,6 +183,27 @@ final class WorkerReports {
         return described != null && described.incarnation() == incarnation
                 ? new ControlEntry.AdmitWorker(worker, incarnation, described.program())
                 : new ControlEntry.RegisterWorker(worker, incarnation);
+    }
+
+    /**
+     * Returns a worker of the running job whose node is shutting down, if a spare one can take its place. Without a
+     * spare, the node has until the heartbeat timeout to return, because the job would keep the smaller size.
+     */
+    Optional<Integer> replaceable() {
+        leaving.entrySet()
+                .removeIf(
+                        one -> one.getValue() < state.incarnation(one.getKey()).orElse(0L));
+        if (leaving.isEmpty() || state.phase() != JobPhase.RUNNING) {
+            return Optional.empty();
+        }
+        var workers = state.workers();
+        boolean hasSpare =
+                state.eligible().stream().anyMatch(worker -> !workers.contains(worker) && !isLeaving(worker));
+        return hasSpare ? workers.stream().filter(this::isLeaving).findFirst() : Optional.empty();
+    }
+
+    private boolean isLeaving(int worker) {
+        return state.incarnation(worker).equals(Optional.ofNullable(leaving.get(worker)));
     }
 
     /** Describes an input file that only some workers of the running job have seen for {@code duration}, if any. */

@@ -221,7 +221,8 @@ public final class TextFiles implements Source<String> {
 
         @Override
         public boolean exists(String partition) {
-            return FileStat.at(source.options.isSingleFile() ? source.path : source.path.resolve(partition)).isPresent();
+            return FileStat.at(source.options.isSingleFile() ? source.path : source.path.resolve(partition))
+                    .isPresent();
         }
     }
 

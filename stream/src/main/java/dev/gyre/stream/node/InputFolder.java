@@ -16,6 +16,9 @@ final class InputFolder {
     /** How often the files of a bounded source are listed, until it has ended. */
     private static final Duration BOUNDED_INTERVAL = Duration.ofSeconds(1);
 
+    /** The least time before an unchanged view is sent again. It may name many thousands of files. */
+    private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(1);
+
     private final String source;
     private final SharedFolders.Input files;
     private final Optional<Duration> following;
@@ -27,11 +30,13 @@ final class InputFolder {
 
     private Optional<Observation.InputSeen> view = Optional.empty();
     private long dueNanos = Long.MIN_VALUE;
+    private long sentNanos;
 
-    /** Whether the job has moved here from other nodes, and none of its files has been found. */
+    /** Whether the job has moved here from other nodes, and has found none of its files so far. */
     private boolean isUnrecognized;
 
-    InputFolder(String source, SharedFolders.Input files, Optional<Duration> following, String node, ControlState state) {
+    InputFolder(
+            String source, SharedFolders.Input files, Optional<Duration> following, String node, ControlState state) {
         this.source = source;
         this.files = files;
         this.following = following;
@@ -39,8 +44,11 @@ final class InputFolder {
         this.state = state;
     }
 
-    /** Forgets what an earlier worker of this node has seen. */
-    void reset() {
+    /** Forgets what an earlier worker of this node has seen, before a new one runs together with {@code workers}. */
+    void reset(List<Integer> workers) {
+        // If none of them took part in the last snapshot, their agreement proves nothing.
+        isUnrecognized = state.lastCommitted().map(CommittedSnapshot::parts).orElse(List.of()).stream()
+                .noneMatch(part -> workers.contains(part.worker()));
         skipped.clear();
         view = Optional.empty();
         dueNanos = Long.MIN_VALUE;
@@ -50,9 +58,17 @@ final class InputFolder {
         return dueNanos;
     }
 
-    /** Returns the latest view, if the files have been listed. */
-    Optional<Observation.InputSeen> view() {
+    /** Returns the latest view, unless it was sent a moment ago or the source has ended. */
+    Optional<Observation.InputSeen> repeat(long nowNanos) {
+        if (hasEnded() || nowNanos - sentNanos < REPEAT_INTERVAL.toNanos()) {
+            return Optional.empty();
+        }
+        sentNanos = nowNanos;
         return view;
+    }
+
+    private boolean hasEnded() {
+        return following.isEmpty() && state.finishedSources().contains(source);
     }
 
     /** Lists the files if that is due, and returns the view if it has changed. */
@@ -60,11 +76,12 @@ final class InputFolder {
         if (nowNanos < dueNanos) {
             return Optional.empty();
         }
-        if (following.isEmpty() && state.finishedSources().contains(source)) {
+        if (hasEnded()) {
             dueNanos = Long.MAX_VALUE;
             return Optional.empty();
         }
-        dueNanos = nowNanos + following.orElse(BOUNDED_INTERVAL).toNanos();
+        long intervalNanos = following.orElse(BOUNDED_INTERVAL).toNanos();
+        dueNanos = nowNanos + intervalNanos;
         var present = ConnectorCalls.get(source, () -> {
             var names = files.list(!state.isListed(source));
             names.stream().filter(skipped::contains).findFirst().ifPresent(file -> {
@@ -72,20 +89,18 @@ final class InputFolder {
             });
             return names;
         });
-        isUnrecognized = (view.isEmpty() ? hasNoWitness() : isUnrecognized) && isForeign(present);
+        isUnrecognized = isUnrecognized && isForeign(present);
         if (isUnrecognized && following.isEmpty()) {
             throw new PermanentFailure(source, unrecognized());
         }
         var before = view;
         view = Optional.of(new Observation.InputSeen(
-                state.generation(), source, place, present, List.copyOf(skipped), following.isEmpty()));
-        return view.equals(before) ? Optional.empty() : view;
-    }
-
-    /** Returns whether none of the workers took part in the last snapshot, so that comparing them proves nothing. */
-    private boolean hasNoWitness() {
-        return state.lastCommitted().map(CommittedSnapshot::parts).orElse(List.of()).stream()
-                .noneMatch(part -> state.workers().contains(part.worker()));
+                state.generation(), source, place, present, List.copyOf(skipped), following.isEmpty(), intervalNanos));
+        if (view.equals(before)) {
+            return Optional.empty();
+        }
+        sentNanos = nowNanos;
+        return view;
     }
 
     private boolean isForeign(List<String> present) {
@@ -101,7 +116,9 @@ final class InputFolder {
 
     /** Returns a notice if a followed folder may not be the job's. It is no failure: files may have been consumed. */
     Optional<String> notice() {
-        return isUnrecognized ? Optional.of("source \"" + source + "\" " + unrecognized()) : Optional.empty();
+        return isUnrecognized && view.isPresent()
+                ? Optional.of("source \"" + source + "\" " + unrecognized())
+                : Optional.empty();
     }
 
     /** Returns whether the file of a partition that has ended is missing, and if so, adds that to the next view. */

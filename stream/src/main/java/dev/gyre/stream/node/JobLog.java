@@ -4,12 +4,11 @@ import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** The lines that a node logs about the life of its job: workers, generations, rescales and excluded nodes. */
 final class JobLog {
-    private static final Logger log = LoggerFactory.getLogger(JobLog.class);
+    private final Logger log;
 
     private final String node;
     private final List<String> nodes;
@@ -20,7 +19,8 @@ final class JobLog {
 
     private List<String> loggedExclusions = List.of();
 
-    JobLog(String node, List<String> nodes, ControlState state, boolean isLocal) {
+    JobLog(Logger log, String node, List<String> nodes, ControlState state, boolean isLocal) {
+        this.log = log;
         this.node = node;
         this.nodes = nodes;
         this.state = state;
@@ -32,7 +32,9 @@ final class JobLog {
         switch (decision) {
             case Decision.WorkerRegistered registered -> logExclusions();
             case Decision.WorkerGone gone -> {
-                write(Level.WARN, "node " + name(gone.worker()) + " is lost: it has stopped sending heartbeats");
+                write(
+                        Level.WARN,
+                        "node " + name(gone.worker()) + " is lost: it has shut down or stopped sending heartbeats");
                 logExclusions();
             }
             case Decision.GenerationBroken(var generation, var reason) ->
@@ -41,8 +43,8 @@ final class JobLog {
                 var from = started.snapshot().map(last -> "snapshot " + last.snapshot());
                 write(
                         Level.INFO,
-                        "generation " + started.generation() + " starts on " + names(started.assignment().workers())
-                                + " from " + from.orElse("the beginning"));
+                        "generation " + started.generation() + " starts on "
+                                + names(started.assignment().workers()) + " from " + from.orElse("the beginning"));
                 logExclusions();
             }
             case Decision.RescaleBegun begun ->

@@ -125,7 +125,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.startupMembership = new StartupMembership(node, settings);
         this.coordinator = new Coordinator(state, settings.control(), startupMembership.together());
         coordinator.nameCluster(node.random().nextLong());
-        this.jobLog = new JobLog(node.nodeId(), node.nodeIds(), state, settings.startsTogether());
+        this.jobLog = new JobLog(log, node.nodeId(), node.nodeIds(), state, settings.startsTogether());
         this.initialSavepoint = new InitialSavepoint(node.nodeId(), state);
         var voters = node.nodeIds()
                 .subList(0, Math.min(settings.controllers(), node.nodeIds().size()));
@@ -155,6 +155,18 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 delay -> node.timers().after(delay, new Signal.Turn()),
                 () -> node.timers().after(Duration.ZERO, new Signal.Carry()));
         node.timers().every(settings.control().heartbeatTimeout().dividedBy(TICKS_PER_TIMEOUT), new Signal.Tick());
+        if (!settings.startsTogether()) {
+            node.beforeEnd(isReceiving -> announceShutdown());
+        }
+    }
+
+    /** Tells the other nodes that this one is shutting down, without waiting for them: they may be stopping too. */
+    private Promise<?> announceShutdown() {
+        var leaving = new JobMessage.Observed(supervisor.id(), supervisor.leave());
+        node.nodeIds().stream()
+                .filter(id -> !id.equals(node.nodeId()))
+                .forEach(id -> node.network().send(id, leaving));
+        return Promise.of(new Outcome.Ok<>(leaving));
     }
 
     @Override
@@ -263,7 +275,15 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             var notice = "node " + node.nodeId() + " does not know the state of the job yet: it is catching up with the"
                     + " leader, which needs a majority of the voters";
             return new Answer.Standing(
-                    request.id(), JobPhase.STARTING, 0, 0, none, none, Optional.empty(), Optional.empty(), List.of(notice));
+                    request.id(),
+                    JobPhase.STARTING,
+                    0,
+                    0,
+                    none,
+                    none,
+                    Optional.empty(),
+                    Optional.empty(),
+                    List.of(notice));
         }
         var output = coordinator.step(new ControlInput.Requested(request), node.nowNanos());
         carryOut(output);
@@ -271,8 +291,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 .filter(answer ->
                         answer instanceof Answer.Standing && answer.request().equals(request.id()))
                 .findFirst()
-                .map(answer ->
-                        answer instanceof Answer.Standing standing ? standing.with(notices()) : answer)
+                .map(answer -> answer instanceof Answer.Standing standing ? standing.with(notices()) : answer)
                 .orElseThrow();
     }
 

@@ -31,13 +31,16 @@ final class OutputFolders {
     private final int workerId;
     private final TreeMap<String, SharedFolders.Output> bySink = new TreeMap<>();
 
-    OutputFolders(JobSettings settings, ProgramDescription program, ControlState state, List<String> nodes, int workerId) {
+    OutputFolders(
+            JobSettings settings, ProgramDescription program, ControlState state, List<String> nodes, int workerId) {
         this.program = program;
         this.state = state;
         this.nodes = nodes;
         this.workerId = workerId;
         for (var vertex : settings.plan().vertices()) {
-            if (!settings.startsTogether() && nodes.size() > 1 && vertex.part() instanceof Vertex.Part.Writes(var sink)) {
+            if (!settings.startsTogether()
+                    && nodes.size() > 1
+                    && vertex.part() instanceof Vertex.Part.Writes(var sink)) {
                 SharedFolders.output(sink).ifPresent(output -> bySink.put(vertex.name(), output));
             }
         }
@@ -63,7 +66,8 @@ final class OutputFolders {
         if (state.snapshotProgram().equals(Optional.of(program))) {
             state.lastCommitted().orElseThrow().parts().forEach(part -> leastMarks.put(part.worker(), 0L));
         }
-        workers.forEach(worker -> leastMarks.put(worker, state.incarnation(worker).orElseThrow()));
+        workers.forEach(
+                worker -> leastMarks.put(worker, state.incarnation(worker).orElseThrow()));
         leastMarks.remove(workerId);
         bySink.forEach((sink, output) ->
                 leastMarks.forEach((worker, least) -> ConnectorCalls.get(sink, () -> require(output, worker, least))));
@@ -76,7 +80,8 @@ final class OutputFolders {
                 .orElseThrow(() -> new StorageException(
                         StorageException.Kind.FAILED,
                         output.folder() + " at node " + nodes.get(workerId) + " is not the folder to which " + other
-                                + " writes: it lacks that node's current " + output.file(worker).getFileName()
+                                + " writes: it lacks that node's current "
+                                + output.file(worker).getFileName()
                                 + ". Put the output on a file system that all nodes share, and move a folder only"
                                 + " together with its hidden files"));
     }

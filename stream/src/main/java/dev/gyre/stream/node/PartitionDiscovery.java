@@ -45,15 +45,16 @@ final class PartitionDiscovery {
             if (!settings.startsTogether() && vertex.part() instanceof Vertex.Part.Reads(var source)) {
                 SharedFolders.input(source)
                         .ifPresent(files -> folders.put(
-                                vertex.name(), new InputFolder(vertex.name(), files, source.listedEvery(), node, state)));
+                                vertex.name(),
+                                new InputFolder(vertex.name(), files, source.listedEvery(), node, state)));
             }
         }
     }
 
-    /** Forgets what an earlier worker of this node has listed. */
-    void reset() {
+    /** Forgets what an earlier worker of this node has listed, before a new one runs together with {@code workers}. */
+    void reset(List<Integer> workers) {
         dueNanos.clear();
-        folders.values().forEach(InputFolder::reset);
+        folders.values().forEach(folder -> folder.reset(workers));
     }
 
     /** Returns whether this worker is the one that lists partitions. */
@@ -117,8 +118,8 @@ final class PartitionDiscovery {
     }
 
     /** Sends this node's views of the input folders again. */
-    void repeat() {
-        folders.values().forEach(folder -> folder.view().ifPresent(observations));
+    void repeat(long nowNanos) {
+        folders.values().forEach(folder -> folder.repeat(nowNanos).ifPresent(observations));
     }
 
     /** Returns whether a partition that has just ended lacks its file at this node. If so, the next view says so. */
@@ -154,7 +155,8 @@ final class PartitionDiscovery {
 
     /** Returns when the next source is due to be listed, or {@link Long#MAX_VALUE} if none is. */
     long wakeAt() {
-        long atNanos = isLister() ? dueNanos.values().stream().min(Long::compare).orElse(Long.MAX_VALUE) : Long.MAX_VALUE;
+        long atNanos =
+                isLister() ? dueNanos.values().stream().min(Long::compare).orElse(Long.MAX_VALUE) : Long.MAX_VALUE;
         for (var folder : folders.values()) {
             atNanos = Math.min(atNanos, folder.dueNanos());
         }

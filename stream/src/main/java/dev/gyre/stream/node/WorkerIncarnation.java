@@ -1,7 +1,7 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.stream.control.ControlState;
-import java.util.Optional;
+import dev.gyre.stream.control.ProgramDescription;
 
 /**
  * The incarnation number under which this node's worker is registered with the coordinator.
@@ -9,16 +9,21 @@ import java.util.Optional;
  * <p>The first incarnation begins when the node has applied all entries from before its start, and is numbered higher
  * than any earlier one. So no decision that is replayed from the log can be addressed to it. If the coordinator
  * declares the worker lost while its process is still running, the worker continues under the next number.
+ *
+ * <p>An earlier process of this node may have asked for the same number just before it ended, and be registered after
+ * this one has begun. Such a registration counts only if it describes this process's program.
  */
 final class WorkerIncarnation {
     private final ControlState state;
     private final int workerId;
+    private final ProgramDescription program;
     /** 0 until {@link #begin} is called. */
     private long number;
 
     private boolean wasRegistered;
 
-    WorkerIncarnation(ControlState state, int workerId) {
+    WorkerIncarnation(ControlState state, int workerId, ProgramDescription program) {
+        this.program = program;
         this.state = state;
         this.workerId = workerId;
     }
@@ -47,12 +52,11 @@ final class WorkerIncarnation {
     }
 
     /**
-     * Begins the next incarnation if this one was declared lost or a later one is registered, and returns whether it
-     * did.
+     * Begins the next incarnation if this one was declared lost or is superseded by another registration, and returns
+     * whether it did.
      */
     boolean renew() {
-        boolean isOver =
-                hasBegun() && (lastRegistered() > number || (lastRegistered() == number && !state.isAlive(workerId)));
+        boolean isOver = hasBegun() && lastRegistered() >= number && !(isRegistered() && state.isAlive(workerId));
         if (isOver) {
             number = lastRegistered() + 1;
         }
@@ -61,7 +65,7 @@ final class WorkerIncarnation {
 
     /** Returns whether this incarnation is the registered one. */
     boolean isRegistered() {
-        return hasBegun() && state.incarnation(workerId).equals(Optional.of(number));
+        return hasBegun() && lastRegistered() == number && state.hasProgram(workerId, program);
     }
 
     /** Returns true once: on the first call after this process has been registered. */

@@ -7,6 +7,7 @@ import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.checkpoint.StateRestorer;
+import dev.gyre.stream.control.ClusterIdentity;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
@@ -16,6 +17,7 @@ import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.stage.NonInlinedCall;
+import dev.gyre.stream.state.HeapWatch;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.FrameTransport;
 import dev.gyre.stream.worker.OperatorNotices;
@@ -63,9 +65,11 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final PartitionDiscovery discovery;
     private final SnapshotParts parts;
     private final FrameTransport transport;
+    private final HeapWatch heap;
 
     private @Nullable Worker worker;
     private long lastHeartbeatNanos;
+    private boolean isLeaving;
     private long generation;
     private long firstGeneration = Long.MAX_VALUE; // the first in which this process had a worker
     /** Counts generation starts, so that a restore which finishes after the next start is ignored. */
@@ -98,13 +102,14 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         this.reports = new ReportSender(workerId, coordinator);
         this.failures = new FailureEscalator(node.nodeId(), settings, reports);
         this.notices = new OperatorNotices(node.nodeId(), workerId, settings.watcher()::shareNotices);
-        this.incarnation = new WorkerIncarnation(state, workerId);
+        this.program = ProgramFacts.of(settings.plan());
+        this.incarnation = new WorkerIncarnation(state, workerId, program);
+        this.heap = new HeapWatch(settings.types());
         this.steps = new StepScheduler(node::nowNanos, stepTimer);
         this.transport = settings.transportMode()
                 .open(new FrameTransport.Context(node, new FrameSender(node), transportTimer, this));
         this.discovery = new PartitionDiscovery(settings, state, node.nodeId(), workerId, observations);
         this.observations = observations;
-        this.program = ProgramFacts.of(settings.plan());
         this.outputFolders = new OutputFolders(settings, program, state, node.nodeIds(), workerId);
         this.parts = parts;
     }
@@ -131,9 +136,15 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         lastHeartbeatNanos = node.nowNanos();
         if (incarnation.isRegistered()) {
             reports.sendOnce(new Report.Alive(workerId, incarnation.number()));
-        } else {
+        } else if (!isLeaving) {
             observations.accept(new Observation.Joining(incarnation.number(), program));
         }
+    }
+
+    /** Keeps the worker from registering again, because its node is shutting down, and returns the announcement. */
+    Observation leave() {
+        isLeaving = true;
+        return new Observation.Leaving(incarnation.number());
     }
 
     int id() {
@@ -157,6 +168,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         guarded(() -> {
             long now = node.nowNanos();
             boolean isBusy = NonInlinedCall.get(() -> current.step(now, node::nowNanos));
+            heap.check(current::keyedOperators);
             if (discovery.wakeAt() <= now) {
                 discovery.listDueSources(reports, now);
             }
@@ -198,7 +210,10 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     @Override
     public void failed(long ofGeneration, RuntimeException failure) {
         if (ofGeneration == generation && !reports.hasFailed()) {
-            failures.thrown(worker == null ? failure : worker.restored().explain(failure));
+            failures.thrown(
+                    worker == null
+                            ? failure
+                            : heap.explain(worker.restored().explain(failure), worker.keyedOperators()));
             closeIfFailed();
         }
     }
@@ -250,7 +265,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             reports.repeat();
             listPartitions();
             if (worker != null && !reports.hasFailed()) {
-                discovery.repeat();
+                discovery.repeat(node.nowNanos());
             }
         }
     }
@@ -289,6 +304,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             failures.lost("this node installed a Raft snapshot, and may have missed decisions");
             closeIfFailed();
         }
+        updateIncarnation();
     }
 
     /** Carries out a decision of the coordinator. */
@@ -326,7 +342,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             case Decision.WorkerGone gone -> updateIncarnation();
             case Decision.WorkerRegistered registered -> updateIncarnation();
             case Decision.SourceClosed closed -> {}
-            case Decision.Resumed resumed when hasBegun() -> {
+            case Decision.Resumed resumed
+            when hasBegun() -> {
                 outputFolders.mark(incarnation.number());
                 settings.watcher().resumed();
             }
@@ -413,7 +430,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     /** Compares the number of key groups with that of a snapshot of an earlier release, which has no manifest. */
     private Optional<PermanentFailure> otherKeyGroups() {
         return state.snapshotGroups()
-                .filter(stored -> stored != program.groups() && state.snapshotProgram().isEmpty())
+                .filter(stored ->
+                        stored != program.groups() && state.snapshotProgram().isEmpty())
                 .map(stored -> new PermanentFailure(
                         "key groups",
                         "cannot be changed: the snapshot has " + stored + ", but this program has " + program.groups()
@@ -472,19 +490,25 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
 
     private Worker create(Assignment assignment, Optional<RescaleInstruction> joining, RestoredState restored) {
         outputFolders.requireShared(assignment.workers());
-        discovery.reset();
+        discovery.reset(assignment.workers());
         boolean arePeriodic = settings.control().snapshotInterval().isPresent();
-        var manifest = settings.plan().manifest().inCluster(state.cluster().orElseThrow().id());
-        var snapshots = new SnapshotSettings(settings.types(), this::objectName, settings.portionBytes(), arePeriodic, Optional.of(manifest));
+        var manifest = settings.plan().manifest().inCluster(cluster().id());
+        var snapshots = new SnapshotSettings(
+                settings.types(), this::objectName, settings.portionBytes(), arePeriodic, Optional.of(manifest));
         var setup = new WorkerSetup(workerId, generation, assignment, joining, restored, snapshots);
-        var output =
-                new FencedWorkerOutput(generation, transport, reports, parts, this::objectName, this::scheduleStep, discovery::isMissing);
+        var output = new FencedWorkerOutput(
+                generation, transport, reports, parts, this::objectName, this::scheduleStep, discovery::isMissing);
         worker = new Worker(settings.plan(), setup, output);
         return worker;
     }
 
     private String objectName(long snapshot) {
-        return state.cluster().orElseThrow().objectName(snapshot, workerId, generation, incarnation.number());
+        return cluster().objectName(snapshot, workerId, generation, incarnation.number());
+    }
+
+    /** Returns the identity of the cluster, which is committed before any worker is registered with its program. */
+    private ClusterIdentity cluster() {
+        return state.cluster().orElseThrow();
     }
 
     private void committed(CommittedSnapshot snapshot) {

@@ -29,7 +29,15 @@ abstract class Coordinating {
     long nowSeconds;
 
     final ControlOutput step(ControlInput input) {
-        var output = coordinator.step(input, Duration.ofSeconds(nowSeconds).toNanos());
+        return carryOut(coordinator.step(input, Duration.ofSeconds(nowSeconds).toNanos()));
+    }
+
+    final void observe(int worker, Observation observation) {
+        carryOut(coordinator.observe(
+                worker, observation, Duration.ofSeconds(nowSeconds).toNanos()));
+    }
+
+    private ControlOutput carryOut(ControlOutput output) {
         answers.addAll(output.answers());
         notices.addAll(output.notices());
         if (output.propose().isPresent()) {

@@ -26,7 +26,13 @@ class FencedWorkerOutputTest {
     private FencedWorkerOutput port(long generation) {
         reports.enterGeneration(generation);
         return new FencedWorkerOutput(
-                generation, carrier, reports, new SnapshotParts(store, 0), snapshot -> "part " + snapshot, () -> {}, id -> false);
+                generation,
+                carrier,
+                reports,
+                new SnapshotParts(store, 0),
+                snapshot -> "part " + snapshot,
+                () -> {},
+                id -> false);
     }
 
     @Test

@@ -11,6 +11,8 @@ import dev.gyre.core.link.Stamp;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.Observation;
+import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.SnapshotPart;
@@ -41,6 +43,11 @@ class JobMessageTest {
             new Report.Ended(3, 5),
             new Report.Failed(3, "an operator has thrown"));
 
+    private static final List<Observation> OBSERVATIONS = List.of(
+            new Observation.Joining(
+                    77, new ProgramDescription(8, "f0", List.of(new ProgramDescription.Fact("a", "b")))),
+            new Observation.Leaving(77),
+            new Observation.InputSeen(3, "lines", "/in at node n2", List.of("a"), List.of("b"), true, 1000));
     private static final List<Request> REQUESTS = List.of(
             new Request.SnapshotNow("r1"),
             new Request.RescaleTo("r2", 4),
@@ -94,9 +101,11 @@ class JobMessageTest {
         ANSWERS.forEach(answer -> messages.add(new JobMessage.Answered(answer)));
         messages.add(new JobMessage.Solicited(new Solicitation(3, List.of(0, 1))));
         messages.add(new JobMessage.Woken());
+        OBSERVATIONS.forEach(observation -> messages.add(new JobMessage.Observed(2, observation)));
         for (var message : messages) {
             assertThat(behindText(message)).isEqualTo(message);
         }
+        assertThat(OBSERVATIONS).hasSize(Observation.class.getPermittedSubclasses().length);
         assertThat(REPORTS).hasSize(Report.class.getPermittedSubclasses().length);
         assertThat(REQUESTS).hasSize(Request.class.getPermittedSubclasses().length);
         assertThat(ANSWERS).hasSize(Answer.class.getPermittedSubclasses().length);
