@@ -1,0 +1,110 @@
+package dev.gyre.stream;
+
+import static dev.gyre.stream.WordFiles.counts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.stream.control.Request;
+import dev.gyre.stream.node.JobControl;
+import dev.gyre.stream.node.JobMessage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests, in the simulator, a cluster whose nodes do or do not share their input and output folders. */
+class ClusterFoldersTest {
+    private WordFiles files;
+
+    @BeforeEach
+    void writeInput(@TempDir Path folder) throws IOException {
+        files = new WordFiles(folder);
+        files.append("in", "a.txt");
+        files.folder("empty");
+    }
+
+    @Test
+    void separateOutputFoldersSuspendTheJobBeforeAnythingIsWritten() {
+        new ClusterScript(3, node -> files.counting(files.following("in"), "out-" + node))
+                .after(Duration.ofSeconds(6), cluster -> {
+                    assertThat(cluster.status().phase()).isEqualTo("suspended");
+                    assertThat(cluster.notices()).contains("\"trees out\"", "out-n", "is not the folder to which node");
+                    assertThat(files.folder("out-n0").toFile().list()).containsExactly(".part-0.node");
+                    cluster.restartAll(files.counting(files.following("in"), "out"));
+                })
+                .then(cluster -> cluster.send(new JobControl.ResumeJob()))
+                .then(cluster -> assertThat(files.committed("out")).isEqualTo(counts(1, 1)))
+                .play();
+    }
+
+    @Test
+    void spareWithItsOwnOutputFolderDoesNotTakeOver() {
+        new ClusterScript(1, node -> files.counting(files.following("in"), "out-" + node))
+                .then(cluster -> {
+                    var worker = cluster.status().workers().getFirst();
+                    assertThat(files.committed("out-" + worker)).isEqualTo(counts(1, 1));
+                    cluster.stop(worker);
+                })
+                .after(Duration.ofSeconds(8), cluster -> {
+                    assertThat(cluster.status().phase()).isEqualTo("suspended");
+                    assertThat(cluster.notices()).contains("is not the folder to which node");
+                })
+                .play();
+    }
+
+    private static JobMessage onto(int worker) {
+        return new JobMessage.Asked(new Request.RescaleOnto("onto " + worker, List.of(worker)));
+    }
+
+    @Test
+    void fileAtOneNodeIsReportedAndThenSuspendsTheJob() {
+        new ClusterScript(3, node -> files.counting(files.in(node.equals("n0") ? "in" : "empty"), "out"))
+                .after(Duration.ofSeconds(8), cluster -> {
+                    assertThat(cluster.status().phase()).isEqualTo("running");
+                    assertThat(cluster.notices()).contains("source \"trees\" finds a.txt", "at node n0", "at node n1");
+                })
+                .after(Duration.ofSeconds(90), cluster -> {
+                    assertThat(cluster.status().phase()).isEqualTo("suspended");
+                    assertThat(cluster.notices()).contains("finds a.txt");
+                    files.append("empty", "a.txt");
+                    cluster.send(new JobControl.ResumeJob());
+                })
+                .then(cluster -> {
+                    assertThat(cluster.status().phase()).isEqualTo("complete");
+                    assertThat(files.committed("out")).isEqualTo(counts(1, 1));
+                })
+                .play();
+    }
+
+    @Test
+    void fileThatIsDeletedForAllNodesIsSkipped() throws IOException {
+        files.append("in", "b.txt");
+        new ClusterScript(3, node -> files.counting(files.in("in"), "out"))
+                .then(cluster -> {
+                    Files.delete(files.folder("in").resolve("a.txt"));
+                    files.append("in", "b.txt");
+                    cluster.send(new JobControl.ResumeJob());
+                })
+                .then(cluster -> {
+                    assertThat(cluster.status().phase()).isEqualTo("complete");
+                    assertThat(files.committed("out")).isEqualTo(counts(1, 3));
+                })
+                .play();
+    }
+
+    @Test
+    void rescaleOntoANodeThatFindsNoneOfTheFilesIsReported() {
+        new ClusterScript(2, node -> files.counting(files.following("in"), "out"))
+                .then(cluster -> cluster.send(onto(0)))
+                .then(cluster -> cluster.restart("n1", files.counting(files.following("empty"), "out")))
+                .then(cluster -> cluster.send(onto(1)))
+                .then(cluster -> assertThat(cluster.status("n1").notices())
+                        .singleElement()
+                        .asString()
+                        .contains("finds none of its files, such as a.txt", "at node n1"))
+                .play();
+    }
+}

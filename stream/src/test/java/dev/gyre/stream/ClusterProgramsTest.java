@@ -1,0 +1,169 @@
+package dev.gyre.stream;
+
+import static dev.gyre.stream.WordFiles.counts;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.node.JobControl;
+import dev.gyre.stream.node.JobMessage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests, in the simulator, a cluster whose nodes are restarted, with the same program or with another one. */
+class ClusterProgramsTest {
+    private WordFiles files;
+
+    @BeforeEach
+    void writeInput(@TempDir Path folder) throws IOException {
+        files = new WordFiles(folder);
+        files.append("in", "a");
+    }
+
+    private Job branches(String first, String second) {
+        return Job.named("words", 8, flow -> {
+            files.count(flow, first, files.following(first), first + "-out");
+            files.count(flow, second, files.following(second), second + "-out");
+        });
+    }
+
+    private Job withKeyGroups(int groups) {
+        return Job.named("words", groups, flow -> files.count(flow, "trees", files.following("in"), "out"));
+    }
+
+    @Test
+    void rollingChangeNeverMixesProgramsAndKeepsCountsExact() throws IOException {
+        files.folder("other");
+        var reordered = branches("other", "in");
+        new ClusterScript(3, node -> branches("in", "other"))
+                .then(cluster -> {
+                    cluster.restart("n2", reordered);
+                    files.append("in", "a");
+                })
+                .then(cluster -> {
+                    assertThat(cluster.status().workers()).containsExactly("n0", "n1");
+                    assertThat(cluster.notices()).contains("node n2 gets no work", "operator 1 is source \"other\"");
+                    cluster.send(new JobControl.Rescale(3));
+                    files.append("in", "a");
+                })
+                .then(cluster -> {
+                    assertThat(cluster.status().workers()).containsExactly("n0", "n1");
+                    assertThat(files.committed("in-out")).isEqualTo(counts(1, 3));
+                    cluster.restart("n1", reordered);
+                })
+                .then(cluster -> {
+                    assertThat(cluster.status().workers()).containsExactly("n0");
+                    cluster.restart("n0", reordered);
+                    files.append("in", "a");
+                    files.append("other", "b");
+                })
+                .then(cluster -> {
+                    assertThat(cluster.status().alive()).hasSize(3);
+                    assertThat(cluster.status().workers()).hasSizeGreaterThan(1);
+                    assertThat(cluster.notices()).isEmpty();
+                    assertThat(files.committed("in-out")).isEqualTo(counts(1, 4));
+                    assertThat(files.committed("other-out")).isEqualTo(counts(1, 1));
+                })
+                .play();
+    }
+
+    @Test
+    void otherKeyGroupsAreRefusedAndTheOldProgramResumes() {
+        new ClusterScript(3, node -> withKeyGroups(8))
+                .then(cluster -> {
+                    cluster.restartAll(withKeyGroups(16));
+                    files.append("in", "a");
+                })
+                .then(cluster -> {
+                    assertThat(cluster.status().phase()).isEqualTo("suspended");
+                    assertThat(cluster.notices()).contains("key groups", "8", "16");
+                    assertThat(files.committed("out")).isEqualTo(counts(1, 1));
+                    cluster.restartAll(withKeyGroups(8));
+                })
+                .then(cluster -> cluster.send(new JobControl.ResumeJob()))
+                .then(cluster -> assertThat(files.committed("out")).isEqualTo(counts(1, 2)))
+                .play();
+    }
+
+    @Test
+    void restartedNodeReportsNoStateUntilItHasCaughtUp() {
+        new ClusterScript(3, node -> withKeyGroups(8))
+                .then(cluster -> {
+                    cluster.stop("n1");
+                    cluster.stop("n2");
+                    cluster.restart("n0", withKeyGroups(8));
+                })
+                .then(cluster -> {
+                    var status = cluster.status("n0");
+                    assertThat(status.phase()).isEqualTo("starting");
+                    assertThat(status.generation()).isZero();
+                    assertThat(status.notices()).singleElement().asString().contains("is catching up");
+                    cluster.restart("n1", withKeyGroups(8));
+                })
+                .then(cluster -> assertThat(cluster.status("n0").phase()).isEqualTo("running"))
+                .play();
+    }
+
+    @Test
+    void savepointIsNeededOnlyByAJobWithoutStateOfItsOwn() {
+        var job = withKeyGroups(8);
+        var savepoint = files.root().resolve("savepoint");
+        var moved = files.root().resolve("moved");
+        new ClusterScript(3, node -> job)
+                .then(cluster -> cluster.send(new JobMessage.JobSavepoint(savepoint.toString())))
+                .after(Duration.ofSeconds(1), cluster -> cluster.restartAll(job.startingFrom(savepoint)))
+                .then(cluster -> {
+                    assertThat(cluster.notices()).contains("the savepoint in " + savepoint + " is not used");
+                    Files.move(savepoint, moved);
+                    cluster.restartAll(job.startingFrom(savepoint));
+                    files.append("in", "a");
+                })
+                .then(cluster -> assertThat(files.committed("out")).isEqualTo(counts(1, 2)))
+                .play();
+
+        var trial = files.counting(files.following("in"), "trial");
+        new ClusterScript(3, node -> trial.startingFrom(savepoint))
+                .then(cluster -> {
+                    assertThat(cluster.status().generation()).isZero();
+                    assertThat(cluster.notices()).contains("the job cannot start", savepoint.toString());
+                    cluster.restartAll(trial.startingFrom(moved));
+                })
+                .then(cluster -> {
+                    assertThat(cluster.notices()).isEmpty();
+                    assertThat(files.committed("trial")).isEqualTo(counts(2, 2));
+                })
+                .play();
+    }
+
+    @Test
+    void foldWhoseStateCannotBeSerializedIsRefusedAtTheStart() {
+        var job = Job.named(
+                "opaque",
+                flow -> flow.source("in", Sources.range(0, 1))
+                        .keyBy("key", number -> number)
+                        .fold("state", new Object(), (state, number) -> state)
+                        .sink("out", Sinks.forEach(state -> {})));
+
+        assertThatThrownBy(new ClusterScript(1, node -> job)::play)
+                .hasStackTraceContaining("\"state\" has state that cannot be stored");
+    }
+
+    @Test
+    void settingsChangeOneIntervalAtATime() {
+        var defaults = ClusterJob.Settings.workers(2).restarts(7);
+        var changed = defaults.snapshotEvery(Duration.ofSeconds(5)).heartbeatTimeout(Duration.ofSeconds(9));
+
+        assertThat(changed.snapshotInterval()).hasSeconds(5);
+        assertThat(changed.heartbeatTimeout()).hasSeconds(9);
+        assertThat(changed.snapshotEvery(defaults.snapshotInterval()).heartbeatTimeout(defaults.heartbeatTimeout()))
+                .isEqualTo(defaults);
+        assertThatThrownBy(() -> defaults.snapshotEvery(Duration.ZERO))
+                .hasMessage("the snapshot interval must be positive, but was PT0S");
+    }
+}

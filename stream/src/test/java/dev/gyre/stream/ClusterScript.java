@@ -1,0 +1,155 @@
+package dev.gyre.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Simulation;
+import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.raft.RaftGroups;
+import dev.gyre.stream.node.JobControl;
+import dev.gyre.stream.node.JobMessage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * An operator's actions on a simulated cluster of three nodes. The steps run in virtual time, each after a pause, and
+ * see the status that the nodes reported just before.
+ */
+final class ClusterScript {
+    static final List<String> NODES = List.of("n0", "n1", "n2");
+
+    /** Long enough for an election, a recovery and a snapshot. */
+    private static final Duration PAUSE = Duration.ofSeconds(4);
+
+    private static final Duration STATUS_LEAD = Duration.ofMillis(100);
+
+    private final ClusterJob.Settings settings;
+    private final Map<String, Job> programs = new TreeMap<>();
+    private final Map<Duration, Step> steps = new TreeMap<>();
+    private Duration length = Duration.ZERO;
+
+    sealed interface Nothing {
+        record None() implements Nothing {}
+    }
+
+    interface Step {
+        void run(Cluster cluster) throws IOException;
+    }
+
+    /** Creates a script for nodes that start with the job that {@code programOfNode} returns for their id. */
+    ClusterScript(int workers, Function<String, Job> programOfNode) {
+        this.settings = ClusterJob.Settings.workers(workers).snapshotEvery(Duration.ofMillis(500));
+        NODES.forEach(node -> programs.put(node, programOfNode.apply(node)));
+    }
+
+    ClusterScript then(Step step) {
+        return after(PAUSE, step);
+    }
+
+    ClusterScript after(Duration pause, Step step) {
+        length = length.plus(pause);
+        steps.put(length, step);
+        return this;
+    }
+
+    void play() {
+        ServiceFactory<Nothing, Void> factory = node -> {
+            var job = Objects.requireNonNull(programs.get(node.nodeId()));
+            ClusterJob.embed(node, RaftGroups.embed(node), job, settings);
+            return (event, network) -> {};
+        };
+        var played = new ArrayList<Step>();
+        Simulation.of(Nothing.class, factory)
+                .latency(Latency.exponential(Duration.ofMillis(2)))
+                .faults(Set.of())
+                .chaos(length.plus(STATUS_LEAD))
+                .settle(Duration.ZERO)
+                .run(
+                        Long.getLong("script.seed", 1),
+                        run -> steps.forEach((at, step) -> {
+                            var cluster = new Cluster(run);
+                            run.after(at.minus(STATUS_LEAD), cluster::askForStatus);
+                            run.after(at, () -> {
+                                cluster.perform(step);
+                                played.add(step);
+                            });
+                        }));
+        assertThat(played).hasSameSizeAs(steps.values());
+    }
+
+    /** The cluster at one step. */
+    final class Cluster {
+        private final SimulationRun<Nothing> run;
+        private final Map<String, JobControl.JobStatusOk> statuses = new TreeMap<>();
+
+        private Cluster(SimulationRun<Nothing> run) {
+            this.run = run;
+        }
+
+        private void askForStatus() {
+            NODES.forEach(node -> run.client(JobControl.class)
+                    .call(node, new JobControl.JobStatus(), STATUS_LEAD)
+                    .whenDone(outcome -> {
+                        if (outcome instanceof Outcome.Ok<JobControl>(JobControl.JobStatusOk status)) {
+                            statuses.put(node, status);
+                        }
+                    }));
+        }
+
+        private void perform(Step step) {
+            try {
+                step.run(this);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        JobControl.JobStatusOk status(String node) {
+            return Objects.requireNonNull(statuses.get(node), node + " has not answered");
+        }
+
+        /** Returns the status at the leader. */
+        JobControl.JobStatusOk status() {
+            var any = statuses.values().iterator().next();
+            return status(Objects.requireNonNull(any.leader(), "there is no leader"));
+        }
+
+        /** Returns the leader's notices, one per line. */
+        String notices() {
+            return String.join("\n", Objects.requireNonNull(status().notices()));
+        }
+
+        void stop(String node) {
+            run.inject(new Fault.Crash(node));
+        }
+
+        void restart(String node, Job job) {
+            stop(node);
+            programs.put(node, job);
+            run.inject(new Fault.Restart(node));
+        }
+
+        void restartAll(Job job) {
+            NODES.forEach(node -> restart(node, job));
+        }
+
+        void send(JobControl request) {
+            run.client(JobControl.class).call("n2", request, PAUSE);
+        }
+
+        void send(JobMessage request) {
+            run.client(JobMessage.class).call("n2", request, PAUSE);
+        }
+    }
+}
