@@ -1,10 +1,13 @@
 package dev.gyre.maelstrom.cli;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.maelstrom.cli.JobClient.NoAnswer;
 import dev.gyre.maelstrom.cli.JobClient.Response;
+import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,12 +29,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /**
  * The {@code job} command, which inspects and controls a running dataflow job over HTTP. It talks to a
  * {@link dev.gyre.stream.http.JobServer} or to any node of a cluster. It is separate from {@code maelstrom} and has its
- * own exit codes.
+ * own exit codes. Only {@code job check} works on a savepoint instead of a running job.
  */
 @Command(
         name = "job",
-        description = "Inspects and controls a running dataflow job over HTTP. To start an example job, run:"
-                + " rescaling --http 8080",
+        description = "Inspects and controls a running dataflow job over HTTP, and checks a new program against a"
+                + " savepoint. To start an example job, run: rescaling --http 8080",
         sortOptions = false,
         mixinStandardHelpOptions = true,
         version = "Gyre 0.2.0",
@@ -227,6 +230,64 @@ public final class JobCommand {
             return DONE;
         }
         return print(client, reply);
+    }
+
+    @Command(
+            name = "check",
+            description = {
+                "Reports what a new program would keep, migrate, drop or refuse if it started from a savepoint.",
+                "Builds the job without starting it, and changes nothing. It needs no running job, so the options for"
+                        + " reaching one have no effect."
+            },
+            sortOptions = false,
+            mixinStandardHelpOptions = true,
+            footer = {
+                "",
+                "Exit codes: 0 the job can start from the savepoint; 1 it would be refused; 2 the check could not be"
+                        + " made, because of the command line, the program or the savepoint.",
+                "",
+                "Example:",
+                "  job check saved --job com.example.Totals::job --class-path 'totals.jar:lib/*' -- input output"
+            })
+    int check(
+            @Parameters(index = "0", paramLabel = "SAVEPOINT", description = "A folder that job savepoint has written.")
+                    Path savepoint,
+            @Option(
+                            names = JobProgram.FLAG,
+                            required = true,
+                            paramLabel = "CLASS[::METHOD]",
+                            description = "The static method that returns the new program's Job. The class is enough"
+                                    + " if only one of its methods fits.")
+                    String program,
+            @Option(
+                            names = UserClassPath.FLAG,
+                            paramLabel = "PATH",
+                            description = "The jars and class folders of the program and its connectors, as in java"
+                                    + " -cp. Gyre's own classes are those of this command.")
+                    @Nullable List<String> classPath,
+            @Parameters(
+                            index = "1..*",
+                            paramLabel = "ARGUMENT",
+                            description = "The arguments of the method, which may take String, Path, int, long, double,"
+                                    + " boolean, Duration (as PT30S) and a final String[].")
+                    @Nullable List<String> arguments)
+            throws IOException {
+        var report = new JobProgram(program, arguments == null ? List.of() : arguments)
+                .check(savepoint, UserClassPath.of(classPath == null ? List.of() : classPath));
+        console.print(isJson ? json(report) : report.toString());
+        return report.isCompatible() ? DONE : FAILED;
+    }
+
+    private static String json(CompatibilityReport report) {
+        var json = JsonNodeFactory.instance.objectNode().put("compatible", report.isCompatible());
+        var findings = json.putArray("findings");
+        report.findings()
+                .forEach(finding -> findings.addObject()
+                        .put("operator", finding.operator())
+                        .put("verdict", finding.verdict().name().toLowerCase(Locale.ROOT))
+                        .put("explanation", finding.explanation()));
+        report.notes().forEach(json.putArray("notes")::add);
+        return json.toString();
     }
 
     private JobClient client() {
