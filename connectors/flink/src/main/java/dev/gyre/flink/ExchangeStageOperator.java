@@ -7,7 +7,6 @@ import dev.gyre.stream.hosted.HostedStage;
 import dev.gyre.stream.manifest.Manifest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.flink.runtime.state.StateInitializationContext;
@@ -31,8 +30,6 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
     private final List<Input> inputs = new ArrayList<>();
 
     private @Nullable KeyGroupState groups;
-    /** Null if the stage has no keyed state. */
-    private @Nullable SignatureState signatures;
 
     ExchangeStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage) {
         super(parameters, stage, stage.root().inputs().size());
@@ -56,8 +53,7 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
         var state =
                 new KeyGroupState(context.getKeyedStateStore(), this::setCurrentKey, site.assignment(), site.worker());
         groups = state;
-        signatures = made.keyedOperatorNames().isEmpty() ? null : new SignatureState(context.getOperatorStateStore());
-        made.restore(state, signatures == null ? Map.of() : signatures.restored(), site);
+        made.restore(state, stored, signatures().restored(), site);
         // If all windows and timers are new, the watermark of their predecessors must not make their records late.
         if (stored.isEmpty()
                 || made.timedOperatorNames().stream().anyMatch(stored.get().operators()::containsKey)) {
@@ -110,12 +106,7 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
     public void snapshotState(StateSnapshotContext context) throws Exception {
         super.snapshotState(context);
         var state = Objects.requireNonNull(groups);
-        run(() -> {
-            var types = stage().saveState(state);
-            if (signatures != null) {
-                signatures.update(types);
-            }
-        });
+        run(() -> signatures().update(stage().saveState(state)));
         state.setWatermark(stage().watermark());
     }
 

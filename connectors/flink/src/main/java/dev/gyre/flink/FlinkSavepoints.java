@@ -1,6 +1,7 @@
 package dev.gyre.flink;
 
 import dev.gyre.flink.OperatorStateBootstrap.Kind;
+import dev.gyre.stream.local.SnapshotCheck;
 import java.nio.file.Path;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.state.api.OperatorIdentifier;
@@ -28,7 +29,7 @@ public final class FlinkSavepoints {
     /**
      * Adds a Flink job to {@code environment} that writes the converted savepoint when the environment is executed.
      *
-     * @param definition builds the job that took the savepoint
+     * @param definition builds the job that took the savepoint, or a version of it that can start from the savepoint
      * @param folder the Gyre savepoint, which every Flink process must be able to read; it is not modified
      * @param savepoint the URI of the Flink savepoint to create, which must not exist yet
      * @param environment an environment without checkpointing
@@ -37,14 +38,19 @@ public final class FlinkSavepoints {
      */
     public static void add(
             JobDefinition definition, Path folder, String savepoint, StreamExecutionEnvironment environment) {
-
         var shared = PerProcessJob.of(definition);
         var job = shared.job();
-        var snapshot = job.startingFrom(folder).savepoint().orElseThrow().snapshot();
+        var saved = job.startingFrom(folder).savepoint().orElseThrow();
+        SnapshotCheck.of(saved).refusal(job.plan()).ifPresent(refusal -> {
+            throw new IllegalArgumentException(
+                    "job \"" + job.name() + "\" cannot start from the savepoint in " + folder + ": "
+                            + refusal.getMessage(),
+                    refusal);
+        });
         // Keep the snapshot's number, so that later checkpoints, and the files that sinks name after them, continue
         // from it.
         var writer = SavepointWriter.newSavepoint(
-                environment, snapshot.snapshot(), job.plan().groups());
+                environment, saved.snapshot().snapshot(), job.plan().groups());
         for (var plan : job.plan().stages()) {
             var stage = new JobStage(shared, plan.index());
             var stored = new StageWithSavepoint(stage, folder.toAbsolutePath().toString());

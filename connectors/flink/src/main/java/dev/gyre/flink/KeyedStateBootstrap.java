@@ -42,9 +42,7 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Lon
         var store = context.getOperatorStateStore();
         store.getListState(PreparedOutputCodec.descriptor()).update(stored.prepared(state));
         new ManifestState(stored.stage(), store).update();
-        if (!signatures.isEmpty()) {
-            new SignatureState(store).update(signatures);
-        }
+        new SignatureState(stored.stage(), store).update(signatures);
     }
 
     /** An initially empty store that collects key groups in a map. */

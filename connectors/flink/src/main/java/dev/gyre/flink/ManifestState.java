@@ -4,12 +4,14 @@ import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.CompatibilityReport.Finding;
 import dev.gyre.stream.api.CompatibilityReport.Verdict;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.hosted.HostedStage;
 import dev.gyre.stream.manifest.Compatibility;
 import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.manifest.StoredState;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -69,13 +71,17 @@ final class ManifestState {
      * Compares the restored description with the running program.
      *
      * @param prepared the sinks of which this subtask has received prepared output
+     * @param signatures the stored types of this stage's operators. Those of other stages are judged there
      * @throws PermanentFailure if the program would lose or misread state
      */
-    void check(Set<String> prepared) throws Exception {
+    void check(Set<String> prepared, Map<String, List<byte[]>> signatures) throws Exception {
         var storedUids = new TreeMap<String, String>();
         uids.immutableEntries().forEach(entry -> storedUids.put(entry.getKey(), entry.getValue()));
         var restoredFrom = restoredFrom(Set.copyOf(storedUids.values()));
-        var stored = stored(restored(), prepared, storedUids, Set.copyOf(restoredFrom.values()));
+        var typed = restored()
+                .map(known ->
+                        HostedStage.withTypes(known, signatures, stage.job().types()));
+        var stored = stored(typed, prepared, storedUids, Set.copyOf(restoredFrom.values()));
 
         var report = Compatibility.compare(stored, stage.job().plan().program());
         var findings = new ArrayList<>(report.refusals());

@@ -54,8 +54,7 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
         long wakeAt = Long.MIN_VALUE;
         boolean isPaused;
 
-        @Nullable
-        SourceOutput<StageMessage> output;
+        @Nullable SourceOutput<StageMessage> output;
 
         Open(String name, Source.Partition<Object> partition, Optional<Object> stored) {
             this.toStored = stored::orElse;

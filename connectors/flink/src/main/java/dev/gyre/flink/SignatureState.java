@@ -10,26 +10,34 @@ import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
 import org.apache.flink.api.common.state.OperatorStateStore;
 import org.apache.flink.api.common.typeutils.base.array.BytePrimitiveArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The types of a stage's keys and state in Flink's operator state. Each subtask receives what all have stored, because a
  * key of a changed type may arrive at a subtask that has no state of its own to compare it with.
  *
- * <p>Flink declines a checkpoint with union state while only some subtasks have finished. Only stages with keyed state
- * have this state, and their subtasks finish together, since all of them wait for the same senders.
+ * <p>Flink declines a checkpoint with union state while only some subtasks have finished. The state is therefore
+ * created only for stages with keyed state, whose subtasks finish together, since all of them wait for the same senders.
  */
 final class SignatureState {
-    private final ListState<byte[]> entries;
+    private static final String NAME = "types";
 
-    SignatureState(OperatorStateStore store) throws Exception {
-        this.entries =
-                store.getUnionListState(new ListStateDescriptor<>("types", BytePrimitiveArraySerializer.INSTANCE));
+    /** Null if the stage neither has nor had keyed state. */
+    private final @Nullable ListState<byte[]> entries;
+
+    SignatureState(JobStage stage, OperatorStateStore store) throws Exception {
+        // Flink would carry entries that nobody replaces into all later checkpoints.
+        boolean isNeeded =
+                !stage.keyedNames().isEmpty() || store.getRegisteredStateNames().contains(NAME);
+        this.entries = isNeeded
+                ? store.getUnionListState(new ListStateDescriptor<>(NAME, BytePrimitiveArraySerializer.INSTANCE))
+                : null;
     }
 
     /** Returns the serialized signatures of all subtasks, by operator. */
     Map<String, List<byte[]>> restored() throws Exception {
         var signatures = new TreeMap<String, List<byte[]>>();
-        for (var entry : entries.get()) {
+        for (var entry : entries == null ? List.<byte[]>of() : entries.get()) {
             var in = new BytesIn(entry, "the types of an operator");
             signatures
                     .computeIfAbsent(in.readString(), first -> new ArrayList<>())
@@ -41,6 +49,9 @@ final class SignatureState {
 
     /** Replaces the state by this subtask's serialized signatures, by operator. */
     void update(Map<String, byte[]> signatures) throws Exception {
+        if (entries == null) {
+            return;
+        }
         var all = new ArrayList<byte[]>();
         signatures.forEach((operator, signature) -> {
             var out = new BytesOut();

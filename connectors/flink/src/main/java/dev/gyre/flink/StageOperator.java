@@ -48,6 +48,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     private final TreeMap<Integer, OutputTag<StageMessage>> outputs = new TreeMap<>();
     private @Nullable S stage;
     private @Nullable ListState<byte[]> prepared;
+    private @Nullable SignatureState signatures;
     private long latestCheckpoint;
     private long wakeAt = Long.MAX_VALUE;
     private boolean isFlushDue;
@@ -81,20 +82,26 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         // Gyre and Flink assign the same key groups to subtasks by the same rule.
         var workers =
                 IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList();
+        latestCheckpoint = context.getRestoredCheckpointId().orElse(0);
         long generation = (context.getRestoredCheckpointId().orElse(-1) + 1) * ATTEMPTS + task.getAttemptNumber();
         var manifest = new ManifestState(jobStage, context.getOperatorStateStore());
+        signatures = new SignatureState(jobStage, context.getOperatorStateStore());
         run(() -> {
             var site = new HostedStage.Site(
                     Assignment.of(0, job.plan().groups(), workers),
                     task.getIndexOfThisSubtask(),
                     generation,
                     PreparedOutputCodec.read(job.types(), list.get()));
-            manifest.check(site.prepared().keySet());
+            manifest.check(site.prepared().keySet(), signatures().restored());
             var made = createStage(job, plan, site);
             stage = made;
             restore(made, site, manifest.restored(), context);
             manifest.update();
         });
+    }
+
+    final SignatureState signatures() {
+        return Objects.requireNonNull(signatures);
     }
 
     /**

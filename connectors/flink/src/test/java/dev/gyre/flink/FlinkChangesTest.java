@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.KeyedStream;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.Windows;
@@ -52,6 +53,8 @@ class FlinkChangesTest {
         KEY_RENAMED,
         KEY_TYPE,
         KEY_COMPONENT_ADDED,
+        STATE_COMPONENT_ADDED,
+        STATE_COMPONENT_RETYPED,
         TABLE,
         TABLE_ACCEPTED
     }
@@ -59,6 +62,12 @@ class FlinkChangesTest {
     private record User(String name) {}
 
     private record UserWithRegion(String name, Optional<String> region) {}
+
+    private record Tally(long count, List<Integer> marks) {}
+
+    private record TallyWithNote(long count, List<Integer> marks, Optional<String> note) {}
+
+    private record TallyOfLongs(long count, List<Long> marks) {}
 
     /** The numbers from zero, of which the first of each partition after the savepoint is zero again, and so is late. */
     private record Table(String name) implements Source<Long> {
@@ -102,9 +111,9 @@ class FlinkChangesTest {
             Object key = changes.contains(Change.KEY_TYPE)
                     ? Long.valueOf(1)
                     : hasRegion ? new UserWithRegion("all", Optional.empty()) : new User("all");
-            var counts = flow.source("again", new GatedSource<>(GATE, "again", RECORDS, number -> (long) number))
-                    .keyBy(changes.contains(Change.KEY_RENAMED) ? "person" : "user", number -> key)
-                    .fold(changes.contains(Change.OPERATOR_RENAMED) ? "total" : "count", 0L, (count, row) -> count + 1);
+            var keyed = flow.source("again", new GatedSource<>(GATE, "again", RECORDS, number -> (long) number))
+                    .keyBy(changes.contains(Change.KEY_RENAMED) ? "person" : "user", number -> key);
+            var counts = count(flow, keyed, changes);
             if (changes.contains(Change.OPERATOR_ADDED)) {
                 counts = counts.fold("greatest", 0L, Math::max);
             }
@@ -118,6 +127,26 @@ class FlinkChangesTest {
                     .count("per window")
                     .sink("windows", Sinks.forEach(result -> {}));
         });
+    }
+
+    private static KeyedStream<Object, Long> count(
+            Job.Flow flow, KeyedStream<Object, Long> keyed, Set<Change> changes) {
+        var name = changes.contains(Change.OPERATOR_RENAMED) ? "total" : "count";
+        if (changes.contains(Change.STATE_COMPONENT_ADDED)) {
+            flow.types("Tally", TallyWithNote.class);
+            var none = new TallyWithNote(0, List.of(1), Optional.empty());
+            return keyed.fold(name, none, (old, row) -> new TallyWithNote(old.count + 1, old.marks, Optional.of("new")))
+                    .map(TallyWithNote::count);
+        }
+        if (changes.contains(Change.STATE_COMPONENT_RETYPED)) {
+            flow.types("Tally", TallyOfLongs.class);
+            var none = new TallyOfLongs(0, List.of(1L));
+            return keyed.fold(name, none, (old, row) -> new TallyOfLongs(old.count + 1, old.marks))
+                    .map(TallyOfLongs::count);
+        }
+        flow.types("Tally", Tally.class);
+        return keyed.fold(name, new Tally(0, List.of(1)), (old, row) -> new Tally(old.count + 1, old.marks))
+                .map(Tally::count);
     }
 
     @BeforeAll
@@ -177,8 +206,9 @@ class FlinkChangesTest {
     }
 
     @Test
-    void addedOperatorLeavesTheOtherStateInPlace() throws Exception {
-        assertThat(finalCount(savepoint, Change.OPERATOR_ADDED)).isEqualTo(ALL);
+    void stateSurvivesAnAddedOperatorAndAnAddedComponent() throws Exception {
+        assertThat(finalCount(savepoint, Change.OPERATOR_ADDED, Change.STATE_COMPONENT_ADDED))
+                .isEqualTo(ALL);
     }
 
     @Test
@@ -198,6 +228,18 @@ class FlinkChangesTest {
         var dropped = stop(start(savepoint, 50, Change.OPERATOR_RENAMED, Change.STATE_DROPPED));
 
         assertThat(finalCount(dropped, Change.NAME_REUSED)).isEqualTo(ALL / 2);
+    }
+
+    @Test
+    void otherWindowSizeIsRefused() throws Exception {
+        assertThat(refusal(Change.WINDOW_WIDENED)).contains("per window", "PT0.2S", "PT0.1S");
+        assertThat(OPENED).hasValue(0);
+    }
+
+    @Test
+    void otherTypeArgumentInAStoredRecordIsRefused() throws Exception {
+        assertThat(refusal(Change.STATE_COMPONENT_RETYPED)).contains("Tally.marks", "List<Long>", "List<Integer>");
+        assertThat(OPENED).hasValue(0);
     }
 
     @Test

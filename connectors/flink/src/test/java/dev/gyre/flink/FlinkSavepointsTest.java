@@ -1,6 +1,7 @@
 package dev.gyre.flink;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.LocalHost;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FlinkSavepointsTest {
     private static final String GATE = "a million keys";
@@ -130,6 +133,9 @@ class FlinkSavepointsTest {
         var savepoint = folder.resolve("savepoint").toUri().toString();
         var writing = FlinkCluster.environment(2);
         writing.getCheckpointConfig().disableCheckpointing();
+        assertThatThrownBy(() -> FlinkSavepoints.add(() -> Sample.TIMERS.job(gate, out), saved, savepoint, writing))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("flow.dropState(\"clicks of a session\")");
         FlinkSavepoints.add(() -> Sample.SESSIONS.job(gate, out), saved, savepoint, writing);
         flink.awaitEnd(flink.start(writing.getStreamGraph()));
 
@@ -140,5 +146,30 @@ class FlinkSavepointsTest {
             job.await();
         }
         assertThat(FlinkJobsTest.lines(Path.of(out))).isEqualTo(FlinkJobsTest.lines(unbroken));
+    }
+
+    /** The output of the records before the savepoint is only in the archive, and must not be written again. */
+    @ParameterizedTest
+    @ValueSource(strings = {"released/7/savepoint.zip", "released/8/checkpoint.zip"})
+    void jobsResumeFromWhatAReleaseStored(String archive) throws Exception {
+        ReleasedSamples.unpack(archive, folder);
+        var environment = FlinkCluster.environment(3);
+        environment.getCheckpointConfig().disableCheckpointing();
+        ReleasedSamples.add(folder, 100, environment);
+        var graph = environment.getStreamGraph();
+        graph.setSavepointRestoreSettings(
+                SavepointRestoreSettings.forPath(folder.toUri().toString()));
+
+        flink.awaitEnd(flink.start(graph));
+
+        for (var sample : Sample.values()) {
+            var unbroken = folder.resolve("unbroken " + sample);
+            try (var job = LocalJob.start(sample.job("open", unbroken.toString()), LocalJob.Settings.workers(1))) {
+                job.await();
+            }
+            assertThat(FlinkJobsTest.lines(folder.resolve(sample.name())))
+                    .as(sample.name())
+                    .isEqualTo(FlinkJobsTest.lines(unbroken));
+        }
     }
 }

@@ -8,6 +8,7 @@ import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.ItemTransport;
 import dev.gyre.stream.operator.KeyedStateOperator;
@@ -38,6 +39,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     private static final int CREDIT = 1 << 28;
 
     private final Plan.StagePlan plan;
+    private final Manifest manifest;
     private final Set<String> dropped;
     private final RestoredState restored;
     private final OperatorChain chain;
@@ -79,6 +81,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
 
     HostedStage(Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender) {
         this.plan = plan;
+        this.manifest = whole.manifest();
         this.dropped = whole.dropped();
         this.restored = new RestoredState(types);
         this.outlets = new Outlets(site.assignment.workers(), sender);
@@ -151,14 +154,16 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
      * Restores the key groups that {@link #saveState} wrote, and removes those of operators whose state the job drops.
      * Call this before the first record. The state is checked as if another version of the program had written it.
      *
+     * @param stored the manifest of the program that wrote the state, if it has left one. Unless it equals this
+     *     program's, the next {@link #saveState} writes all key groups, so that they match the manifest stored with them
      * @param signatures by operator, what {@link #saveState} returned at all instances of this stage
      * @throws PermanentFailure if some state is of another kind or type than its operator's, or would have to move to
      *     other key groups, which this instance cannot read
      */
-    public final void restore(GroupStore store, Map<String, List<byte[]>> signatures, Site site) {
+    public final void restore(
+            GroupStore store, Optional<Manifest> stored, Map<String, List<byte[]>> signatures, Site site) {
         restored.markFromEarlierRun();
-        signatures.forEach((operator, all) ->
-                all.forEach(signature -> restored.add(new Section(operator, Section.NO_GROUP), signature, true)));
+        add(signatures, restored);
         for (int group = 0; group < site.assignment.groups(); group++) {
             if (site.assignment.owner(group) == site.worker) {
                 for (var name : dropped) {
@@ -174,7 +179,31 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
             }
         }
         restored.open(chain.keyedOperators(), site.assignment, site.worker);
-        chain.keyedOperators().forEach(saver::markUnchanged);
+        if (stored.filter(manifest::equals).isPresent()) {
+            chain.keyedOperators().forEach(saver::markUnchanged);
+        }
+    }
+
+    /**
+     * Returns a copy of a stored manifest that lists the types of the stored keys and state. The declarations of only
+     * those types are compared with the program.
+     *
+     * @param signatures as for {@link #restore}
+     */
+    public static Manifest withTypes(Manifest stored, Map<String, List<byte[]>> signatures, Types types) {
+        var restored = new RestoredState(types);
+        add(signatures, restored);
+        var typed = stored;
+        for (var operator : signatures.keySet()) {
+            var signature = restored.signature(operator);
+            typed = typed.withTypes(operator, signature.describeKeys(), signature.describeStates());
+        }
+        return typed;
+    }
+
+    private static void add(Map<String, List<byte[]>> signatures, RestoredState restored) {
+        signatures.forEach((operator, all) ->
+                all.forEach(signature -> restored.add(new Section(operator, Section.NO_GROUP), signature, true)));
     }
 
     /** Returns a clearer exception if restored state of another type has caused {@code failure}; otherwise itself. */
