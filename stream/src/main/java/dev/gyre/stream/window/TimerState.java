@@ -294,6 +294,12 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
         return changed != null && fullBytes >= MIN_INCREMENTAL_BYTES;
     }
 
+    /** A higher watermark alone needs no writing, since a restored operator receives the stored one before any record. */
+    @Override
+    public boolean isAsWritten() {
+        return changed != null && changed.isEmpty();
+    }
+
     @Override
     public void writeChanges(ValueWriter out) {
         var entries = Objects.requireNonNull(changed);

@@ -8,12 +8,14 @@ import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Recorder;
 import dev.gyre.stream.operator.Seeds;
 import dev.gyre.stream.state.GroupSnapshotOutput;
 import dev.gyre.stream.state.HeapBackend;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -97,23 +99,41 @@ class TimerChangesTest {
         Seeds.each(TimerChangesTest.class, "timerchanges", 30, TimerChangesTest::run);
     }
 
-    private static void run(Random random) {
-        var original = counter();
+    @Test
+    void watermarkThatExpiresNothingLeavesNothingToWrite() {
+        var operator = filled();
+        var sections = new Sections();
+        sections.save(operator);
+        operator.watermark(TIME_TO_LIVE - 1);
+
+        assertThat(sections.save(operator)).isZero();
+    }
+
+    private static TimedStateOperator filled() {
+        var operator = counter();
         for (int group = 0; group < GROUPS; group++) {
-            original.open(group);
+            operator.open(group);
         }
         for (long key = 0; key < KEYS; key++) {
-            original.record(key, KeyHash.of(key), true, key);
+            operator.record(key, KeyHash.of(key), true, key);
         }
+        return operator;
+    }
+
+    private static void run(Random random) {
+        var original = filled();
         var sections = new Sections();
         long whole = sections.save(original);
         long time = TIME_TO_LIVE;
+        long[] lastChange = new long[GROUPS];
+        Arrays.fill(lastChange, Long.MIN_VALUE);
         for (int snapshot = 0; snapshot < 8; snapshot++) {
             time += 1 + random.nextInt(10);
             original.watermark(time); // a few keys expire
             for (int i = random.nextInt(10); i > 0; i--) {
                 long key = random.nextInt(KEYS / 4);
                 original.record(key, KeyHash.of(key), random.nextInt(3) > 0, time + 1);
+                lastChange[KeyHash.of(key) >>> Assignment.shiftOf(GROUPS)] = time;
             }
             assertThat(sections.save(original)).isLessThan(whole / 10);
         }
@@ -123,7 +143,7 @@ class TimerChangesTest {
             var expected = (TimerState) original.release(group).orElseThrow();
             var actual = (TimerState) restored.release(group).orElseThrow();
             assertThat(actual.size()).isEqualTo(expected.size());
-            assertThat(actual.watermark).isEqualTo(time);
+            assertThat(actual.watermark).isBetween(lastChange[group], time);
             assertThat(contents(actual)).isEqualTo(contents(expected));
         }
     }
