@@ -259,6 +259,7 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
         forEachPane(pane -> {
             if (isOfJoin) {
                 pane.table.observeKeyTypes(keys);
+                pane.table.forEachEntry((key, hash, buffer) -> states.observe(((WindowJoinBuffer) buffer).inputs()));
             } else {
                 pane.table.observeTypes(keys, states);
             }

@@ -39,9 +39,9 @@ public final class IntervalJoin extends JoinOperator<IntervalJoinState> {
         }
         long back = side == LEFT ? before : after;
         long ahead = side == LEFT ? after : before;
-        var waiting = group.find(key, hash, EventTime.plus(time, ahead));
-        var others = waiting.side(1 - side);
         long last = EventTime.plus(time, ahead);
+        var waiting = group.find(key, hash, last);
+        var others = waiting.side(1 - side);
         long at = others.from(EventTime.minus(time, back));
         for (; others.has(at) && others.time(at) <= last; at = others.after(at)) {
             emitPair(side, key, hash, value, others.value(at), Math.max(time, others.time(at)));

@@ -119,6 +119,10 @@ final class IntervalJoinState extends EventTimeOperator.TimedGroup {
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
         byKey.observeKeyTypes(keys);
+        byKey.forEachEntry((key, hash, value) -> {
+            var waiting = (Waiting) value;
+            states.observe(new JoinInputs(waiting.left.values(), waiting.right.values()));
+        });
     }
 
     @Override

@@ -165,6 +165,15 @@ final class TimeSortedRecords {
         size--;
     }
 
+    /** Returns a new list of all records. */
+    List<Object> values() {
+        var values = new ArrayList<>(size);
+        for (long at = from(Long.MIN_VALUE); has(at); at = after(at)) {
+            values.add(value(at));
+        }
+        return values;
+    }
+
     void write(ValueWriter out) {
         out.write((long) size);
         for (long at = from(Long.MIN_VALUE); has(at); at = after(at)) {

@@ -51,9 +51,13 @@ final class WindowJoinBuffer {
         return right[i];
     }
 
+    JoinInputs inputs() {
+        return new JoinInputs(list(left, leftSize), list(right, rightSize));
+    }
+
     private static List<List<Object>> toLists(Object buffer) {
-        var sides = (WindowJoinBuffer) buffer;
-        return List.of(list(sides.left, sides.leftSize), list(sides.right, sides.rightSize));
+        var inputs = ((WindowJoinBuffer) buffer).inputs();
+        return List.of(inputs.left(), inputs.right());
     }
 
     private static List<Object> list(Object[] values, int size) {

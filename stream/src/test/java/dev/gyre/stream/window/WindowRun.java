@@ -3,17 +3,17 @@ package dev.gyre.stream.window;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
-import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.LateRecord;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.Recorder;
 import dev.gyre.stream.state.GroupStates;
 import java.util.List;
-import java.util.Optional;
 
 /** One window operator or join that gets records of a single key, and whose state can be stored and restored. */
 final class WindowRun {
@@ -65,9 +65,8 @@ final class WindowRun {
     }
 
     WindowRun restore(byte[] stored) {
-        KeyedStateOperator<?> owner = operator;
-        owner.release(GROUP);
-        GroupStates.read(owner, GROUP, Optional.of(stored), Types.builtIn());
+        operator.release(GROUP);
+        operator.restore(GROUP, new ValueReader(Types.builtIn(), new BytesIn(stored, "section")));
         return this;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import java.util.HexFormat;
@@ -151,6 +152,20 @@ class WindowStateTest {
             var run = new WindowRun(join).restore(stored).record(1, "right", 2).watermark(9);
 
             assertThat(run.take()).containsExactly("null and right");
+        }
+    }
+
+    @Test
+    void joinsReportTheTypesOfEachInput() {
+        BiFunction<Object, Object, Object> first = (left, right) -> left;
+        for (var join : List.of(
+                TimeOperators.join(DROPPING, new IntervalBounds(5, 5), first),
+                TimeOperators.join(DROPPING, new Windows.Aligned(10, 10), first))) {
+            var stored = new WindowRun(join).record(0, 1L, 1).record(1, 1.0, 2).stored();
+            var restored = new WindowRun(join).restore(stored).operator;
+
+            assertThat(restored.types(Types.builtIn()).describeStates())
+                    .endsWith("(List<Long> left, List<Double> right)");
         }
     }
 
