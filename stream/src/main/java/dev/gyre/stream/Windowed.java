@@ -171,8 +171,9 @@ public final class Windowed<K, T> {
      * }</pre>
      *
      * <p>{@link Aggregate#merge} is called when two sessions grow together. It is also called for tumbling windows,
-     * whose records may be pre-aggregated on each sending worker to reduce the traffic between workers, and for
-     * the {@linkplain #inAnyOrder slices} of sliding windows. The result must therefore not depend on how the records are divided among accumulators.
+     * whose records may be pre-aggregated on each sending worker to reduce the traffic between workers, and for the
+     * {@linkplain #inAnyOrder slices} of sliding windows. The result must therefore not depend on how the records are
+     * divided among accumulators.
      *
      * @param name the name of the state; unique in the job
      * @param <A> the type of the accumulator, which the job must be able to serialize

@@ -64,8 +64,9 @@ public interface Aggregate<T, A, R> {
 
     /**
      * Returns the result of a window. With allowed lateness, late records may be added to the accumulator afterwards,
-     * and this method is then called again. It must therefore leave the accumulator usable, and the result must not
-     * share mutable objects with it.
+     * and this method is then called again. It must therefore leave the accumulator usable. In such windows the job
+     * copies a mutable result, provided that it can serialize it; any other result must not share mutable objects with
+     * the accumulator.
      */
     R result(A accumulator);
 

@@ -61,6 +61,19 @@ public final class Aggregates {
     }
 
     /**
+     * Returns the result of a window.
+     *
+     * @param mayChange whether late records can still be added to the accumulator. They must not change the result, even
+     *     if an application's aggregate lets the two share objects
+     */
+    static Object result(Aggregate<?, Object, ?> aggregate, Object accumulator, boolean mayChange, Types types) {
+        var result = aggregate.result(accumulator);
+        Aggregate<?, ?, ?> kind = aggregate instanceof Guarded guarded ? guarded.aggregate : aggregate;
+        boolean isCopy = kind instanceof Reduce<?> || kind instanceof Collect<?>;
+        return mayChange && !isCopy ? Copies.ofRecord(result, types) : result;
+    }
+
+    /**
      * An aggregate that amounts to summing one {@code long} per record, which a {@link Combiner} can do in a primitive
      * table.
      *

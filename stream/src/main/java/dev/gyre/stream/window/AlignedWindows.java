@@ -2,6 +2,7 @@ package dev.gyre.stream.window;
 
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.WindowResult;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
@@ -15,6 +16,7 @@ import java.util.Optional;
 public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> implements AlignedWindowState.Listener {
     private final WindowAssigner assigner;
     private final Aggregate<Object, Object, Object> aggregate;
+    private final Types types;
 
     public AlignedWindows(
             Settings settings,
@@ -22,10 +24,12 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
             Aggregate<Object, Object, Object> aggregate,
             int groups,
             StateBackend backend,
+            Types types,
             Operator next) {
         super(settings, groups, backend, next);
         this.assigner = assigner;
         this.aggregate = aggregate;
+        this.types = types;
     }
 
     @Override
@@ -69,7 +73,8 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
 
     @Override
     public void fire(AlignedWindowState.Pane pane, Object key, int hash, Object accumulator) {
-        next.record(key, hash, new WindowResult<>(pane.start, pane.end(), aggregate.result(accumulator)), pane.last);
+        var result = Aggregates.result(aggregate, accumulator, lateness > 0, types);
+        next.record(key, hash, new WindowResult<>(pane.start, pane.end(), result), pane.last);
     }
 
     @Override

@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> extends KeyedStateOperator<G>
         implements NoticeSource {
+    private static final String FEEDS_UPDATES = "sends updates to another window, which counts them in addition to the"
+            + " results that they replace: give that window an aggregation of its own, which then emits only final"
+            + " results";
+
     /** How long a window stays open after it has fired, in nanoseconds. */
     final long lateness;
 
@@ -222,19 +226,15 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
 
     @Override
     public Optional<Notice> notice() {
-        if (dropped == 0 && lateness > 0 && readers == Readers.SOME_WINDOWS) {
-            return Optional.of(new Notice(
-                    0,
-                    "sends updates to another window, which counts them in addition to the results that they replace:"
-                            + " give that window an aggregation of its own, which then emits only final results"));
+        boolean feedsUpdates = lateness > 0 && readers == Readers.SOME_WINDOWS;
+        if (dropped == 0) {
+            return feedsUpdates ? Optional.of(new Notice(0, FEEDS_UPDATES)) : Optional.empty();
         }
-        return dropped == 0
-                ? Optional.empty()
-                : Optional.of(new Notice(
-                        dropped,
-                        "were late and were dropped, most recently one with timestamp "
-                                + EventTime.instant(lastDroppedTime) + " at watermark " + EventTime.instant(watermark)
-                                + ": wait longer with maxOutOfOrderness(…) or allowedLateness(…), or divert them"
-                                + " with lateTo(…)"));
+        return Optional.of(new Notice(
+                dropped,
+                "were late and were dropped, most recently one with timestamp " + EventTime.instant(lastDroppedTime)
+                        + " at watermark " + EventTime.instant(watermark)
+                        + ": wait longer with maxOutOfOrderness(…) or allowedLateness(…), or divert them with lateTo(…)"
+                        + (feedsUpdates ? ". The operator also " + FEEDS_UPDATES : "")));
     }
 }

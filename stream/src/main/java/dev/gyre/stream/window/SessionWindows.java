@@ -4,6 +4,7 @@ import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.StateBackend;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.Optional;
 public final class SessionWindows extends EventTimeOperator<SessionWindowState> implements SessionWindowState.Listener {
     private final long reach;
     private final Aggregate<Object, Object, Object> aggregate;
+    private final Types types;
 
     public SessionWindows(
             Settings settings,
@@ -23,10 +25,12 @@ public final class SessionWindows extends EventTimeOperator<SessionWindowState> 
             Aggregate<Object, Object, Object> aggregate,
             int groups,
             StateBackend backend,
+            Types types,
             Operator next) {
         super(settings, groups, backend, next);
         this.reach = windows.gap() - 1;
         this.aggregate = aggregate;
+        this.types = types;
     }
 
     @Override
@@ -52,10 +56,11 @@ public final class SessionWindows extends EventTimeOperator<SessionWindowState> 
 
     @Override
     public void fire(KeySessions.Session session) {
+        var result = Aggregates.result(aggregate, session.accumulator, lateness > 0, types);
         next.record(
                 session.owner.key,
                 session.owner.hash,
-                new WindowResult<>(session.start, session.end(), aggregate.result(session.accumulator)),
+                new WindowResult<>(session.start, session.end(), result),
                 session.last);
     }
 

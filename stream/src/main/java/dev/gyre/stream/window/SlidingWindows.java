@@ -296,7 +296,8 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
     }
 
     private void emit(Object key, int hash, long start, long last, Object accumulator) {
-        next.record(key, hash, new WindowResult<>(start, EventTime.plus(last, 1), aggregate.result(accumulator)), last);
+        var result = Aggregates.result(aggregate, accumulator, lateness > 0, types);
+        next.record(key, hash, new WindowResult<>(start, EventTime.plus(last, 1), result), last);
     }
 
     /** Moves only panes, which unlike slices do not depend on the watermark of their group. */

@@ -140,9 +140,11 @@ class WindowsTest {
                         aggregate,
                         Instances.GROUPS,
                         HeapBackend.INSTANCE,
+                        Types.builtIn(),
                         next);
             case Windows.Session session ->
-                new SessionWindows(frame, session, aggregate, Instances.GROUPS, HeapBackend.INSTANCE, next);
+                new SessionWindows(
+                        frame, session, aggregate, Instances.GROUPS, HeapBackend.INSTANCE, Types.builtIn(), next);
         };
     }
 
