@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.Upgrade.Program;
+import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.CompatibilityReport.Verdict;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Spans;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AllowedChangesTest {
     private static final Path PAGE = Path.of("../docs/formats.md");
     private static final String HEADING = "### Keys, values and state of a job";
+    private static final Pattern HEADER = Pattern.compile("\\| change \\||\\|---");
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final int GROUPS = 8;
 
@@ -49,7 +52,7 @@ class AllowedChangesTest {
     Path folder;
 
     private final Map<String, List<Case>> cases = new LinkedHashMap<>();
-    private final Map<Program, Path> savepoints = new IdentityHashMap<>();
+    private final IdentityHashMap<Program, Path> savepoints = new IdentityHashMap<>();
 
     /** A change, and its expected outcome. */
     private sealed interface Case {
@@ -111,7 +114,9 @@ class AllowedChangesTest {
         changesOfTypes();
         changesOfEventTime();
         var rows = rows();
-        assertThat(rows.keySet()).containsExactlyInAnyOrderElementsOf(cases.keySet());
+        assertThat(rows.keySet())
+                .as("the rows of %s, each of which needs a call of row(…) in this test", PAGE)
+                .containsExactlyInAnyOrderElementsOf(cases.keySet());
         var tests = new ArrayList<DynamicTest>();
         rows.forEach((change, answer) -> cases.getOrDefault(change, List.of())
                 .forEach(each -> tests.add(DynamicTest.dynamicTest(change, () -> verify(each, answer)))));
@@ -124,9 +129,12 @@ class AllowedChangesTest {
         Files.readAllLines(PAGE).stream()
                 .dropWhile(line -> !line.equals(HEADING))
                 .takeWhile(line -> !line.equals("#### How a refusal is reported"))
-                .filter(line -> line.startsWith("| ") && !line.startsWith("| change |"))
+                .filter(line ->
+                        line.strip().startsWith("|") && !HEADER.matcher(line).lookingAt())
                 .map(line -> line.split("\\|", -1))
-                .forEach(cells -> rows.put(cells[1].strip(), cells[2].strip()));
+                .forEach(cells -> assertThat(rows.put(cells[1].strip(), cells[2].strip()))
+                        .as("an earlier row for %s", cells[1])
+                        .isNull());
         return rows;
     }
 
@@ -180,6 +188,7 @@ class AllowedChangesTest {
     }
 
     private void row(String change, Case... all) {
+        assertThat(all).as("the cases for %s", change).isNotEmpty();
         cases.put(change, List.of(all));
     }
 
@@ -512,18 +521,54 @@ class AllowedChangesTest {
         return windowed(keyed -> keyed.window(spans));
     }
 
+    /** Windows of an application's own, which do not override their identity. */
+    private record Multiples(long seconds) implements Spans {
+        @Override
+        public long start(long time) {
+            return time - Math.floorMod(time, ofSeconds(seconds).toNanos());
+        }
+
+        @Override
+        public long end(long time) {
+            return start(time) + ofSeconds(seconds).toNanos();
+        }
+    }
+
+    private static <A> Program aggregating(Windows windows, boolean isOrderFree, Aggregate<Long, A, A> aggregate) {
+        return simple(numbers -> {
+            var windowed = timed(numbers).keyBy("all", number -> "all").window(windows);
+            return (isOrderFree ? windowed.inAnyOrder() : windowed)
+                    .aggregate("n", aggregate)
+                    .map(AllowedChangesTest::text);
+        });
+    }
+
+    private static Aggregate<Long, Long, Long> summing(long factor) {
+        return Aggregate.of(() -> 0L, (sum, number) -> sum + number, Long::sum, sum -> factor * sum);
+    }
+
+    private static Program lenient(int seconds) {
+        return windowed(keyed -> keyed.window(TEN_SECONDS).allowedLateness(ofSeconds(seconds)));
+    }
+
     private void changesOfEventTime() {
+        var sliding = Windows.sliding(ofSeconds(20), ofSeconds(10));
         row(
                 "change the size, slide, offset, calendar unit or time zone of windows",
                 refused(TUMBLING, windows(Windows.tumbling(ofSeconds(20))), "\"n\"", "PT10S", "PT20S"),
                 refused(TUMBLING, windows(Windows.sliding(ofSeconds(10), ofSeconds(5))), "\"n\"", "PT5S"),
+                refused(windows(sliding), windows(Windows.sliding(ofSeconds(20), ofSeconds(5))), "PT10S", "PT5S"),
                 refused(TUMBLING, spans(Spans.of(ofSeconds(10), ofSeconds(3))), "\"n\"", "PT3S"),
+                refused(spans(new Multiples(10)), spans(new Multiples(20)), "\"n\" has window"),
                 refused(spans(Spans.days(ZoneId.of("UTC"))), spans(Spans.weeks(ZoneId.of("UTC"))), "\"n\""),
                 refused(
                         spans(Spans.days(ZoneId.of("UTC"))),
                         spans(Spans.days(ZoneId.of("Asia/Tokyo"))),
                         "\"n\"",
                         "Asia/Tokyo"));
+        row(
+                "replace `Windows.tumbling(size)` by `Spans.of(size, Duration.ZERO)`",
+                kept(TUMBLING, spans(Spans.of(ofSeconds(10), Duration.ZERO)), WINDOWS_CONTINUED));
         row(
                 "change the gap of sessions",
                 refused(
@@ -543,17 +588,35 @@ class AllowedChangesTest {
                         "\"n\"",
                         "count",
                         "reduce"));
-        var lenient = windowed(keyed -> keyed.window(TEN_SECONDS).allowedLateness(ofSeconds(60)));
-        row("raise `allowedLateness`", kept(TUMBLING, lenient, WINDOWS_CONTINUED));
+        var sums = aggregating(TEN_SECONDS, false, summing(1));
+        row(
+                "change the functions of an `Aggregate`",
+                kept(sums, aggregating(TEN_SECONDS, false, summing(2)), List.of("10-20: 72", "20-30: 42")));
+        Aggregate<Long, Double, Double> inexact =
+                Aggregate.of(() -> 0.0, (sum, number) -> sum + number, Double::sum, sum -> sum);
+        row(
+                "change the type of its accumulator",
+                refused(sums, aggregating(TEN_SECONDS, false, inexact), "\"n\"", "Double", "Long"));
+        var inOrder = aggregating(sliding, false, summing(1));
+        var inAnyOrder = aggregating(sliding, true, summing(1));
+        var slidingSums = List.of("0-20: 46", "10-30: 57", "20-40: 21");
+        row(
+                "add or remove `inAnyOrder`",
+                kept(inOrder, inAnyOrder, slidingSums),
+                kept(inAnyOrder, inOrder, slidingSums));
+        var lenient = lenient(5);
+        row(
+                "raise `allowedLateness`",
+                kept(TUMBLING, lenient(60), WINDOWS_CONTINUED),
+                kept(lenient, lenient(60), List.of("0-10: 4", "10-20: 3", "20-30: 1")));
         row("lower `allowedLateness`", kept(lenient, TUMBLING, WINDOWS_CONTINUED));
+        Program diverting = (flow, run) -> windowed(
+                        keyed -> keyed.window(TEN_SECONDS).lateTo(late -> late.sink("late", run.sink())))
+                .accept(flow, run);
         row(
                 "add or remove `lateTo`",
-                kept(
-                        TUMBLING,
-                        (flow, run) -> windowed(keyed ->
-                                        keyed.window(TEN_SECONDS).lateTo(late -> late.sink("late", run.sink())))
-                                .accept(flow, run),
-                        List.of("10-20: 3", "20-30: 1", "4")));
+                kept(TUMBLING, diverting, List.of("10-20: 3", "20-30: 1", "4")),
+                kept(diverting, TUMBLING, WINDOWS_CONTINUED));
         row(
                 "change the windows of a join",
                 refused(
@@ -562,9 +625,19 @@ class AllowedChangesTest {
                         "\"n\"",
                         "PT10S",
                         "PT20S"));
+        row(
+                "replace an interval join by a window join, or the reverse",
+                refused(
+                        JOINING,
+                        joining(false, joined -> joined.window(TEN_SECONDS)),
+                        "\"n\" has kind",
+                        "interval join"));
         row("narrow the bounds of an interval join", kept(JOINING, within(false, 1), List.of("13 and 12")));
         row("widen the bounds of an interval join", refused(JOINING, within(false, 20), "\"n\"", "PT9S", "PT20S"));
-        row("change the time to live of a `ttlMap`", kept(expiring(100), expiring(200), CONTINUED));
+        row(
+                "change the time to live of a `ttlMap`",
+                kept(expiring(5), expiring(200), List.of("2", "2", "3")),
+                kept(expiring(100), expiring(1), CONTINUED));
         row(
                 "change the options of `assignTimestamps`, such as `maxOutOfOrderness`",
                 kept(
