@@ -65,6 +65,9 @@ class ClusterFoldersTest {
                 .after(Duration.ofSeconds(8), cluster -> {
                     assertThat(cluster.status().phase()).isEqualTo("running");
                     assertThat(cluster.notices()).contains("source \"trees\" finds a.txt", "at node n0", "at node n1");
+                    assertThat(ClusterScript.NODES)
+                            .allSatisfy(node ->
+                                    assertThat(cluster.status(node).notices()).containsExactly(cluster.notices()));
                 })
                 .after(Duration.ofSeconds(90), cluster -> {
                     assertThat(cluster.status().phase()).isEqualTo("suspended");

@@ -145,6 +145,18 @@ public final class Coordinator {
         return react(new ArrayList<>(), true, nowNanos);
     }
 
+    /** Returns the notice about a condition that only the leader can observe, such as a slow rescale. */
+    public Optional<String> notice() {
+        return notice;
+    }
+
+    /** Takes over the leader's {@link #notice}, so that the status of every node has it. */
+    public void showNotice(Optional<String> ofLeader) {
+        if (!isLeading) {
+            notice = ofLeader;
+        }
+    }
+
     private void advance(long nowNanos) {
         // After a long pause of this node, missing heartbeats say nothing about the workers.
         if (nowNanos - steppedNanos > settings.heartbeatTimeout().toNanos() / 2) {
@@ -207,7 +219,8 @@ public final class Coordinator {
     }
 
     private static String stopped(String reason) {
-        return "the job is suspended, as it would fail again: " + reason + "; fix the cause, and resume the job";
+        var clause = reason.endsWith(".") ? reason.substring(0, reason.length() - 1) : reason;
+        return "the job is suspended, as it would fail again: " + clause + "; fix the cause, and resume the job";
     }
 
     private ControlOutput react(List<Answer> answers, boolean mayRead, long nowNanos) {

@@ -16,6 +16,9 @@
  * are deterministic and perform no I/O: the enclosing service passes in entries, messages and the time, and carries out
  * the output.
  *
+ * <p>Workers also send {@link Observation}s, which the coordinator compares with each other: their programs, and the files
+ * in their input folders. A generation runs only on workers with the same {@link ProgramDescription}.
+ *
  * <p>A <em>generation</em> is one execution attempt of a job. A <em>version</em> identifies one assignment of key
  * groups to workers. An <em>incarnation</em> is one run of a worker; restarting it creates a higher one.
  */

@@ -9,6 +9,7 @@ import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Solicitation;
 import dev.gyre.stream.transport.Frame;
+import java.util.Optional;
 
 /** The messages that the nodes of a job exchange, and the general form of client requests. */
 public sealed interface JobMessage {
@@ -36,9 +37,9 @@ public sealed interface JobMessage {
     @Requires(Role.MEMBER)
     record Observed(int worker, Observation observation) implements JobMessage {}
 
-    /** The coordinator's request to repeat all reports that are still valid. */
+    /** The coordinator's request to repeat all reports that are still valid, with its notice for the status. */
     @Requires(Role.MEMBER)
-    record Solicited(Solicitation solicitation) implements JobMessage {}
+    record Solicited(Solicitation solicitation, Optional<String> notice) implements JobMessage {}
 
     /** A client's request. {@link Request.Status} requires the read role, and all others the admin role. */
     record Asked(Request request) implements JobMessage {}

@@ -208,7 +208,10 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     carryOut(coordinator.observe(worker, observation, node.nowNanos()));
                 }
             }
-            case JobMessage.Solicited solicited -> supervisor.repeat();
+            case JobMessage.Solicited(var solicitation, var notice) -> {
+                coordinator.showNotice(notice);
+                supervisor.repeat();
+            }
             case JobMessage.Asked(var request) -> ask(request, message);
             case JobMessage.JobSavepoint(var folder) ->
                 savepoints
@@ -466,7 +469,10 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     if (worker == supervisor.id()) {
                         node.signals().send(new Signal.Repeat());
                     } else if (worker < node.nodeIds().size()) {
-                        node.network().send(node.nodeIds().get(worker), new JobMessage.Solicited(solicitation));
+                        node.network()
+                                .send(
+                                        node.nodeIds().get(worker),
+                                        new JobMessage.Solicited(solicitation, coordinator.notice()));
                     }
                 }));
         output.notices().forEach(notice -> log.warn("{}: {}", node.nodeId(), notice));

@@ -6,6 +6,10 @@
  * leader. {@link dev.gyre.stream.node.JobConsole} and {@link dev.gyre.stream.node.MembershipAdminService} answer
  * clients.
  *
- * <p>The package is deterministic: time, randomness, messages and storage come from the node's context.
+ * <p>{@code ProgramFacts}, {@code InputFolder} and {@code OutputFolders} provide the checks that the nodes of a cluster run
+ * the same program on the same folders.
+ *
+ * <p>The package is deterministic: time, randomness, messages and storage come from the node's context. Only the folders
+ * of file sources and sinks are reached directly, through those connectors.
  */
 package dev.gyre.stream.node;

@@ -99,7 +99,7 @@ class JobMessageTest {
         REPORTS.forEach(report -> messages.add(new JobMessage.Reported(2, report)));
         REQUESTS.forEach(request -> messages.add(new JobMessage.Asked(request)));
         ANSWERS.forEach(answer -> messages.add(new JobMessage.Answered(answer)));
-        messages.add(new JobMessage.Solicited(new Solicitation(3, List.of(0, 1))));
+        messages.add(new JobMessage.Solicited(new Solicitation(3, List.of(0, 1)), Optional.of("slow")));
         messages.add(new JobMessage.Woken());
         OBSERVATIONS.forEach(observation -> messages.add(new JobMessage.Observed(2, observation)));
         for (var message : messages) {
