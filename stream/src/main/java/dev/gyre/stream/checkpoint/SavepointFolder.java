@@ -62,6 +62,9 @@ public record SavepointFolder(Path path) {
      * @throws IllegalArgumentException if the folder is not a complete savepoint
      */
     public Savepoint open() {
+        if (Files.notExists(path)) {
+            throw new IllegalArgumentException(path + " is not a savepoint: the folder does not exist");
+        }
         Listing listing;
         try {
             listing = JSON.decode(Files.readAllBytes(path.resolve(LISTING)));

@@ -93,9 +93,11 @@ final class OperatorChanges {
     }
 
     private void compareInputs(Manifest.Operator former, Manifest.Operator current) {
-        var what =
-                "reads " + describe(current.inputs()) + ", but in the snapshot it reads " + describe(former.inputs());
         var formerSources = sources(former);
+        var what = describe(current.inputs()).equals(describe(former.inputs()))
+                ? "depends on the sources " + Manifest.quoted(sources(current)) + ", but in the snapshot on "
+                        + Manifest.quoted(formerSources)
+                : "reads " + describe(current.inputs()) + ", but in the snapshot it reads " + describe(former.inputs());
         if (areSwapped(former.inputs(), current.inputs())) {
             refuseUnlessAccepted(
                     what,

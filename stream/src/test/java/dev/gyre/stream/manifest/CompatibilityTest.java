@@ -52,6 +52,16 @@ class CompatibilityTest {
     }
 
     @Test
+    void findingNamesTheSourcesIfOnlyTheyHaveChanged() {
+        var old = program(Declaration.SINK, input("sum", "user"));
+        var next = program(Declaration.SINK, new Input(List.of("other"), List.of("sum"), List.of("user")));
+        var stored = new StoredState(Optional.of(old.manifest()), Set.of("n"), Set.of());
+        assertThat(Compatibility.compare(stored, next).findings())
+                .extracting(Finding::explanation)
+                .containsExactly("depends on the sources \"other\", but in the snapshot on \"in\"");
+    }
+
+    @Test
     void nameWithoutStateMayChangeInAnyWay() {
         var old = program(Declaration.of("windows").fixed("size", 1, "harm"));
         assertThat(verdict(old, Set.of(), program(Declaration.of("windows").fixed("size", 2, "harm"))))
@@ -80,7 +90,8 @@ class CompatibilityTest {
 
     @Test
     void manifestsOfWorkersAreMergedAndOtherVersionsRejected() {
-        var manifest = program(Declaration.KEYED_STATE, input("in", "key")).manifest().inCluster("c1");
+        var manifest =
+                program(Declaration.KEYED_STATE, input("in", "key")).manifest().inCluster("c1");
         var merged = manifest.withTypes("n", "Name", "").withTypesOf(manifest.withTypes("n", "Id", "Long"));
         assertThat(merged.operators().values())
                 .flatExtracting(Manifest.Operator::keyTypes, Manifest.Operator::stateTypes)
