@@ -17,7 +17,9 @@ enum Ability {
     /** Records that are larger than an item of a link. */
     LARGE_RECORDS,
     /** Restarts with more or fewer nodes than before. */
-    OTHER_NODES;
+    OTHER_NODES,
+    /** Changes of the program, in two of three lives. */
+    CHANGES;
 
     /**
      * The features that the engine lacks, each with a comment on what is missing. {@code -Djoblife.abilities=all}
@@ -38,6 +40,13 @@ enum Ability {
                 chosen.add(ability);
             }
         }
+        return chosen;
+    }
+
+    /** Returns the {@linkplain #chosen chosen} features without {@link #CHANGES}. */
+    static Set<Ability> withoutChanges() {
+        var chosen = chosen();
+        chosen.remove(CHANGES);
         return chosen;
     }
 }

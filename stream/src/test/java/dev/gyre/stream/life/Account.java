@@ -1,5 +1,7 @@
 package dev.gyre.stream.life;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,18 +11,20 @@ import java.util.TreeSet;
 
 /** The output that sinks have committed, and the expected output as computed directly from the input. */
 final class Account {
-    /** The maximum number of differences to report. */
-    private static final int TOLD = 6;
-
     private final TreeSet<String> isShown = new TreeSet<>();
-    /** The number of times that each line was committed. */
-    private final TreeMap<String, Long> shown = new TreeMap<>();
+    /** The committed lines of each sink. */
+    private final TreeMap<String, List<String>> shown = new TreeMap<>();
 
     /** Commits a writer's prepared output, at most once. */
     void show(Map<?, ?> prepared) {
         if (isShown.add((String) prepared.get("id"))) {
-            ((List<?>) prepared.get("lines")).forEach(line -> shown.merge((String) line, 1L, Long::sum));
+            var lines = lines((String) requireNonNull(prepared.get("sink")));
+            ((List<?>) requireNonNull(prepared.get("lines"))).forEach(line -> lines.add((String) line));
         }
+    }
+
+    List<String> lines(String sink) {
+        return shown.computeIfAbsent(sink, first -> new ArrayList<>());
     }
 
     static String total(long key, long count) {
@@ -52,22 +56,22 @@ final class Account {
         return lines;
     }
 
-    /** Describes how the committed output differs from the expected one, or returns an empty string if they match. */
-    String difference(Input input, boolean hasWindows) {
+    /** Returns how the committed totals and windows differ from the expected ones. */
+    List<String> differences(Input input, boolean hasWindows) {
+        var committed = new TreeMap<String, Long>();
+        for (var sink : hasWindows ? List.of(LifeJob.TOTALS, LifeJob.WINDOWS) : List.of(LifeJob.TOTALS)) {
+            lines(sink).forEach(line -> committed.merge(line, 1L, Long::sum));
+        }
         var expected = expected(input, hasWindows);
         var wrong = new ArrayList<String>();
-        expected.stream().filter(line -> !shown.containsKey(line)).forEach(line -> wrong.add("missing: " + line));
-        shown.forEach((line, times) -> {
-            boolean isOfNoMatter = !hasWindows && line.startsWith("window");
-            if (!isOfNoMatter && !expected.contains(line)) {
+        expected.stream().filter(line -> !committed.containsKey(line)).forEach(line -> wrong.add("missing: " + line));
+        committed.forEach((line, times) -> {
+            if (!expected.contains(line)) {
                 wrong.add("too much: " + line);
-            } else if (!isOfNoMatter && times > 1) {
+            } else if (times > 1) {
                 wrong.add(times + " times: " + line);
             }
         });
-        return wrong.isEmpty()
-                ? ""
-                : wrong.size() + " of " + expected.size() + " lines are wrong: "
-                        + String.join("; ", wrong.subList(0, Math.min(TOLD, wrong.size())));
+        return wrong;
     }
 }

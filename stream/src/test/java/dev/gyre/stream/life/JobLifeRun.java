@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,6 +27,10 @@ import java.util.function.Predicate;
  * A simulation of a job's whole history. Steps drawn from a seed are carried out in order, the job is run to
  * completion, and its committed output is compared with a direct count of the input. Requests are retried until they
  * are done or refused, so a step that never succeeds fails the run too.
+ *
+ * <p>Some steps {@linkplain Change change} the program. The job must then either produce what {@link ReadingsOracle}
+ * computes, or refuse a change that is not allowed. After a refusal all nodes are restarted with the old program, from
+ * which the same exact output is expected.
  */
 final class JobLifeRun {
     /** A time limit far above the duration of a normal run. */
@@ -34,9 +39,13 @@ final class JobLifeRun {
     private static final Duration PATIENCE = Duration.ofMillis(300);
     private static final Duration SOON = Duration.ofMillis(20);
 
+    /** The maximum number of differences to report. */
+    private static final int TOLD = 6;
+
     private final Life life;
     private final Set<Ability> abilities;
     private final World world;
+    private final Deployments deployments;
     private final Processes processes;
     private final SimulationRun<JobMessage> run;
     private final SimulatedClient<JobMessage> client;
@@ -51,16 +60,23 @@ final class JobLifeRun {
     private boolean isOver;
 
     private JobLifeRun(
-            Life life, Set<Ability> abilities, World world, Processes processes, SimulationRun<JobMessage> run) {
+            Life life,
+            Set<Ability> abilities,
+            World world,
+            Deployments deployments,
+            Processes processes,
+            SimulationRun<JobMessage> run) {
         this.life = life;
         this.abilities = abilities;
         this.world = world;
+        this.deployments = deployments;
         this.processes = processes;
         this.run = run;
         this.client = run.client();
     }
 
     private void play() {
+        deployments.onRefusal(() -> run.after(SOON.multipliedBy(run.random().nextInt(4)), this::rollBack));
         run.after(Duration.ZERO, () -> next(0));
         run.whenSettled(run::finish);
         run.check(this::check);
@@ -72,9 +88,12 @@ final class JobLifeRun {
                     "not at its end after " + LIMIT.toSeconds() + " s, but at: " + doing + "; it stands " + stands);
         }
         boolean hasWindows = !abilities.contains(Ability.READS_ON) || abilities.contains(Ability.WINDOWS_READ_ON);
-        var difference = world.account.difference(world.input, hasWindows);
-        if (!difference.isEmpty()) {
-            throw new AssertionError(difference);
+        var wrong = life.isChanging()
+                ? ReadingsOracle.differences(world.readings.all(), deployments.accepted(), world.account)
+                : world.account.differences(world.input, hasWindows);
+        if (!wrong.isEmpty()) {
+            throw new AssertionError(wrong.size() + " differences: "
+                    + String.join("; ", wrong.subList(0, Math.min(TOLD, wrong.size()))));
         }
     }
 
@@ -83,6 +102,7 @@ final class JobLifeRun {
             end();
             return;
         }
+        world.readings.trickle();
         var planned = life.steps().get(index);
         doing = "step " + index + ", " + planned.step();
         Runnable then = () -> run.after(Duration.ofMillis(planned.pauseMillis()), () -> next(index + 1));
@@ -132,6 +152,78 @@ final class JobLifeRun {
                 restart(then);
             }
             case Step.ReadOn() -> readOn(then);
+            case Step.Deploy deploy -> {
+                if (deployments.isOnTrial()) {
+                    settle(() -> deploy(deploy, then));
+                } else {
+                    deploy(deploy, then);
+                }
+            }
+            // A job that has never run has no program that it would prefer, so it is made to run first.
+            case Step.Mix mix ->
+                await(standing -> standing.alive().equals(processes.present()), all -> settle(() -> mix(mix, then)));
+        }
+    }
+
+    private void deploy(Step.Deploy deploy, Runnable then) {
+        Consumer<Runnable> replace = next -> {
+            deployments.begin(deploy.changes(), false);
+            deployments.installEverywhere();
+            restart(next);
+        };
+        switch (deploy.stop()) {
+            case KILL -> replace.accept(then);
+            case SUSPEND -> ask(Request.Suspend::new, () -> replace.accept(() -> resume(then)));
+            case COMPLETE -> readToEnd(() -> replace.accept(() -> resumeCompleted(then)));
+        }
+    }
+
+    private void mix(Step.Mix mix, Runnable then) {
+        deployments.begin(mix.changes(), true);
+        var others = new ArrayList<>(processes.present());
+        others.remove(Integer.valueOf(mix.node()));
+        reinstall(List.of(mix.node()), mix.mixedMillis(), () -> {
+            if (mix.isWithdrawn()) {
+                deployments.withdraw();
+            }
+            reinstall(mix.isWithdrawn() ? List.of(mix.node()) : others, mix.mixedMillis(), then);
+        });
+    }
+
+    /** Restarts nodes one by one with the version that is due, and gives the job input and time to commit it after each. */
+    private void reinstall(List<Integer> nodes, int pauseMillis, Runnable then) {
+        if (nodes.isEmpty()) {
+            then.run();
+            return;
+        }
+        deployments.install(nodes.getFirst());
+        carryOut(new Step.Kill(nodes.getFirst(), (int) SOON.toMillis()), () -> {
+            world.readings.probe();
+            run.after(Duration.ofMillis(pauseMillis / 2), () -> ask(Request.SnapshotNow::new, () -> {}));
+            run.after(
+                    Duration.ofMillis(pauseMillis), () -> reinstall(nodes.subList(1, nodes.size()), pauseMillis, then));
+        });
+    }
+
+    private void rollBack() {
+        deployments.installEverywhere();
+        restart(() -> resume(() -> {}));
+    }
+
+    /** Runs the job until it has committed output for new input, which ends the trial of a version. */
+    private void settle(Runnable then) {
+        world.readings.probe();
+        commitThrough(world.readings.all().getLast(), () -> {
+            deployments.conclude();
+            then.run();
+        });
+    }
+
+    private void commitThrough(Reading reading, Runnable then) {
+        if (ReadingsOracle.isCommitted(reading, world.account)) {
+            then.run();
+        } else {
+            resume(() -> ask(Request.SnapshotNow::new, () -> commitThrough(reading, then)));
         }
     }
 
@@ -158,7 +250,8 @@ final class JobLifeRun {
 
     private void end() {
         doing = "the end";
-        if (abilities.contains(Ability.READS_ON)) {
+        world.readings.probe();
+        if (abilities.contains(Ability.READS_ON) && !life.isChanging()) {
             readOn(() -> readToEnd(this::finish));
         } else {
             readToEnd(this::finish);
@@ -166,20 +259,23 @@ final class JobLifeRun {
     }
 
     private void finish() {
+        deployments.conclude();
         isOver = true;
         run.finish();
     }
 
     private void readOn(Runnable then) {
-        readToEnd(() -> {
-            world.input.readOn();
-            ask(Request.Resume::new, then);
-        });
+        readToEnd(() -> resumeCompleted(then));
+    }
+
+    private void resumeCompleted(Runnable then) {
+        world.readOn();
+        ask(Request.Resume::new, then);
     }
 
     /** Ends all partitions, and waits until the job is complete, through suspensions. */
     private void readToEnd(Runnable then) {
-        world.input.endAll();
+        world.endInput();
         await(
                 standing -> standing.phase() == JobPhase.SUSPENDED
                         || (standing.phase() == JobPhase.COMPLETE && standing.generation() > lastComplete),
@@ -240,11 +336,12 @@ final class JobLifeRun {
         });
     }
 
-    private static void run(long seed, Life life, Set<Ability> abilities) {
-        var world = new World();
+    private static void run(long seed, Life life, Set<Ability> abilities, Census census) {
+        var world = new World(seed);
         life.partitions().forEach(first -> world.input.begin(first.name(), first.records(), first.isOpen()));
         LifeJob.runIn(world, abilities);
-        var processes = new Processes(life, world);
+        var deployments = new Deployments(life.version(), census);
+        var processes = new Processes(life, world, deployments);
         var latency = Duration.ofMillis(1 + seed % 3);
         Simulation.of(JobMessage.class, processes::start)
                 .nodes(Life.MAX_NODES)
@@ -252,23 +349,31 @@ final class JobLifeRun {
                 .faults(EnumSet.noneOf(FaultKind.class))
                 .chaos(LIMIT)
                 .settle(SOON)
-                .run(seed, run -> new JobLifeRun(life, abilities, world, processes, run).play());
+                .run(seed, run -> new JobLifeRun(life, abilities, world, deployments, processes, run).play());
+    }
+
+    /** Describes how a life fails, with its history, or returns an empty string if it passes. */
+    static String failure(long seed, Life life, Set<Ability> abilities, Census census) {
+        try {
+            run(seed, life, abilities, census);
+            return "";
+        } catch (SimulationFailure failure) {
+            return Objects.requireNonNullElse(failure.getCause(), failure).getMessage() + "\n" + life;
+        }
     }
 
     /** Describes the first seed that fails, with the history drawn from it, or returns an empty string if all pass. */
-    static String firstFailure(long first, int seeds, Set<Ability> abilities) {
+    static String firstFailure(long first, int seeds, Set<Ability> abilities, Census census) {
         return SeedSweep.firstFailure(first, seeds, seed -> {
-            var life = Life.draw(seed, abilities);
-            try {
-                run(seed, life, abilities);
-            } catch (SimulationFailure failure) {
-                throw new AssertionError(failure.getCause().getMessage() + "\n" + life, failure);
+            var failure = failure(seed, Life.draw(seed, abilities), abilities, census);
+            if (!failure.isEmpty()) {
+                throw new AssertionError(failure);
             }
         });
     }
 
     /** Runs the sweep for mutation tests. */
     static String firstFailure(int seeds) {
-        return firstFailure(1, seeds, Ability.chosen());
+        return firstFailure(1, seeds, Ability.withoutChanges(), new Census());
     }
 }

@@ -2,24 +2,50 @@ package dev.gyre.stream.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.life.Census.Fate;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a job counts each record once under any sequence of operations; see {@link JobLifeRun}. */
+/** Tests that a job counts each record once under any sequence of operations and changes of its program; see {@link JobLifeRun}. */
 class JobLifeTest {
     private static final long SEED = Long.getLong("joblife.seed", 1);
-    private static final int SEEDS = Integer.getInteger("joblife.seeds", 40);
+    private static final int SEEDS = Integer.getInteger("joblife.seeds", 300);
+
+    /** The number of seeds from which on every change is expected to have been drawn. */
+    private static final int SEEDS_FOR_ALL_CHANGES = 300;
 
     @Test
     void countsEachRecordOnceWhateverIsDoneBetween() {
-        assertThat(JobLifeRun.firstFailure(SEED, SEEDS, Ability.chosen()))
+        var census = new Census();
+
+        assertThat(JobLifeRun.firstFailure(SEED, SEEDS, Ability.chosen(), census))
                 .as("mvn test -pl stream -am -Dtest=JobLifeTest -Dsurefire.failIfNoSpecifiedTests=false"
                         + " -Djoblife.seed=SEED -Djoblife.seeds=1")
                 .isEmpty();
+
+        System.out.print(census);
+        if (SEEDS >= SEEDS_FOR_ALL_CHANGES && Ability.chosen().contains(Ability.CHANGES)) {
+            assertEveryOutcomeOccurred(census);
+        }
+    }
+
+    private static void assertEveryOutcomeOccurred(Census census) {
+        for (var change : Change.values()) {
+            var fate = change.isAllowed() ? Fate.ACCEPTED : Fate.REFUSED;
+            assertThat(census.get(change.name(), fate))
+                    .as("%s %s", change, fate)
+                    .isPositive();
+        }
+        for (var fate : Fate.values()) {
+            assertThat(census.get(Census.MIXED, fate))
+                    .as("mixed versions %s", fate)
+                    .isPositive();
+        }
     }
 
     /** This seed restored one worker's time at a union of all workers. */
     @Test
     void partitionWithoutRecordsHoldsTimeAcrossARestart() {
-        assertThat(JobLifeRun.firstFailure(8540, 1, Ability.chosen())).isEmpty();
+        assertThat(JobLifeRun.firstFailure(8540, 1, Ability.withoutChanges(), new Census()))
+                .isEmpty();
     }
 }

@@ -2,10 +2,13 @@ package dev.gyre.stream.life;
 
 import dev.gyre.stream.life.Step.Planned;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -19,6 +22,7 @@ import java.util.stream.IntStream;
  * @param snapshotMillis the snapshot interval; 0 for snapshots on request only
  * @param partitions the initial partitions
  * @param steps the operations to perform
+ * @param version the first version of the program
  */
 record Life(
         int nodes,
@@ -27,11 +31,16 @@ record Life(
         boolean isLinked,
         int snapshotMillis,
         List<First> partitions,
-        List<Planned> steps) {
+        List<Planned> steps,
+        Version version) {
     /** The maximum number of nodes. */
     static final int MAX_NODES = 4;
 
     private static final int MAX_STEPS = 8;
+    private static final int MAX_STEPS_AROUND_CHANGES = 4;
+    private static final int MAX_DEPLOYMENTS = 3;
+    private static final List<Change> ALLOWED =
+            Arrays.stream(Change.values()).filter(Change::isAllowed).toList();
     private static final int[] LENGTHS = {0, 0, 3, 10, 60};
     private static final int MAX_PAUSE_MILLIS = 120;
 
@@ -45,6 +54,28 @@ record Life(
 
     private static boolean isOneProcess(int controllers, boolean isLinked) {
         return controllers == 1 && !isLinked;
+    }
+
+    /** Returns whether the job is a {@link ReadingsJob}, whose program changes, rather than the {@link LifeJob}. */
+    boolean isChanging() {
+        return !version.equals(Version.FIXED);
+    }
+
+    /** Returns this life with the same restarts, but with one of the changes left out wherever it occurs. */
+    Life without(Change omitted) {
+        UnaryOperator<List<Change>> rest =
+                changes -> changes.stream().filter(one -> one != omitted).toList();
+        var others = new ArrayList<Planned>();
+        for (var planned : steps) {
+            var step = switch (planned.step()) {
+                case Step.Deploy(var changes, var stop) -> new Step.Deploy(rest.apply(changes), stop);
+                case Step.Mix(var changes, var node, var millis, var isWithdrawn) ->
+                    new Step.Mix(rest.apply(changes), node, millis, isWithdrawn);
+                default -> planned.step();
+            };
+            others.add(new Planned(step, planned.isAwaited(), planned.pauseMillis()));
+        }
+        return new Life(nodes, workers, controllers, isLinked, snapshotMillis, partitions, others, version);
     }
 
     /** A partition that is there from the beginning. */
@@ -73,7 +104,9 @@ record Life(
             STEPS.stream().mapToInt(Weighted::weight).sum();
 
     static Life draw(long seed, Set<Ability> abilities) {
-        return new Draw(new Random(seed), abilities).life();
+        var draw = new Draw(new Random(seed), abilities);
+        var life = draw.life();
+        return abilities.contains(Ability.CHANGES) && seed % 3 != 0 ? draw.changing(life) : life;
     }
 
     /** The random choices made so far. */
@@ -155,7 +188,60 @@ record Life(
                     steps.add(new Planned(step, isAwaited, random.nextInt(MAX_PAUSE_MILLIS)));
                 }
             }
-            return new Life(firstNodes, workers, controllers, isLinked, snapshotMillis, partitions, steps);
+            return new Life(
+                    firstNodes, workers, controllers, isLinked, snapshotMillis, partitions, steps, Version.FIXED);
+        }
+
+        /** Turns a life into one of a {@link ReadingsJob}, and inserts changes of the program among its steps. */
+        Life changing(Life life) {
+            var steps = life.steps.stream()
+                    .filter(planned -> !concernsOnlyLifeJob(planned.step()))
+                    .limit(MAX_STEPS_AROUND_CHANGES)
+                    .collect(Collectors.toCollection(ArrayList::new));
+            for (int i = from1To(MAX_DEPLOYMENTS); i > 0; i--) {
+                var planned = new Planned(deployment(life), true, random.nextInt(MAX_PAUSE_MILLIS));
+                steps.add(random.nextInt(steps.size() + 1), planned);
+            }
+            return new Life(
+                    life.nodes,
+                    life.workers,
+                    controllers,
+                    isLinked,
+                    life.snapshotMillis,
+                    List.of(),
+                    steps,
+                    Version.draw(random));
+        }
+
+        private static boolean concernsOnlyLifeJob(Step step) {
+            return step instanceof Step.More
+                    || step instanceof Step.End
+                    || step instanceof Step.Upgrade
+                    || step.equals(new Step.Throw(LifeJob.TOTALS));
+        }
+
+        private Step deployment(Life life) {
+            var change = oneOf(List.of(Change.values()));
+            boolean isErased = change.rule() == Change.Rule.ERASED;
+            var changes = EnumSet.of(change);
+            if (!isErased && random.nextInt(3) == 0) {
+                // Re-keying has the most to get wrong when something else changes too.
+                changes.add(random.nextBoolean() ? Change.KEY_GAINS_COMPONENT : oneOf(ALLOWED));
+            }
+            if (!isErased && !life.isOneProcess() && life.nodes > 1 && random.nextInt(3) == 0) {
+                return new Step.Mix(
+                        List.copyOf(changes),
+                        random.nextInt(life.nodes),
+                        40 + random.nextInt(200),
+                        random.nextBoolean());
+            }
+            var stop = oneOf(List.of(Step.Stop.values()));
+            boolean isPossible = stop != Step.Stop.COMPLETE || abilities.contains(Ability.READS_ON);
+            return new Step.Deploy(List.copyOf(changes), isPossible ? stop : Step.Stop.SUSPEND);
+        }
+
+        private <T> T oneOf(List<T> all) {
+            return all.get(random.nextInt(all.size()));
         }
     }
 
@@ -168,7 +254,7 @@ record Life(
                         controllers,
                         isLinked ? "links" : "by reference",
                         snapshotMillis == 0 ? "no snapshots by itself" : "a snapshot each " + snapshotMillis + " ms",
-                        partitions,
+                        isChanging() ? version : partitions,
                         steps.stream().map(Planned::toString).collect(Collectors.joining("\n  ")));
     }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The job of a {@link JobLifeRun}: two sources, totals by key, and counts by window. {@link Account} has its expected
+ * The job of a life without changes: two sources, totals by key, and counts by window. {@link Account} has its expected
  * output.
  */
 final class LifeJob {
@@ -24,6 +24,7 @@ final class LifeJob {
     static final String CLICKS = "clicks";
     static final String READER = "reader";
     static final String TOTALS = "totals";
+    static final String WINDOWS = "windows";
 
     private static final int WINDOW_KEYS = 3;
     private static final int KEYS = 5;
@@ -41,7 +42,8 @@ final class LifeJob {
     private static final String WEIGHT = "w".repeat(10_000);
 
     /** The world and options of the current thread's run. */
-    private static final ThreadLocal<Place> PLACE = ThreadLocal.withInitial(() -> new Place(new World(), false, false));
+    private static final ThreadLocal<Place> PLACE =
+            ThreadLocal.withInitial(() -> new Place(new World(0), false, false));
 
     private record Place(World world, boolean hasLargeStates, boolean hasLargeRecords) {}
 
@@ -100,6 +102,11 @@ final class LifeJob {
                 totals(clicks.map(entry -> entry).union(orders));
             }));
 
+    /** Returns a sink whose committed lines go to the {@link Account} of the current thread's run. */
+    static Sink<String> sink(String name) {
+        return context -> new Shown(name, context);
+    }
+
     private static Stream<Entry> read(Job.Flow flow, String source) {
         return flow.types(Entry.class, Total.class, Counted.class)
                 .source(source, new Entries(source))
@@ -113,7 +120,7 @@ final class LifeJob {
                 .fold("total", new Total(0, new Entry("", 0, 0, ""), ""), Total::next)
                 .values()
                 .flatMap(Total::tell)
-                .sink("totals", context -> new Shown("totals", context));
+                .sink(TOTALS, sink(TOTALS));
     }
 
     /**
@@ -134,7 +141,7 @@ final class LifeJob {
                 .entries()
                 .map(entry -> Account.window(entry.key(), entry.value().start())
                         + entry.value().value())
-                .sink("windows", context -> new Shown("windows", context));
+                .sink(WINDOWS, sink(WINDOWS));
     }
 
     /** A source whose partitions emit a few records at a time, and may grow while they are read. */
@@ -188,7 +195,9 @@ final class LifeJob {
         @Override
         public Optional<Object> prepare(long snapshot) {
             var id = name + "-" + context.generation() + "-" + context.worker() + "-" + snapshot;
-            prepared.put(snapshot, new TreeMap<>(Map.<String, Object>of("id", id, "lines", List.copyOf(lines))));
+            prepared.put(
+                    snapshot,
+                    new TreeMap<>(Map.<String, Object>of("id", id, "sink", name, "lines", List.copyOf(lines))));
             lines = new ArrayList<>();
             return Optional.of(List.copyOf(prepared.values())); // with those for snapshots that came to nothing
         }

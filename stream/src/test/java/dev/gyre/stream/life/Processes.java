@@ -8,6 +8,7 @@ import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
@@ -17,7 +18,9 @@ import dev.gyre.stream.transport.TransportMode;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -45,11 +48,16 @@ final class Processes {
 
     private final Life life;
     private final World world;
+    private final Deployments deployments;
+    /** The jobs that have been built, by the number of their version. */
+    private final Map<Integer, Job> jobs = new TreeMap<>();
+
     private int nodes;
     private int workers;
-    private int version;
+    private int layout;
 
-    Processes(Life life, World world) {
+    Processes(Life life, World world, Deployments deployments) {
+        this.deployments = deployments;
         this.life = life;
         this.world = world;
         this.nodes = life.nodes();
@@ -62,9 +70,9 @@ final class Processes {
         workers = newWorkers;
     }
 
-    /** Selects another version of the job for the next start. */
+    /** Selects another layout of {@link LifeJob} for the next start. */
     void upgrade() {
-        version = (version + 1) % LifeJob.VERSIONS.size();
+        layout = (layout + 1) % LifeJob.VERSIONS.size();
     }
 
     int workers() {
@@ -90,8 +98,9 @@ final class Processes {
 
     /** Creates the service for a node that starts now. */
     Service<JobMessage, JobNode.Signal> start(NodeContext<JobMessage, JobNode.Signal> node) {
-        return node.nodeIds().indexOf(node.nodeId()) < nodes
-                ? new JobNode(amongPresent(node), settings(LifeJob.VERSIONS.get(version)))
+        int index = node.nodeIds().indexOf(node.nodeId());
+        return index < nodes
+                ? new JobNode(amongPresent(node), settings(deployments.installedAt(index)))
                 : (event, network) -> {};
     }
 
@@ -106,7 +115,10 @@ final class Processes {
                         method.getName().equals("nodeIds") ? ids : method.invoke(node, arguments));
     }
 
-    private JobSettings settings(Job job) {
+    private JobSettings settings(Version version) {
+        var job = life.isChanging()
+                ? jobs.computeIfAbsent(version.number(), number -> ReadingsJob.build(version, world))
+                : LifeJob.VERSIONS.get(layout);
         var control = new ControlSettings(
                 workers,
                 MILLISECOND.multipliedBy(400),
@@ -125,7 +137,7 @@ final class Processes {
                 life.isOneProcess() ? 1 : life.controllers(),
                 SnapshotStores.of(world.snapshots.store(Runnable::run)),
                 () -> {},
-                new Watcher(),
+                new Watcher(version, deployments),
                 life.isLinked()
                         ? TransportMode.OverLinks.asBytes(LINKS, job.plan(), job.types())
                         : new TransportMode.Direct(),
@@ -134,15 +146,22 @@ final class Processes {
                 JobSettings.RESTARTS);
     }
 
-    /** A watcher that fails the run on any failure that the test did not inject. */
-    private static final class Watcher implements JobSettings.Watcher {
+    /** A watcher that reports refusals, and fails the run on any other failure that the test did not inject. */
+    private record Watcher(Version version, Deployments deployments) implements JobSettings.Watcher {
         @Override
         public void failed(RuntimeException failure) {
-            boolean isOnPurpose = Stream.iterate((Throwable) failure, cause -> cause != null, Throwable::getCause)
-                    .anyMatch(World.OnPurpose.class::isInstance);
-            if (!isOnPurpose) {
+            if (has(failure, World.OnPurpose.class)) {
+                return;
+            }
+            if (!has(failure, PermanentFailure.class)) {
                 throw new AssertionError("a worker cannot go on: " + failure, failure);
             }
+            deployments.refused(version, failure);
+        }
+
+        private static boolean has(Throwable failure, Class<?> type) {
+            return Stream.iterate(failure, cause -> cause != null, Throwable::getCause)
+                    .anyMatch(type::isInstance);
         }
     }
 }

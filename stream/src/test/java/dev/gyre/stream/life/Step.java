@@ -46,6 +46,26 @@ sealed interface Step {
     /** Stops all nodes, and restarts them with another version of the job that has the same state. */
     record Upgrade() implements Step {}
 
+    /**
+     * Stops the job, and restarts all nodes with a changed program. The life goes on at once. If the program is refused,
+     * all nodes are restarted with the old one.
+     */
+    record Deploy(List<Change> changes, Stop stop) implements Step {}
+
+    /** How a job is stopped for a {@link Deploy}. */
+    enum Stop {
+        KILL,
+        SUSPEND,
+        /** All input is read. The changed program resumes the completed job. */
+        COMPLETE
+    }
+
+    /**
+     * Restarts one node of a cluster with a changed program, while input arrives and snapshots are requested. After
+     * {@code mixedMillis}, the other nodes follow at the same intervals, or the node returns to the old program.
+     */
+    record Mix(List<Change> changes, int node, int mixedMillis, boolean isWithdrawn) implements Step {}
+
     /** Reads all input until the job completes, and then resumes it with the input that was added meanwhile. */
     record ReadOn() implements Step {}
 

@@ -7,8 +7,25 @@ final class World {
     final Input input = new Input();
     final Account account = new Account();
     final MemorySnapshots snapshots = new MemorySnapshots();
+    final Readings readings;
 
     private String throwing = "";
+
+    World(long seed) {
+        this.readings = new Readings(seed);
+    }
+
+    /** Ends all partitions for the current run. */
+    void endInput() {
+        input.endAll();
+        readings.end();
+    }
+
+    /** Reopens the input, for a job that has completed. */
+    void readOn() {
+        input.readOn();
+        readings.readOn();
+    }
 
     /** Makes a function of the job throw at its next record. */
     void letThrow(String function) {

@@ -1,0 +1,116 @@
+package dev.gyre.stream.life;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.StringWriter;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import javax.tools.StandardLocation;
+import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads the stream module of release c6f5d1cb, and the simulation of this package on top of it. Everything else,
+ * including Raft and the simulator, is the current code.
+ */
+final class ReleasedEngine extends URLClassLoader {
+    private static final String COMMIT = "c6f5d1cb";
+    private static final String STREAM = "dev.gyre.stream.";
+    private static final Path TESTS = Path.of("src/test/java/dev/gyre/stream");
+
+    /** The replacements that make the simulation compile against the release. */
+    private static final Map<String, String> ADAPTATIONS = Map.of(
+            STREAM + "node.",
+            STREAM + "worker.",
+            STREAM + "transport.",
+            STREAM + "worker.",
+            "timestamps = timestamps.strict();",
+            "throw new AssertionError(\"the release has no strict mode\");");
+
+    private ReleasedEngine(Path classes) throws IOException {
+        super(new URL[] {classes.toUri().toURL()}, ReleasedEngine.class.getClassLoader());
+    }
+
+    /** Compiles the simulation, and as much of the release as it uses, in an empty folder. */
+    static ReleasedEngine compileIn(Path folder) throws IOException, InterruptedException {
+        var classes = Files.createDirectory(folder.resolve("classes"));
+        compile(adaptedSimulation(folder), archive(folder), classes);
+        return new ReleasedEngine(classes);
+    }
+
+    private static Path archive(Path folder) throws IOException, InterruptedException {
+        var archive = folder.resolve("sources.zip").toAbsolutePath();
+        var log = folder.resolve("git.log");
+        int code = new ProcessBuilder(
+                        "git", "-C", "..", "archive", "--output=" + archive, COMMIT, "stream/src/main/java/dev")
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start()
+                .waitFor();
+        assertThat(code)
+                .as(
+                        "commit %s is not in this clone: run \"git fetch --unshallow\". git: %s",
+                        COMMIT, Files.readString(log))
+                .isZero();
+        return archive;
+    }
+
+    private static List<Path> adaptedSimulation(Path folder) throws IOException {
+        var originals = new ArrayList<>(List.of(TESTS.resolve("SeedSweep.java")));
+        try (var files = Files.list(TESTS.resolve("life"))) {
+            files.filter(file -> !file.endsWith("ReleasedEngine.java")
+                            && !file.toString().endsWith("Test.java"))
+                    .forEach(originals::add);
+        }
+        var adapted = new ArrayList<Path>();
+        for (var original : originals) {
+            var source = Files.readString(original);
+            for (var adaptation : ADAPTATIONS.entrySet()) {
+                source = source.replace(adaptation.getKey(), adaptation.getValue());
+            }
+            adapted.add(Files.writeString(folder.resolve(original.getFileName()), source));
+        }
+        return adapted;
+    }
+
+    private static void compile(List<Path> simulation, Path archive, Path classes) throws IOException {
+        var compiler = ToolProvider.getSystemJavaCompiler();
+        var classPath = System.getProperty("java.class.path");
+        var options = List.of(
+                "-nowarn", "-proc:none", "-parameters", "-Xprefer:source", "-d", classes.toString(), "-cp", classPath);
+        var messages = new StringWriter();
+        try (var files = compiler.getStandardFileManager(null, null, null);
+                var zip = FileSystems.newFileSystem(archive)) {
+            files.setLocationFromPaths(StandardLocation.SOURCE_PATH, List.of(zip.getPath("/stream/src/main/java")));
+            var sources = files.getJavaFileObjectsFromPaths(simulation);
+            assertThat(compiler.getTask(messages, files, null, options, null, sources)
+                            .call())
+                    .as("the simulation compiles against the release: %s", messages)
+                    .isTrue();
+        }
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        synchronized (getClassLoadingLock(name)) {
+            if (name.startsWith(STREAM)) {
+                var loaded = findLoadedClass(name);
+                return loaded == null ? findClass(name) : loaded;
+            }
+            return super.loadClass(name, resolve);
+        }
+    }
+
+    @Override
+    public @Nullable URL getResource(String name) {
+        var own = findResource(name); // operators are copied from their class files
+        return own == null ? super.getResource(name) : own;
+    }
+}
