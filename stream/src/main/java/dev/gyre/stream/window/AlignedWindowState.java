@@ -13,6 +13,7 @@ import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.state.ValueFormat;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     private static final Pane[] NONE = new Pane[0];
 
+    /** The number of windows in {@link #recent}: enough for ordinary disorder, and few enough to scan. */
+    private static final int RECENT = 8;
+
     /**
      * The range of timestamps, inclusive, that belong to exactly the {@link #selected} windows. It is initially empty.
      */
@@ -42,6 +46,9 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
      */
     @Nullable
     SlotTable onlyTable;
+
+    /** The consecutive windows that were selected last, among which records that are out of order alternate. */
+    private final List<Pane> recent = new ArrayList<>(0);
 
     /** The windows that have yet to fire. */
     private final TreeMap<Bounds, Pane> pending = new TreeMap<>();
@@ -67,6 +74,9 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
         final long start;
         final long last;
         final SlotTable table;
+        /** The selection that consists of this window. */
+        private final Pane[] alone = {this};
+
         boolean isFired;
 
         Pane(long start, long last, SlotTable table) {
@@ -107,6 +117,15 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
      * empty if the time is late for all of them.
      */
     final void select(long time, Windows.Aligned windows) {
+        if (windows.size() != windows.slide()) {
+            selectOverlapping(time, windows);
+        } else if (!selectRecent(time)) {
+            long sinceStart = Math.floorMod(time, windows.size());
+            selectOnly(EventTime.minus(time, sinceStart), EventTime.plus(time, windows.size() - 1 - sinceStart));
+        }
+    }
+
+    private void selectOverlapping(long time, Windows.Aligned windows) {
         long slide = windows.slide();
         long sinceLatestStart = Math.floorMod(time, slide);
         long overlap = (windows.size() - 1 - sinceLatestStart) / slide; // the number of earlier windows
@@ -127,15 +146,52 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
 
     /** Selects the one window of {@code spans} that contains {@code time}, unless it is closed. */
     final void select(long time, Spans spans) {
-        selectedFrom = spans.start(time);
-        selectedTo = spans.end(time) - 1;
-        if (selectedFrom > time || selectedTo < time) {
-            throw new IllegalArgumentException(spans + " returned the window from " + EventTime.instant(selectedFrom)
-                    + " to " + EventTime.instant(selectedTo) + " for " + EventTime.instant(time)
+        if (selectRecent(time)) {
+            return;
+        }
+        long start = spans.start(time);
+        long last = spans.end(time) - 1;
+        if (start > time || last < time) {
+            throw new IllegalArgumentException(spans + " returned the window from " + EventTime.instant(start)
+                    + " to " + EventTime.instant(last) + " for " + EventTime.instant(time)
                     + ": Spans must return a window that contains the given time");
         }
-        selected = isClosed(selectedTo) ? NONE : new Pane[] {pane(selectedFrom, selectedTo)};
-        onlyTable = selected.length == 1 && !selected[0].isFired ? selected[0].table : null;
+        selectOnly(start, last);
+    }
+
+    /** Selects the window of {@code time} if it is among the recent ones, and returns whether it is. */
+    private boolean selectRecent(long time) {
+        for (int i = recent.size() - 1; i >= 0; i--) {
+            var pane = recent.get(i);
+            if (time >= pane.start && time <= pane.last) {
+                selectOnly(pane);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void selectOnly(long start, long last) {
+        if (isClosed(last)) {
+            selectedFrom = start;
+            selectedTo = last;
+            selected = NONE;
+            onlyTable = null;
+            return;
+        }
+        if (recent.size() == RECENT) {
+            recent.removeFirst();
+        }
+        var pane = pane(start, last);
+        recent.add(pane);
+        selectOnly(pane);
+    }
+
+    private void selectOnly(Pane pane) {
+        selectedFrom = pane.start;
+        selectedTo = pane.last;
+        selected = pane.alone;
+        onlyTable = pane.isFired ? null : pane.table;
     }
 
     private SlotTable newTable() {
@@ -196,6 +252,7 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     }
 
     private void deselect() {
+        recent.clear();
         selectedFrom = Long.MAX_VALUE;
         selectedTo = Long.MIN_VALUE;
         selected = NONE;

@@ -44,6 +44,9 @@ public final class Combiner extends PreExchangeBuffer {
     /** The number of records in {@link #gathered}; few enough to stay in the L1 cache. */
     private static final int GATHERED = 128;
 
+    /** The number of windows in {@link #recent}, a power of two: enough for ordinary disorder. */
+    private static final int RECENT = 8;
+
     private static final int HASH = 1;
     private static final int NUMBER = 2;
     private static final int WIDTH = 3;
@@ -57,6 +60,8 @@ public final class Combiner extends PreExchangeBuffer {
     private int gatheredEnd;
     /** The buffered windows by their last nanosecond. */
     private final TreeMap<Long, Pane> panes = new TreeMap<>();
+    /** Some of those windows by the low bits of their number, which spares records that are out of order the tree. */
+    private final @Nullable Pane[] recent = new Pane[RECENT];
     /** The window of the previous record. */
     private Pane latest = new Pane(Long.MAX_VALUE, Long.MIN_VALUE);
 
@@ -163,9 +168,15 @@ public final class Combiner extends PreExchangeBuffer {
             bypassRemaining--;
             return null;
         }
-        long sinceStart = Math.floorMod(time, size);
-        latest = pane(EventTime.minus(time, sinceStart), EventTime.plus(time, size - 1 - sinceStart));
-        return latest;
+        int index = (int) Math.floorDiv(time, size) & (RECENT - 1);
+        var pane = recent[index];
+        if (pane == null || time < pane.from || time > pane.last) {
+            long sinceStart = Math.floorMod(time, size);
+            pane = pane(EventTime.minus(time, sinceStart), EventTime.plus(time, size - 1 - sinceStart));
+            recent[index] = pane;
+        }
+        latest = pane;
+        return pane;
     }
 
     /** Returns the highest timestamp whose window has ended at {@code watermark}. */
@@ -297,6 +308,7 @@ public final class Combiner extends PreExchangeBuffer {
         long records = 0;
         while (!panes.isEmpty() && panes.firstKey() <= time) {
             var pane = panes.pollFirstEntry().getValue();
+            recent[(int) Math.floorDiv(pane.last, size) & (RECENT - 1)] = null;
             send(pane);
             expectedSums = pane.sums.size();
             sent += pane.keys();
