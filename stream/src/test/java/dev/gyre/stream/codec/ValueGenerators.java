@@ -217,7 +217,7 @@ final class ValueGenerators {
                 this::decimal,
                 () -> new UUID(number(), number()),
                 () -> URI.create(pick(List.of("", "../a%20b?q=", "HTTP://Example.com:80/#", "urn:n:")) + number()),
-                () -> Currency.getInstance(pick(List.of("EUR", "JPY", "XXX"))),
+                () -> Currency.getInstance(pick(List.of("EUR", "JPY", "XAU"))),
                 () -> pick(List.of(
                         Locale.ROOT,
                         Locale.CANADA_FRENCH,
