@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * Types types = Types.builtIn().with(Charset.class, new CharsetCodec()).with(Upload.class);
  * var uploads = List.of(new Upload(StandardCharsets.UTF_8, 3));
- * assertThat(types.fromBytes(types.toBytes(uploads, "uploads"), "uploads")).isEqualTo(uploads);
+ * byte[] bytes = types.toBytes(uploads, "uploads");
+ * assertThat(types.fromBytes(bytes, "uploads")).isEqualTo(uploads);
  * }</pre>
  *
  * <p>Instances are immutable and thread-safe. All processes of a job must register the same types.

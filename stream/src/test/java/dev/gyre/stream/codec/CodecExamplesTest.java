@@ -134,8 +134,8 @@ class CodecExamplesTest {
     void typesRoundTripAValue() {
         Types types = Types.builtIn().with(Charset.class, new CharsetCodec()).with(Upload.class);
         var uploads = List.of(new Upload(StandardCharsets.UTF_8, 3));
-        assertThat(types.fromBytes(types.toBytes(uploads, "uploads"), "uploads"))
-                .isEqualTo(uploads);
+        byte[] bytes = types.toBytes(uploads, "uploads");
+        assertThat(types.fromBytes(bytes, "uploads")).isEqualTo(uploads);
     }
 
     @Test
