@@ -3,24 +3,24 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gyre.stream.api.CompatibilityReport;
-import dev.gyre.stream.api.CompatibilityReport.Finding;
-import dev.gyre.stream.api.CompatibilityReport.Verdict;
-import dev.gyre.stream.control.Answer;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.raft.RaftGroups;
+import dev.gyre.stream.api.CompatibilityReport;
+import dev.gyre.stream.api.CompatibilityReport.Finding;
+import dev.gyre.stream.api.CompatibilityReport.Verdict;
+import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.node.JobControl;
-import java.time.Duration;
-import org.awaitility.Awaitility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,7 +116,9 @@ class RefusedStartTest {
                             answer -> answer instanceof Outcome.Ok<JobControl>(JobControl.JobStatusOk latest)
                                     && latest.phase().equals("suspended"))
                     .orThrow();
-            assertThat(status.generation()).as("the first after that of the savepoint").isEqualTo(2);
+            assertThat(status.generation())
+                    .as("the first after that of the savepoint")
+                    .isEqualTo(2);
             assertThat(status.notices()).asString().contains("\"in\" has table \"other\"");
         }
         assertThat(run.output()).isEmpty();

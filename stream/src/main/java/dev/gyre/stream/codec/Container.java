@@ -122,8 +122,7 @@ record Container(int number, Class<?> type, Parameter parameter, Function<@Nulla
     }
 
     /** Returns the comparator or the enum class of an instance, or null if it has neither. */
-    @Nullable
-    Object argumentOf(Object value) {
+    @Nullable Object argumentOf(Object value) {
         return switch (value) {
             case SortedSet<?> set -> set.comparator();
             case SortedMap<?, ?> map -> map.comparator();

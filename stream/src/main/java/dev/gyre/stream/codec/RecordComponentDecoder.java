@@ -5,8 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads one component of a record and checks its type. {@link CompiledRecordCodec} looks these methods up by name. */
 record RecordComponentDecoder(RegisteredRecord form, int index) {
-    @Nullable
-    Object read(ValueReader values) {
+    @Nullable Object read(ValueReader values) {
         int from = values.offset();
         var value = values.read();
         if (!form.fits(index, value)) {
@@ -40,8 +39,7 @@ record RecordComponentDecoder(RegisteredRecord form, int index) {
                 : (double) Objects.requireNonNull(read(values));
     }
 
-    @Nullable
-    String readText(ValueReader values) {
+    @Nullable String readText(ValueReader values) {
         return values.bytes().skip(TypeTags.STRING) ? values.bytes().readString() : (String) read(values);
     }
 }

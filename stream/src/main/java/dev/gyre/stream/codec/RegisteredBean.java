@@ -149,13 +149,11 @@ final class RegisteredBean implements RegisteredType {
     }
 
     /** Returns the default for a field that the serialized bean lacks. */
-    @Nullable
-    Object absent(int field) {
+    @Nullable Object absent(int field) {
         return boxed[field] == Optional.class ? Optional.empty() : null;
     }
 
-    @Nullable
-    Object value(Object bean, int field) {
+    @Nullable Object value(Object bean, int field) {
         try {
             return fields.get(field).get(bean);
         } catch (IllegalAccessException e) {

@@ -177,8 +177,7 @@ final class RegisteredRecord implements RegisteredType {
     }
 
     /** Returns the values of all components. */
-    @Nullable
-    Object[] values(Object instance) {
+    @Nullable Object[] values(Object instance) {
         var values = new @Nullable Object[components.length];
         for (int i = 0; i < values.length; i++) {
             values[i] = value(instance, i);
@@ -187,8 +186,7 @@ final class RegisteredRecord implements RegisteredType {
     }
 
     /** Returns the value of a component. */
-    @Nullable
-    Object value(Object instance, int component) {
+    @Nullable Object value(Object instance, int component) {
         try {
             return accessors[component].invoke(instance);
         } catch (IllegalAccessException e) {
@@ -243,8 +241,7 @@ final class RegisteredRecord implements RegisteredType {
     }
 
     /** Returns the default for a component that the serialized record lacks. */
-    @Nullable
-    Object absent(int component) {
+    @Nullable Object absent(int component) {
         return components[component].getType() == Optional.class ? Optional.empty() : null;
     }
 }

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface KeyMove<G extends GroupState> {
     /** Returns the state of the group that a key with this hash belongs to, or null if another worker owns it. */
-    @Nullable
-    G destination(int hash);
+    @Nullable G destination(int hash);
 
     /** Returns the exception to throw if the destination already has an entry for {@code key}. */
     RuntimeException collision(Object key);

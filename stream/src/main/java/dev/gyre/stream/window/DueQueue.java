@@ -55,8 +55,7 @@ final class DueQueue<E extends DueQueue.Entry> {
     }
 
     /** Returns the earliest entry if it is due at or before {@code time}, or else null. The entry stays queued. */
-    @Nullable
-    E firstDue(long time) {
+    @Nullable E firstDue(long time) {
         return heap.isEmpty() || heap.getFirst().dueAt() > time ? null : heap.getFirst();
     }
 

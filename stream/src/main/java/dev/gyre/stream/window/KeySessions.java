@@ -32,8 +32,7 @@ final class KeySessions extends DueQueue.Entry {
         Object accumulator;
         boolean isFired;
         /** The next later session of the same key. */
-        @Nullable
-        Session next;
+        @Nullable Session next;
 
         Session(KeySessions owner, long start, long last, Object accumulator) {
             this.owner = owner;
@@ -55,8 +54,7 @@ final class KeySessions extends DueQueue.Entry {
     }
 
     /** Returns the earliest open session, or null if there is none. */
-    @Nullable
-    Session first() {
+    @Nullable Session first() {
         return first;
     }
 
@@ -66,8 +64,7 @@ final class KeySessions extends DueQueue.Entry {
     }
 
     /** Returns the earliest session that overlaps the range from {@code start} to {@code last}, or null. */
-    @Nullable
-    Session find(long start, long last) {
+    @Nullable Session find(long start, long last) {
         var session = recent;
         if (session != null && session.start <= start && start <= session.last) {
             return session;

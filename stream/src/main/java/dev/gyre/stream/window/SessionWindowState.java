@@ -58,8 +58,7 @@ final class SessionWindowState extends WindowGroup {
     }
 
     /** Returns the sessions of a key, or null if nothing is known about it. */
-    @Nullable
-    KeySessions sessionsOf(Object key, int hash) {
+    @Nullable KeySessions sessionsOf(Object key, int hash) {
         return (KeySessions) byKey.get(key, hash);
     }
 

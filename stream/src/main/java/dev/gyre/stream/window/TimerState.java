@@ -56,8 +56,7 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
         final Object key;
         final int hash;
 
-        @Nullable
-        Object state;
+        @Nullable Object state;
 
         private boolean isChanged;
         private boolean hasTimer;

@@ -36,8 +36,7 @@ class BeansTest {
     static final class WithOptionalFields {
         Optional<String> coupon = Optional.of("of the constructor");
 
-        @Nullable
-        String buyer = "of the constructor";
+        @Nullable String buyer = "of the constructor";
 
         List<Line> lines = List.of();
         long cents;

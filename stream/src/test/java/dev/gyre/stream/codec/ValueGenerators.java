@@ -116,8 +116,7 @@ final class ValueGenerators {
     static final class Account extends Entity {
         final List<Object> entries = new ArrayList<>();
 
-        @Nullable
-        Object note;
+        @Nullable Object note;
     }
 
     /** A hierarchy with one codec. */
