@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The versions of one life: which is installed at each node, which were accepted, and which is on trial. A version is on
- * trial from its first installation until it is refused, withdrawn, or has committed output for new input.
+ * The versions of one life: which is installed at each node, which were accepted, and which is on trial. A version is
+ * on trial from its first installation until it is refused, withdrawn, or has committed output for new input.
  */
 final class Deployments {
     private final Census census;

@@ -190,7 +190,9 @@ final class JobLifeRun {
         });
     }
 
-    /** Restarts nodes one by one with the version that is due, and gives the job input and time to commit it after each. */
+    /**
+     * Restarts nodes one by one with the version that is due, and gives the job input and time to commit it after each.
+     */
     private void reinstall(List<Integer> nodes, int pauseMillis, Runnable then) {
         if (nodes.isEmpty()) {
             then.run();

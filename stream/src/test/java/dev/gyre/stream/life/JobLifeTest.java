@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.life.Census.Fate;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a job counts each record once under any sequence of operations and changes of its program; see {@link JobLifeRun}. */
+/**
+ * Tests that a job counts each record once under any sequence of operations and changes of its program; see
+ * {@link JobLifeRun}.
+ */
 class JobLifeTest {
     private static final long SEED = Long.getLong("joblife.seed", 1);
     private static final int SEEDS = Integer.getInteger("joblife.seeds", 300);

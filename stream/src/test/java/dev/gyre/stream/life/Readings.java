@@ -14,8 +14,8 @@ import java.util.Random;
  * The input of the {@link ReadingsJob}: one sequence that is dealt out to two partitions, and grows until it is ended.
  * Timestamps rise, except those of stragglers.
  *
- * <p>The end of the input fires the open windows, and further records for them would start a second result. After an end,
- * no reading therefore falls into such a window.
+ * <p>The end of the input fires the open windows, and further records for them would start a second result. After an
+ * end, no reading therefore falls into such a window.
  */
 final class Readings implements Source<Reading> {
     static final int PARTITIONS = 2;

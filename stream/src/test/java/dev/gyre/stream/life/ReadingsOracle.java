@@ -25,8 +25,9 @@ import java.util.function.Predicate;
  * engine.
  *
  * <p>The engine has two freedoms, which the check reads from the output and verifies. One is where in each partition a
- * version takes over. The other is whether a straggler is late, since that depends on when watermarks travel. A straggler
- * may be late only if earlier readings can have closed its window, and must be accounted for exactly once either way.
+ * version takes over. The other is whether a straggler is late, since that depends on when watermarks travel. A
+ * straggler may be late only if earlier readings can have closed its window, and must be accounted for exactly once
+ * either way.
  */
 final class ReadingsOracle {
     private final List<Reading> readings;

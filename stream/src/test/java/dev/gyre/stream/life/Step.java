@@ -47,8 +47,8 @@ sealed interface Step {
     record Upgrade() implements Step {}
 
     /**
-     * Stops the job, and restarts all nodes with a changed program. The life goes on at once. If the program is refused,
-     * all nodes are restarted with the old one.
+     * Stops the job, and restarts all nodes with a changed program. The life goes on at once. If the program is
+     * refused, all nodes are restarted with the old one.
      */
     record Deploy(List<Change> changes, Stop stop) implements Step {}
 

@@ -72,8 +72,8 @@ record Version(int number, Map<Setting, Integer> settings, List<Extra> extras, i
      * An optional operator.
      *
      * @param serial makes the name unique within a life, and selects the kind
-     * @param span the gap, size or bound in nanoseconds, if the kind has one. It is odd and timestamps are even, so no two
-     *     records are exactly this far apart
+     * @param span the gap, size or bound in nanoseconds, if the kind has one. It is odd and timestamps are even, so no
+     *     two records are exactly this far apart
      */
     record Extra(int serial, int span) {
         private static final int FIRST_SPAN = 9;
