@@ -33,7 +33,7 @@ final class CollectionProbes {
     }
 
     /** Tries the order on a clone, because other threads may be reading the map. */
-    @SuppressWarnings("unchecked") // the clone is emptied first
+    @SuppressWarnings({"unchecked", "NonApiType"}) // the clone is emptied first; only this class has the order
     static boolean isAccessOrdered(LinkedHashMap<?, ?> map) {
         var clone = (LinkedHashMap<Boolean, Boolean>) map.clone();
         clone.clear();
