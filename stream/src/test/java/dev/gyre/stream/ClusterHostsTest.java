@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -72,10 +73,10 @@ class ClusterHostsTest {
             first.client(JobMessage.class)
                     .call("n0", new JobMessage.Asked(new Request.Suspend("pause")), PATIENCE)
                     .get();
-            long kept =
-                    await(first, status -> status.phase().equals("suspended")).snapshot() instanceof Long id ? id : 0;
+            var suspended = await(first, status -> status.phase().equals("suspended"));
+            long kept = Objects.requireNonNull(suspended.snapshot());
             try (var second = start(1, "trial", shared)) {
-                await(second, status -> status.snapshot() instanceof Long id && id > kept + 3);
+                await(second, status -> Objects.requireNonNullElse(status.snapshot(), 0L) > kept + 3);
             }
 
             files.append("in", "a");
