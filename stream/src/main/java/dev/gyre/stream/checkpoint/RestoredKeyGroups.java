@@ -103,12 +103,26 @@ final class RestoredKeyGroups {
     void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
         for (var operator : operators) {
             var signature = signatures.apply(operator.name());
-            if (isFromEarlierRun || !(signature.isEmpty() || signature.isConfirmed())) {
+            if (needsCheck(signature)) {
                 operator.expect(signature, types);
                 expecting.add(operator);
             }
             loaders.add(new Loader(operator, assignment, worker));
         }
+    }
+
+    void expectHandedOver(List<KeyedStateOperator<?>> operators) {
+        for (var operator : operators) {
+            var signature = signatures.apply(operator.name());
+            if (needsCheck(signature)) {
+                operator.expectHandedOver(signature, types);
+                expecting.add(operator);
+            }
+        }
+    }
+
+    private boolean needsCheck(StateTypeSignature signature) {
+        return isFromEarlierRun || !(signature.isEmpty() || signature.isConfirmed());
     }
 
     boolean openSome(long maxBytes) {

@@ -4,6 +4,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.IntakeKind;
@@ -12,6 +13,7 @@ import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
+import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.state.StateTypeSignature;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,6 +26,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * What one worker has read from a snapshot: the state of its own key groups, and everything that belongs to no key,
@@ -49,6 +52,7 @@ public final class RestoredState {
 
     private final RestoredLocations locations = new RestoredLocations();
     private boolean isFromEarlierRun;
+    private boolean awaitsTypes;
 
     /** Creates an empty state, as for a job that starts without a snapshot. */
     public RestoredState(Types types) {
@@ -146,6 +150,41 @@ public final class RestoredState {
     /** Queues the key groups of {@code worker} to be loaded into the operators by {@link #openSome}. */
     public void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
         keyGroups.openLater(operators, assignment, worker);
+    }
+
+    /**
+     * Reads the stored types of {@code operators}, for a worker that joins in a rescale. The state that it is handed may
+     * stem from another version of the program, and may not have met a record yet. Exactly one of the callbacks is
+     * called, and {@code onRead} has to call {@link #expectHandedOver}.
+     */
+    public void readTypes(
+            SnapshotStore store,
+            CommittedSnapshot snapshot,
+            List<KeyedStateOperator<?>> operators,
+            Runnable onRead,
+            Consumer<RuntimeException> onFailed) {
+        awaitsTypes = true;
+        var sections = operators.stream()
+                .map(operator -> new Section(operator.name(), Section.NO_GROUP))
+                .toList();
+        Outcomes.whenDone(
+                StoredSnapshot.read(store, snapshot, sections),
+                read -> {
+                    read.forEach(section -> add(section.getKey(), section.getValue(), false));
+                    onRead.run();
+                },
+                error -> onFailed.accept(new UnreadableSnapshot(snapshot.snapshot(), error)));
+    }
+
+    /** Has the operators check their types against those that {@link #readTypes} has read. */
+    public void expectHandedOver(List<KeyedStateOperator<?>> operators) {
+        keyGroups.expectHandedOver(operators);
+        awaitsTypes = false;
+    }
+
+    /** Returns whether the stored types are still being read. No snapshot may be written until then. */
+    public boolean awaitsTypes() {
+        return awaitsTypes;
     }
 
     /**

@@ -9,7 +9,9 @@ import dev.gyre.stream.manifest.StoredState;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SnapshotPart;
 import dev.gyre.stream.snapshot.SnapshotStore;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -25,15 +27,34 @@ public record StoredSnapshot(List<SnapshotPart> parts, StoredState state) {
 
     /** Reads the index and the manifest of every part. The promise fails with the first error of the store. */
     public static Promise<StoredSnapshot> open(SnapshotStore store, CommittedSnapshot snapshot) {
-        var opened = snapshot.parts().stream()
-                .map(part -> SnapshotPart.open(store, new SnapshotStore.Stored(part.object(), part.bytes())))
-                .toList();
-        return afterAll(opened, parts -> {
+        return afterAll(openParts(store, snapshot), parts -> {
             var manifests = parts.stream()
                     .flatMap(part -> part.find(MANIFEST).map(part::read).stream())
                     .toList();
             return afterAll(manifests, bytes -> Promise.of(decode(parts, bytes)));
         });
+    }
+
+    /** Reads {@code sections} from every part that has them. The promise fails with the first error of the store. */
+    static Promise<List<Map.Entry<Section, byte[]>>> read(
+            SnapshotStore store, CommittedSnapshot snapshot, List<Section> sections) {
+        return afterAll(openParts(store, snapshot), parts -> {
+            var reads = new ArrayList<Promise<Map.Entry<Section, byte[]>>>();
+            for (var part : parts) {
+                for (var section : sections) {
+                    part.find(section)
+                            .ifPresent(ref -> reads.add(part.read(ref)
+                                    .then(read -> Promise.of(read.map(bytes -> Map.entry(section, bytes))))));
+                }
+            }
+            return afterAll(reads, all -> Promise.of(new Outcome.Ok<>(all)));
+        });
+    }
+
+    private static List<Promise<SnapshotPart>> openParts(SnapshotStore store, CommittedSnapshot snapshot) {
+        return snapshot.parts().stream()
+                .map(part -> SnapshotPart.open(store, new SnapshotStore.Stored(part.object(), part.bytes())))
+                .toList();
     }
 
     private static <T, U> Promise<U> afterAll(List<Promise<T>> reads, Function<List<T>, Promise<U>> next) {

@@ -15,6 +15,7 @@ import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.control.Report;
+import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.stage.NonInlinedCall;
 import dev.gyre.stream.state.HeapWatch;
@@ -480,12 +481,40 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             firstGeneration = Math.min(firstGeneration, ofGeneration);
             guarded(() -> {
                 var current = create(rescale.to(), Optional.of(joining), new RestoredState(settings.types()));
+                readStoredTypes(current);
                 discovery.open(current, List.of());
                 state.finishedSources().forEach(current::sourceFinished);
                 earlyFrames.dropCredit();
                 deliverEarlyFrames();
             });
         }
+    }
+
+    /** Has a joining worker check the state that it is handed, as if it had restored it from the last snapshot. */
+    @SuppressWarnings("ReferenceEquality") // a worker may have been replaced while the types were read
+    private void readStoredTypes(Worker joiner) {
+        var last = state.lastCommitted().or(() -> state.savepoint().map(Savepoint::snapshot));
+        var operators = joiner.keyedOperators();
+        if (last.isEmpty() || operators.isEmpty()) {
+            return;
+        }
+        var restored = joiner.restored();
+        if (last.get().generation() < firstGeneration) {
+            restored.markFromEarlierRun();
+        }
+        Consumer<Runnable> ifCurrent = action -> {
+            if (worker == joiner) {
+                withWorker(generation, current -> action.run());
+            }
+        };
+        restored.readTypes(
+                parts.storeToRestoreFrom(state, node),
+                last.get(),
+                operators,
+                () -> ifCurrent.accept(() -> restored.expectHandedOver(operators)),
+                failure -> ifCurrent.accept(() -> {
+                    throw failure;
+                }));
     }
 
     private Worker create(Assignment assignment, Optional<RescaleInstruction> joining, RestoredState restored) {

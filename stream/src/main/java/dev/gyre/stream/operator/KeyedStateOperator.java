@@ -512,6 +512,15 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     }
 
     /**
+     * Like {@link #expect}, at a worker that receives its state in a rescale. Records may already have been processed;
+     * their types are checked by the next snapshot.
+     */
+    public final void expectHandedOver(StateTypeSignature stored, Types types) {
+        expect(stored, types);
+        awaitsKeyCheck = !stored.isEmpty();
+    }
+
+    /**
      * Returns whether the operator still awaits the first key, which will show whether the restored state fits the
      * program.
      */

@@ -241,7 +241,7 @@ public final class Worker {
         boolean hasInherited = instruction.heir() != workerId || inherited.hasAll(version, instruction.leavers());
         boolean mayLeave = !isLeaving
                 || (areSinksDrained && stages.haveSinksCommitted()); // no other worker could commit this output
-        return hasInherited && currentRescale().isDone() && mayLeave;
+        return hasInherited && currentRescale().isDone() && mayLeave && !restored.awaitsTypes();
     }
 
     /**

@@ -45,6 +45,15 @@ class JobLifeTest {
         }
     }
 
+    /** These seeds change a type inside a key or a set, and hand the state to a joining worker before any record. */
+    @Test
+    void joiningWorkerChecksTheStoredTypes() {
+        for (long seed : new long[] {3637, 5641, 6991}) {
+            assertThat(JobLifeRun.firstFailure(seed, 1, Ability.chosen(), new Census()))
+                    .isEmpty();
+        }
+    }
+
     /** This seed restored one worker's time at a union of all workers. */
     @Test
     void partitionWithoutRecordsHoldsTimeAcrossARestart() {
