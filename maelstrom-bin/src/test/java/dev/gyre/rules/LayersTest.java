@@ -1,5 +1,8 @@
 package dev.gyre.rules;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -10,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.net.URI;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -223,8 +227,8 @@ class LayersTest {
                 .and()
                 .resideOutsideOfPackage(JOB_SERVER)
                 .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("java.net..", "com.sun.net.httpserver..", JOB_SERVER)
+                .dependOnClassesThat(resideInAnyPackage("java.net..", "com.sun.net.httpserver..", JOB_SERVER)
+                        .and(not(equivalentTo(URI.class)))) // a value that jobs may keep in their state
                 .check(CLASSES);
     }
 }

@@ -2,6 +2,7 @@ package dev.gyre.stream.manifest;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -74,6 +75,6 @@ final class TypeChanges {
     }
 
     private static Map<String, String> members(String type, Manifest manifest) {
-        return manifest.types().getOrDefault(type, Map.of());
+        return manifest.types().getOrDefault(type, Collections.emptySortedMap());
     }
 }
