@@ -59,12 +59,19 @@ class DataflowExamplesTest {
 
     /** Runs a pipeline on two workers until its input ends, and returns its output. */
     private List<Object> run(Function<Job.Flow, Stream<?>> pipeline) throws InterruptedException {
+        return runOn(2, pipeline);
+    }
+
+    private List<Object> runOn(int workers, Function<Job.Flow, Stream<?>> pipeline) throws InterruptedException {
         results.clear();
         rejected.clear();
-        run(Job.named("example", 8, flow -> {
+        var job = Job.named("example", 8, flow -> {
             flow.types(Order.class, Payment.class);
             pipeline.apply(flow).sink("results", Sinks.collecting(results));
-        }));
+        });
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(workers))) {
+            running.await();
+        }
         return results;
     }
 
@@ -623,7 +630,8 @@ class DataflowExamplesTest {
     @Test
     void joinsDivertLateRecordsAndFailedPairs() throws InterruptedException {
         var deadLetters = Sinks.<Object>collecting(rejected);
-        run(flow -> {
+        // On two workers, a result would not show that the watermark of the payments has reached the other worker.
+        runOn(1, flow -> {
             var orders = ordersById(flow, ordersThenLateOne());
             var payments = paymentsByOrder(flow);
             KeyedStream<Long, String> customers = orders.join(payments)

@@ -34,11 +34,11 @@ enum KillOutcome {
      *
      * @param term the leader's term
      * @param generation the job's generation
-     * @param decisions the number of decisions so far
+     * @param last the latest decision
      */
-    record Before(long term, long generation, int decisions) {
+    record Before(long term, long generation, Optional<Decided> last) {
         Before(long term, long generation) {
-            this(term, generation, 0);
+            this(term, generation, Optional.empty());
         }
 
         static Before of(List<Decided> log) {
@@ -47,11 +47,13 @@ enum KillOutcome {
                             one -> one.decision() instanceof Decision.GenerationStarted begun ? begun.generation() : 0)
                     .max()
                     .orElseThrow();
-            return new Before(log.getLast().term(), generation, log.size());
+            return new Before(log.getLast().term(), generation, Optional.of(log.getLast()));
         }
 
+        /** Searches by content, because the log of a restarted node lacks what its Raft snapshot covers. */
         private List<Decided> after(List<Decided> log) {
-            return log.subList(Math.min(decisions, log.size()), log.size());
+            int index = last.map(log::indexOf).orElse(-1);
+            return last.isPresent() && index < 0 ? List.of() : log.subList(index + 1, log.size());
         }
     }
 
