@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param notes remarks that concern the whole job, such as what could not be checked
  */
 public record CompatibilityReport(List<Finding> findings, List<String> notes) {
-    /** What becomes of the state that is stored under a name. */
+    /** The outcome for the state that is stored under a name. */
     public enum Verdict {
         /** The state is restored as it is. */
         KEEP,

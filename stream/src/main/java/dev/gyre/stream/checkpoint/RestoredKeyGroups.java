@@ -51,7 +51,7 @@ final class RestoredKeyGroups {
     private boolean isFromEarlierRun;
     private boolean rekeysAll;
 
-    /** What is done with the stored groups of an operator. */
+    /** The treatment of an operator's stored groups. */
     private enum Mode {
         /** The worker's own groups are loaded as they are. */
         LOAD,

@@ -121,7 +121,7 @@ public final class RestoredState {
         return keyGroups.needs(keyGroup, assignment, worker);
     }
 
-    /** Has all state re-keyed, because the snapshot has another number of key groups. Call this before {@link #needs}. */
+    /** Re-keys all state, because the snapshot has another number of key groups. Call this before {@link #needs}. */
     public void rekeyAll() {
         keyGroups.rekeyAll();
     }
@@ -176,7 +176,7 @@ public final class RestoredState {
                 error -> onFailed.accept(new UnreadableSnapshot(snapshot.snapshot(), error)));
     }
 
-    /** Has the operators check their types against those that {@link #readTypes} has read. */
+    /** Makes the operators check their types against those that {@link #readTypes} has read. */
     public void expectHandedOver(List<KeyedStateOperator<?>> operators) {
         keyGroups.expectHandedOver(operators);
         awaitsTypes = false;

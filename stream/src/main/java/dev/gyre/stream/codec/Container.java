@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings({"JdkObsolete", "unchecked", "rawtypes"}) // programs choose the classes; enums are known at run time
 record Container(int number, Class<?> type, Parameter parameter, Function<@Nullable Object, Object> factory) {
-    /** What an instance is created with. */
+    /** The kind of argument that the factory takes. */
     enum Parameter {
         NONE,
         COMPARATOR,

@@ -28,7 +28,7 @@ final class InitialSavepoint {
         whyMissing = Optional.of(why);
     }
 
-    /** Logs what becomes of the savepoint. Call this once, when the state is up to date. */
+    /** Logs whether the savepoint is used. Call this once, when the state is up to date. */
     void caughtUp() {
         notice().ifPresent(notice -> log.warn("{}: {}", node, notice));
         if (notice().isEmpty() && state.lastCommitted().isPresent() && (named.isPresent() || whyMissing.isPresent())) {

@@ -160,7 +160,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         }
     }
 
-    /** Tells the other nodes that this one is shutting down, without waiting for them: they may be stopping too. */
+    /** Notifies the other nodes that this one is shutting down, without waiting for them: they may be stopping too. */
     private Promise<?> announceShutdown() {
         var leaving = new JobMessage.Observed(supervisor.id(), supervisor.leave());
         node.nodeIds().stream()
