@@ -15,8 +15,6 @@
   <properties>
     <protobuf.version>4.33.2</protobuf.version>
     <avro.version>1.12.1</avro.version>
-    <!-- Most of these tests are simulations on one thread, and the rest of the build waits for them. -->
-    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
