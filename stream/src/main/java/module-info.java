@@ -13,6 +13,7 @@ module dev.gyre.stream {
     exports dev.gyre.stream;
     exports dev.gyre.stream.api;
     exports dev.gyre.stream.codec;
+    exports dev.gyre.stream.connector;
     exports dev.gyre.stream.control;
     exports dev.gyre.stream.exchange;
     exports dev.gyre.stream.http;

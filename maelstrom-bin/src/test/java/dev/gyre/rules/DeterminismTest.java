@@ -28,6 +28,7 @@ class DeterminismTest {
         "dev.gyre.flink..",
         "dev.gyre.stream.http..", // a front end to LocalJob, for any thread: see LayersTest
         "dev.gyre.stream.local..", // lets the threads of an application wait for a LocalJob
+        "dev.gyre.stream.connector..", // the threads on which connectors wait for other systems
         "dev.gyre.jdbc..", // waits for databases so that no worker has to
         "dev.gyre.orders..", // starts servers, and customers who order by the clock
         "dev.gyre.maelstrom.process..",

@@ -167,6 +167,7 @@ class LayersTest {
                 "snapshot",
                 "codec",
                 "io",
+                "connector",
                 "api");
     }
 

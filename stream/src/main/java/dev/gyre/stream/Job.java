@@ -1,13 +1,16 @@
 package dev.gyre.stream;
 
 import dev.gyre.stream.api.CompatibilityReport;
+import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.checkpoint.SavepointFolder;
 import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.graph.FailedRecordPolicy;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
@@ -246,6 +249,27 @@ public final class Job {
         return plan.toSvg(name);
     }
 
+    /** The result of {@link Flow#onError()}, which adds a source whose malformed input does not fail the job. */
+    public static final class GuardedFlow {
+        private final Graph graph;
+        private final FailedRecordPolicy errors;
+
+        private GuardedFlow(Graph graph, FailedRecordPolicy errors) {
+            this.graph = graph;
+            this.errors = errors;
+        }
+
+        /**
+         * Adds a source as {@link Flow#source} does, and returns the stream of the records that it can parse.
+         *
+         * @param name the name under which the positions are stored; unique in the job
+         * @throws IllegalArgumentException if the name is blank or taken
+         */
+        public <T> Stream<T> source(String name, Source<T> source) {
+            return new Stream<>(graph, errors.guardSource(graph, graph.source(name, source)));
+        }
+    }
+
     /**
      * The starting point for defining a job: it adds sources and registers types. A flow is passed to the definition
      * given to {@link Job#named}, and is valid only during that call. It is not thread-safe.
@@ -276,6 +300,40 @@ public final class Job {
          */
         public <T> Stream<T> source(String name, Source<T> source) {
             return new Stream<>(graph, graph.source(name, source));
+        }
+
+        /**
+         * Skips the input that the next source cannot parse, instead of restarting the job. The job's status shows how
+         * many records were skipped, and the last of them with its exception.
+         *
+         * <pre>{@code
+         * Stream<Long> numbers = flow.onError().source("numbers", source);
+         * }</pre>
+         *
+         * <p>This applies only to a source that is added directly to the result, and only to input that it
+         * {@linkplain dev.gyre.stream.api.Output#reject rejects}. The failures that {@link Stream#onError()} never skips
+         * are not skipped here either.
+         */
+        public GuardedFlow onError() {
+            return new GuardedFlow(graph, FailedRecordPolicy.SKIP);
+        }
+
+        /**
+         * Diverts the input that the next source cannot parse to a separate stream, together with the exceptions. In all
+         * other respects this is like {@link #onError()}.
+         *
+         * <pre>{@code
+         * Consumer<Stream<FailedRecord<RawRecord>>> keepBadInput =
+         *         failed -> failed.map(bad -> bad.record().text()).sink("bad input", deadLetters);
+         * Stream<Long> numbers = flow.onError(keepBadInput).source("numbers", source);
+         * }</pre>
+         *
+         * @param handler called when the source is added, with the stream of rejected input; it must use that stream,
+         *     for example by adding a sink
+         */
+        public GuardedFlow onError(Consumer<Stream<FailedRecord<RawRecord>>> handler) {
+            return new GuardedFlow(
+                    graph, FailedRecordPolicy.divertTo(failed -> handler.accept(new Stream<>(graph, failed))));
         }
 
         /**

@@ -23,4 +23,20 @@ public interface Output<T> {
      *     has already been forwarded
      */
     void emit(T value, long time);
+
+    /**
+     * Reports input that a source partition cannot turn into a record. If the source was added after
+     * {@link dev.gyre.stream.Job.Flow#onError()}, the input is counted and skipped or diverted, and this method returns.
+     * The partition then continues, and its position must lie after the input. Otherwise this method throws an exception
+     * that names the input and fails the job; do not catch it.
+     *
+     * <p>Call this only if the input itself is at fault. Throw other failures, such as a lost connection, from
+     * {@link Source.Partition#poll}. An output that wraps another must forward this method. The default implementation
+     * throws.
+     *
+     * @param cause why the input cannot be read
+     */
+    default void reject(RawRecord input, Throwable cause) {
+        throw new IllegalArgumentException(input.origin() + " cannot be read: " + cause, cause);
+    }
 }

@@ -52,6 +52,22 @@ import java.util.Optional;
  * thread-safe; in a cluster, each node has its own instance, and all must see the same data. Sources do not generate
  * watermarks: call {@link dev.gyre.stream.Stream#assignTimestamps} or one of its variants directly after the source.
  *
+ * <h2>Running unattended</h2>
+ *
+ * <p>A source for an external system should also do the following:
+ *
+ * <ul>
+ *   <li>Name in each {@linkplain Partition#position position} what it points into, and check that on resuming.
+ *   <li>Distinguish "no records" from "cannot read" in {@link Partition#status}, and report its {@link Partition#lag}.
+ *   <li>Report a partition that has been deleted as {@link ReadStatus#GONE}, and one that the program has stopped
+ *       asking for through {@link #selects}.
+ *   <li>Bound what it fetches ahead with one {@link dev.gyre.stream.connector.ReadAhead} for all partitions.
+ *   <li>Do blocking work on a {@link dev.gyre.stream.connector.BackgroundThread}, whose death fails the job.
+ *   <li>Pass malformed input to {@link Output#reject}, and report other trouble in {@link Partition#warnings}.
+ * </ul>
+ *
+ * <p>A source or a partition that wraps another must forward all methods, including those that have a default.
+ *
  * <p>Test a source with {@link dev.gyre.stream.testing.SourceKit}. The page {@code docs/connectors/custom.md} has more.
  *
  * @param <T> the type of the records
@@ -64,9 +80,28 @@ public interface Source<T> {
      * in every run, because positions are stored under them.
      *
      * <p>This method is called on the thread of one worker, on behalf of the whole job, and may be called repeatedly.
-     * {@link dev.gyre.stream.LocalJob#start} also calls it on the caller's thread, to report a missing input early.
      */
     List<String> partitions();
+
+    /**
+     * Returns whether {@link #partitions} can answer without blocking. The job calls this before each listing, and if
+     * the result is false, asks again shortly. A source that lists its partitions in the background starts to do so
+     * here, and returns false until it has a result. The default implementation returns true.
+     */
+    default boolean canList() {
+        return true;
+    }
+
+    /**
+     * Checks that the input exists and can be read, so that a wrong address or name is reported at once.
+     * {@link dev.gyre.stream.LocalJob#start} calls this method once, on the caller's thread, and does not start the job
+     * if it throws. It may block for a few seconds. A job in a cluster does not call it.
+     *
+     * <p>The default implementation calls {@link #partitions}.
+     */
+    default void checkInput() {
+        partitions();
+    }
 
     /**
      * Returns the interval at which a running job calls {@link #partitions} to discover new partitions. A source that
@@ -82,11 +117,32 @@ public interface Source<T> {
     /**
      * Returns whether the job remembers a partition that {@link #partitions} no longer lists. If true, the job keeps
      * its position and continues to open it, so {@link #open} must cope with a partition that is missing. If false,
-     * which is the default, the job forgets the partition, and a later one with the same name is read from its
-     * beginning.
+     * which is the default, the job closes and forgets the partition, and a later one with the same name is read from
+     * its beginning.
      */
     default boolean remembersPartitions() {
         return false;
+    }
+
+    /**
+     * Returns whether this source is configured to read a partition that the job knows from an earlier run, such as one
+     * of a topic that may since have been removed from the program. A partition that is not selected is not opened, and
+     * does not hold back the watermark. The job keeps its position, and resumes there if a later version of the program
+     * selects it again.
+     *
+     * <p>The result must depend only on the name and the source's configuration. The default implementation returns
+     * true.
+     */
+    default boolean selects(String partition) {
+        return true;
+    }
+
+    /**
+     * Returns the current warnings that concern no single partition, such as a listing that keeps failing. In all other
+     * respects this is like {@link Partition#warnings}. The default implementation returns an empty list.
+     */
+    default List<String> warnings() {
+        return List.of();
     }
 
     /**
@@ -114,6 +170,17 @@ public interface Source<T> {
      *     from a snapshot that an earlier version of the program took; or empty to read from the beginning
      */
     Partition<T> open(String name, Optional<Object> position);
+
+    /**
+     * Opens a partition that has no position because it appeared after the job first listed this source, whether the job
+     * was running or stopped at the time. A source that can be configured to skip existing records, for example by
+     * starting at the latest offset, must read such a partition from its beginning.
+     *
+     * <p>The default implementation calls {@link #open} without a position.
+     */
+    default Partition<T> openDiscovered(String name) {
+        return open(name, Optional.empty());
+    }
 
     /**
      * The reader of one partition. All methods are called from the thread of the worker that opened it, and none should
@@ -146,9 +213,48 @@ public interface Source<T> {
         }
 
         /**
+         * Returns whether the partition has caught up with its input, as of the last {@link #poll}. This method is
+         * called after every poll that does not finish the partition, so it must be very cheap.
+         *
+         * <p>The default implementation returns {@link ReadStatus#CAUGHT_UP}, so that any silence counts as idleness.
+         * That is right only for a partition whose {@code poll} itself asks the external system, and throws if it gets
+         * no answer.
+         */
+        default ReadStatus status() {
+            return ReadStatus.CAUGHT_UP;
+        }
+
+        /**
+         * Returns how much input has not been emitted yet, for the job's status and metrics. This method is called about
+         * once a second, possibly before the first poll, and also while backpressure keeps the partition from being
+         * polled. It must not wait for another system. The default implementation returns {@link Lag#UNKNOWN}.
+         */
+        default Lag lag() {
+            return Lag.UNKNOWN;
+        }
+
+        /**
+         * Returns the conditions that need a person's attention but do not stop the job, such as a file that has been
+         * truncated. Each is a notice in the job's status for as long as it is returned, and is logged when it first
+         * appears. This method is called about once a second, and before a finished partition is closed; those last
+         * warnings stay until the job restarts.
+         *
+         * <p>A warning follows the name of the source, so it should name the partition, say what has happened and what
+         * to do. Warnings that differ only in their digits count as the same. The default implementation returns an
+         * empty list.
+         */
+        default List<String> warnings() {
+            return List.of();
+        }
+
+        /**
          * Returns the position just after the last record emitted, from which {@link Source#open} can resume. This
          * method is called between polls, possibly before the first: for each snapshot, when the partition moves to
          * another worker, and when it is finished.
+         *
+         * <p>If the data behind a partition's name can be replaced, as when a topic is created again, the position must
+         * identify the data as well, for example by the topic's id. A reader that finds other data must not apply the
+         * position to it: it either throws, or starts afresh and returns a {@linkplain #warnings warning}.
          *
          * @return the position, not null. It must have a type that the job can {@linkplain dev.gyre.stream.codec.Types
          *     serialize}, and must not be modified afterwards.
@@ -166,7 +272,7 @@ public interface Source<T> {
 
         /**
          * Releases the reader's resources. This method is called when the partition is finished, when it moves to
-         * another worker, and when the worker stops. The default implementation does nothing.
+         * another worker or is forgotten, and when the worker stops. The default implementation does nothing.
          */
         @Override
         default void close() {}

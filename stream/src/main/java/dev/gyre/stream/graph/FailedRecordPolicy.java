@@ -45,6 +45,12 @@ public record FailedRecordPolicy(boolean skips, Optional<Consumer<Vertex>> handl
         return divert(graph, add.apply(skips ? guarded : factory));
     }
 
+    /** Adds a guard for the input that a source rejects, and returns the vertex that emits the source's records. */
+    public Vertex guardSource(Graph graph, Vertex source) {
+        Vertex.OperatorFactory guard = (site, next) -> new FailedRecordSkipper.SourceGuard(next, diverts());
+        return divert(graph, graph.stateless(source.name(), guard, source));
+    }
+
     /** Adds a guard for a sink if necessary, and returns the vertex that the sink should read from. */
     public Vertex guardSink(Graph graph, String name, Vertex input) {
         Vertex.OperatorFactory guard = (site, next) -> FailedRecordSkipper.ofSink(next, diverts());

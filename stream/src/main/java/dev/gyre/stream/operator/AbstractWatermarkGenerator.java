@@ -27,6 +27,9 @@ public abstract class AbstractWatermarkGenerator extends Operator {
      */
     public abstract boolean isPaused(String partition);
 
+    /** Returns whether the watermark does not wait for {@code partition}, as of the last batch or event. */
+    public abstract boolean isIdle(String partition);
+
     /** Returns the watermark of a single partition, or {@link #NO_TIME} if it has had no record. */
     public abstract long partitionWatermark(String partition);
 

@@ -309,6 +309,9 @@ public final class ExchangeOutlet extends Terminal {
             watermark = NO_TIME;
             sentWatermark = NO_TIME;
             isIdle = false;
+        } else if (event instanceof PartitionEvent.Active && isIdle && !isEnded) {
+            isIdle = false;
+            broadcast(new Item.Epoch(sentWatermark)); // any watermark ends the idleness of a channel
         }
     }
 

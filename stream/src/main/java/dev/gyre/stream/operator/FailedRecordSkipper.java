@@ -3,6 +3,7 @@ package dev.gyre.stream.operator;
 import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.state.DisplayText;
 import java.util.Optional;
@@ -139,6 +140,38 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
                 }
             }
             next.record(key, hash, value, time);
+        }
+
+        @Override
+        public Optional<Notice> notice() {
+            return failures.notice();
+        }
+    }
+
+    /** The guard for a source, which directly follows it and takes the input that it rejects. */
+    public static final class SourceGuard extends Operator implements NoticeSource {
+        private final FailureCount failures;
+
+        public SourceGuard(Operator next, boolean diverts) {
+            super(next);
+            this.failures = new FailureCount(diverts);
+        }
+
+        @Override
+        public void record(Object key, int hash, Object value, long time) {
+            next.record(key, hash, value, time);
+        }
+
+        /** Skips or diverts the input, unless {@code cause} is not the fault of one record. */
+        void reject(RawRecord input, Throwable cause) {
+            if (isFatal(cause)) {
+                throw RecordFailure.of(this, input, cause);
+            }
+            var failed = new FailedRecord<Object>(input, cause);
+            failures.add(failed);
+            if (failures.diverts) {
+                next.record(NO_KEY, 0, new Failed(failed), NO_TIME);
+            }
         }
 
         @Override

@@ -65,7 +65,9 @@ public final class LateSplit {
 
         @Override
         public void partitionEvent(PartitionEvent event) {
-            next.partitionEvent(event);
+            if (!(event instanceof PartitionEvent.Active)) { // this branch stays idle
+                next.partitionEvent(event);
+            }
             if (event instanceof PartitionEvent.Restart) {
                 isIdleSent = false; // receivers forget it at a rescale
             }

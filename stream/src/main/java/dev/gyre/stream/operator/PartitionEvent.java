@@ -1,5 +1,7 @@
 package dev.gyre.stream.operator;
 
+import dev.gyre.stream.api.ReadStatus;
+
 /**
  * An event by which a source stage informs its operators about the partitions that it reads, so that a
  * {@link WatermarkGenerator} can track each one separately. Events are ordered with the records and never leave the
@@ -24,6 +26,18 @@ public sealed interface PartitionEvent {
      * @param nowNanos the time by the worker's clock
      */
     record BatchStart(String partition, long nowNanos) implements PartitionEvent {}
+
+    /**
+     * The status of a partition after a poll, which precedes the end of the batch. It need only be sent when it has
+     * changed; a partition starts as {@link ReadStatus#CAUGHT_UP}.
+     */
+    record Status(String partition, ReadStatus status) implements PartitionEvent {}
+
+    /**
+     * The watermark must wait for a partition again, although it has emitted no record. A watermark generator sends this
+     * to revoke an earlier {@link Operator#idle}.
+     */
+    record Active() implements PartitionEvent {}
 
     /**
      * No partition has records at the moment.

@@ -1,18 +1,17 @@
 package dev.gyre.stream.operator;
 
-import dev.gyre.stream.api.Output;
-
 /**
- * The {@link Output} through which a source partition feeds its chain.
+ * The output through which a source partition feeds its chain.
  *
  * <p>It deliberately catches nothing. An exception handler here would keep every field of a record alive to the end of
  * the chain, which costs a third of the throughput. Instead, each operator that can precede an exchange attaches the
  * record to its own failures.
  */
-public final class SourceOutput implements Output<Object> {
+public final class SourceOutput extends AbstractSourceOutput {
     private final Operator head;
 
     public SourceOutput(Operator head) {
+        super(head);
         this.head = head;
     }
 
@@ -22,11 +21,13 @@ public final class SourceOutput implements Output<Object> {
      */
     @Override
     public void emit(Object value) {
+        emitted++;
         head.record(Operator.NO_KEY, 0, value, Operator.NO_TIME);
     }
 
     @Override
     public void emit(Object value, long time) {
+        emitted++;
         head.record(Operator.NO_KEY, 0, value, time);
     }
 }

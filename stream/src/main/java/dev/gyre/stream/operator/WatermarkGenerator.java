@@ -1,6 +1,7 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.ReadStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,9 @@ import java.util.function.ToLongFunction;
  * slowly is never late. A partition without records so far holds the watermark back, and an idle one does not. When all
  * partitions are idle, the operator emits the highest of their watermarks and declares the stream idle. After an
  * exchange or a union there are no {@link PartitionEvent}s, and all records count as one partition.
+ *
+ * <p><b>Idleness.</b> A partition is idle if it has been silent for the idle timeout and has caught up with its input, or
+ * if its {@link ReadStatus} says so outright. The time for which it was unreachable does not count as silence.
  *
  * <p><b>Late records.</b> Normally a record is late if the watermark has passed it when its batch begins. In strict
  * mode it is compared with the watermark of its own partition after the previous record, which depends on nothing but
@@ -111,6 +115,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
 
         long quietSinceNanos;
         boolean isIdle;
+        ReadStatus status = ReadStatus.CAUGHT_UP;
     }
 
     public WatermarkGenerator(ToLongFunction<Object> function, Bounds bounds, Operator next) {
@@ -237,6 +242,9 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
 
     @Override
     public void partitionEvent(PartitionEvent event) {
+        if (event instanceof PartitionEvent.Active) {
+            return; // it concerns the watermarks that this operator replaces
+        }
         hasPartitions |= !(event instanceof PartitionEvent.Restart || event instanceof PartitionEvent.Exhausted);
         switch (event) {
             case PartitionEvent.Added(var name) -> partitions.computeIfAbsent(name, absent -> new Progress());
@@ -252,6 +260,8 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
                 current = partitions.computeIfAbsent(name, absent -> new Progress());
                 raiseLateThrough();
             }
+            case PartitionEvent.Status(var name, var status) -> changeStatus(name, status);
+            case PartitionEvent.Active() -> {}
             case PartitionEvent.Quiet(var now) -> {
                 nowNanos = now;
                 advance();
@@ -263,6 +273,20 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             case PartitionEvent.Restart() -> restart();
         }
         next.partitionEvent(event);
+    }
+
+    private void changeStatus(String name, ReadStatus status) {
+        var partition = partitions.get(name);
+        if (partition == null || partition.status == status) {
+            return;
+        }
+        partition.status = status;
+        partition.isQuiet &= status != ReadStatus.UNREACHABLE;
+        partition.isIdle = false;
+        if (!isIdle(partition)) {
+            isIdleSent = false;
+            next.partitionEvent(new PartitionEvent.Active());
+        }
     }
 
     private void restart() {
@@ -286,7 +310,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             isIdleSent = false;
             current.isQuiet = false;
             current.isIdle = false;
-        } else if (!current.isQuiet) {
+        } else if (!current.isQuiet && current.status != ReadStatus.UNREACHABLE) {
             current.isQuiet = true;
             current.quietSinceNanos = nowNanos;
         }
@@ -363,13 +387,26 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
                 .min(Comparator.comparingLong(partition -> partition.getValue().latest))
                 .map(least -> {
                     var one = least.getValue();
-                    return new Slowest(
-                            least.getKey(), one.latest, one.isQuiet ? nowNanos - one.quietSinceNanos : 0, most);
+                    long quietNanos = mayTimeOut(one) ? nowNanos - one.quietSinceNanos : 0;
+                    return new Slowest(least.getKey(), one.latest, quietNanos, most);
                 });
     }
 
+    private static boolean mayTimeOut(Progress partition) {
+        return partition.isQuiet && partition.status == ReadStatus.CAUGHT_UP;
+    }
+
+    @Override
+    public boolean isIdle(String name) {
+        var partition = partitions.get(name);
+        return partition != null && partition.isIdle;
+    }
+
     private boolean isIdle(Progress partition) {
-        if (partition.isQuiet && nowNanos - partition.quietSinceNanos >= bounds.idleAfterNanos()) {
+        if (partition.status == ReadStatus.DORMANT || partition.status == ReadStatus.GONE) {
+            partition.isIdle = true;
+        }
+        if (mayTimeOut(partition) && nowNanos - partition.quietSinceNanos >= bounds.idleAfterNanos()) {
             partition.isIdle = true;
         }
         return partition.isIdle;
@@ -419,7 +456,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     public long wakeAt() {
         long earliest = Long.MAX_VALUE;
         for (var partition : partitions.values()) {
-            if (partition.isQuiet && !partition.isIdle) {
+            if (mayTimeOut(partition) && !partition.isIdle) {
                 earliest = Math.min(earliest, EventTime.plus(partition.quietSinceNanos, bounds.idleAfterNanos()));
             }
         }

@@ -2,7 +2,6 @@ package dev.gyre.stream.stage;
 
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.api.OperatorFailure;
-import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.exchange.Assignment;
@@ -12,6 +11,7 @@ import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.FailedRecordSkipper;
@@ -182,9 +182,8 @@ public record OperatorChain(
     }
 
     /** Returns the output to which the source's partitions emit records. */
-    @SuppressWarnings("unchecked") // the output accepts any object
-    public Output<Object> sourceOutput(Plan.StagePlan stage) {
-        return (Output<Object>) stage.loops().getFirst().create(heads.getFirst());
+    public AbstractSourceOutput sourceOutput(Plan.StagePlan stage) {
+        return (AbstractSourceOutput) stage.loops().getFirst().create(heads.getFirst());
     }
 
     /** Sends partial batches and flushes the sinks. */

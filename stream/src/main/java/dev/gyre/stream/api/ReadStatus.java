@@ -1,0 +1,44 @@
+package dev.gyre.stream.api;
+
+/**
+ * The reason why a source partition has no more records to emit at the moment, as returned by
+ * {@link Source.Partition#status}. It decides whether the watermark waits for the partition.
+ *
+ * <p>A partition that is silent because it cannot be read must not be taken for an idle one: the watermark would pass
+ * its backlog, and all those records would be late.
+ */
+public enum ReadStatus {
+    /**
+     * The external system has confirmed that the partition has no further records. This is the only status in which a
+     * partition becomes {@linkplain dev.gyre.stream.Timestamps#idleAfter idle}. It remains valid while the next routine
+     * request is in flight, unless that request is overdue.
+     */
+    CAUGHT_UP,
+
+    /**
+     * The partition has further records, or has not found out yet whether it has. The watermark waits for it. Its idle
+     * timeout keeps running, so a partition whose records are all filtered out becomes idle when it has caught up.
+     */
+    BEHIND,
+
+    /**
+     * The partition cannot be read, for example because the external system does not answer, and the reader keeps
+     * trying. The watermark waits for it, even if it was idle before, and its idle timeout starts again afterwards. The
+     * job's status has a notice about it.
+     */
+    UNREACHABLE,
+
+    /**
+     * The partition is caught up, and its next record will not be older than those that the other partitions emit in the
+     * meantime. It is idle at once, even if the job has no idle timeout. This suits a source that divides one ordered
+     * sequence into partitions which take turns.
+     */
+    DORMANT,
+
+    /**
+     * The external system has confirmed that the partition does not exist. It is idle at once, even if the job has no
+     * idle timeout, and the job's status has a notice about it. The job keeps its position and continues to poll it, in
+     * case it returns.
+     */
+    GONE
+}

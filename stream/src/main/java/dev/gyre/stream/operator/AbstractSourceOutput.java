@@ -1,0 +1,39 @@
+package dev.gyre.stream.operator;
+
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.RawRecord;
+import dev.gyre.stream.state.DisplayText;
+
+/**
+ * The view that a stage has of a {@link SourceOutput}, whose instances in a running job are
+ * {@linkplain SpecialisedClass copies}. It counts the records, and handles the input that a partition rejects.
+ */
+public abstract class AbstractSourceOutput implements Output<Object> {
+    private final Operator first;
+
+    long emitted;
+
+    AbstractSourceOutput(Operator first) {
+        this.first = first;
+    }
+
+    /** Returns the number of records that have been emitted. */
+    public long emitted() {
+        return emitted;
+    }
+
+    @Override
+    public void reject(RawRecord input, Throwable cause) {
+        if (first instanceof FailedRecordSkipper.SourceGuard guard) {
+            guard.reject(input, cause);
+            return;
+        }
+        var advice = FailedRecordSkipper.isFatal(cause)
+                ? ""
+                : ". To skip or divert such input, add the source with flow.onError(…).source(…)";
+        throw new IllegalArgumentException(
+                input.origin() + " cannot be read: " + cause + ". The input is \"" + DisplayText.of(input.text()) + "\""
+                        + advice,
+                cause);
+    }
+}
