@@ -9,6 +9,7 @@ import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Request;
+import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.node.JobConsole;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
@@ -408,6 +409,14 @@ public final class ClusterJob {
      */
     public Promise<Answer> resume(String request) {
         return node.ask(new Request.Resume(request));
+    }
+
+    /**
+     * Returns the throughput and the lag of each source over all workers, in order of name. The figures are about two
+     * seconds old. A node that knows no leader returns those of its own worker.
+     */
+    public List<SourceStatus> sources() {
+        return node.sources();
     }
 
     /**

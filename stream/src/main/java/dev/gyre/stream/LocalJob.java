@@ -14,6 +14,7 @@ import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Savepoint;
+import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.local.JobLifecycle;
 import dev.gyre.stream.local.Milestone;
@@ -31,7 +32,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -371,7 +371,7 @@ public final class LocalJob implements AutoCloseable {
      * type may show only when the state is loaded or with the first records, so this method waits up to a second for
      * those. A mismatch that shows later is thrown by {@link #await()}.
      *
-     * @throws JobException if a source cannot list its partitions, if the job is durable or takes periodic snapshots
+     * @throws JobException if a source {@linkplain dev.gyre.stream.api.Source#checkInput cannot be read}, if the job is durable or takes periodic snapshots
      *     and the initial value of some state cannot be serialized, or if the job does not fit the snapshot to resume
      *     from. The snapshot is left intact
      * @throws IllegalArgumentException if the settings have more workers than the job has key groups, or if the job
@@ -412,12 +412,12 @@ public final class LocalJob implements AutoCloseable {
         }
     }
 
-    /** Lists the partitions of each source, so that a missing input is reported before anything is started. */
+    /** Checks each source, so that a missing input is reported before anything is started. */
     private static void checkSources(Job job) {
         for (var stage : job.plan().stages()) {
             if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
                 try {
-                    Objects.requireNonNull(source.partitions(), "partitions() returned null instead of a list");
+                    source.checkInput();
                 } catch (Exception e) {
                     var name = stage.root().name();
                     throw new JobException(
@@ -683,6 +683,14 @@ public final class LocalJob implements AutoCloseable {
      */
     public CompletableFuture<Answer> status() {
         return ask(new Request.Status(nextId()));
+    }
+
+    /**
+     * Returns the throughput and the lag of each source, in order of name, without blocking. The figures are up to two
+     * seconds old, and are final once the job has completed. The list is empty until the first worker has started.
+     */
+    public List<SourceStatus> sources() {
+        return lifecycle.sources();
     }
 
     private String nextId() {

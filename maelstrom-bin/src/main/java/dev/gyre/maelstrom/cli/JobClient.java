@@ -9,6 +9,7 @@ import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
+import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.http.Problem;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -20,6 +21,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLException;
 
@@ -46,6 +48,7 @@ final class JobClient {
     private static final JsonRecords<Request> REQUESTS = JsonRecords.of(Request.class);
 
     private static final JsonRecords<Answer> ANSWERS = JsonRecords.of(Answer.class);
+    private static final JsonRecords<SourceStatus> SOURCES = JsonRecords.of(SourceStatus.class);
     private static final JsonRecords<Problem> PROBLEMS = JsonRecords.of(Problem.class);
 
     private final URI base;
@@ -120,6 +123,13 @@ final class JobClient {
         }
         boolean isRefused =
                 List.of("refused", "failed").contains(answer.path("type").asText());
+        if (answer instanceof ObjectNode status && status.path("type").asText().equals("standing")) {
+            // A server has this field in its status. A node has it in another reply, unless it is of an earlier release.
+            var sources = parsed(askNode(Json.body("job_status")).body).path("sources");
+            if (sources.isArray()) {
+                status.set("sources", sources);
+            }
+        }
         return new Reply(isRefused ? CONFLICT : OK, Json.write(answer));
     }
 
@@ -213,6 +223,21 @@ final class JobClient {
         } catch (IllegalArgumentException none) {
             throw notAJob(reply.status());
         }
+    }
+
+    /** Decodes the status of the sources in a reply to a status request. */
+    List<SourceStatus> sources(Reply reply) throws NoAnswer {
+        var sources = new ArrayList<SourceStatus>();
+        for (var fields : parsed(reply.body).path("sources")) {
+            var json = Json.body("source_status");
+            fields.properties().forEach(field -> json.set(field.getKey(), field.getValue()));
+            try {
+                sources.add(SOURCES.decode(Json.write(json).getBytes(StandardCharsets.UTF_8)));
+            } catch (IllegalArgumentException e) {
+                throw notAJob(reply.status());
+            }
+        }
+        return sources;
     }
 
     private NoAnswer notAJob(int status) {

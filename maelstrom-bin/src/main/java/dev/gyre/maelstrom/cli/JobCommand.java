@@ -7,6 +7,7 @@ import dev.gyre.maelstrom.cli.JobClient.Response;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
+import dev.gyre.stream.control.SourceStatus;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -359,10 +360,10 @@ public final class JobCommand {
             return failed(problem.reason() + " (see --token-file, " + ClientCredentials.TOKEN_VARIABLE
                     + " and --tls-cert in job --help)");
         }
-        return print(response);
+        return print(response, client.sources(reply));
     }
 
-    private int print(Response response) {
+    private int print(Response response, List<SourceStatus> sources) {
         return switch (response) {
             case Response.Rejected(var problem) -> failed(problem.reason());
             case Response.Answered(Answer.Done done) -> {
@@ -370,7 +371,7 @@ public final class JobCommand {
                 yield DONE;
             }
             case Response.Answered(Answer.Standing standing) -> {
-                table(standing);
+                table(standing, sources);
                 yield DONE;
             }
             case Response.Answered(Answer.Refused refused) -> failed("refused: " + refused.reason());
@@ -380,7 +381,7 @@ public final class JobCommand {
         };
     }
 
-    private void table(Answer.Standing standing) {
+    private void table(Answer.Standing standing, List<SourceStatus> sources) {
         var spare = standing.alive().stream()
                 .filter(worker -> !standing.workers().contains(worker))
                 .toList();
@@ -391,6 +392,7 @@ public final class JobCommand {
         line("snapshot", standing.snapshot().map(String::valueOf).orElse("none"));
         line("generation", String.valueOf(standing.generation()));
         line("version", String.valueOf(standing.version()));
+        sources.forEach(source -> line("source", source.toString()));
         standing.notices().forEach(notice -> line("notice", notice));
     }
 

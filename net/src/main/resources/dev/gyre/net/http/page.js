@@ -112,17 +112,27 @@ function showRate(group) {
 /** Shows the status of the job as this node knows it. The graph never changes, so it is fetched once. */
 async function showJob(node) {
   const job = await request("/", { type: "job_status" });
-  const [text, notices, graph] = element("job").children;
+  const [text, sources, notices, graph] = element("job").children;
   const leader = job.leader ? `leader ${job.leader}` : "no leader";
   const snapshot = job.snapshot == null ? "no snapshot yet" : `snapshot ${number(job.snapshot)}`;
   const at = job.workers.length ? ` on ${job.workers.join(" ")}` : "";
   text.textContent = `job ${job.phase}${at}: ${leader}, ${snapshot}, ${number(job.records)} records read at ${node}`;
+  sources.textContent = (job.sources ?? []).map(describeSource).join("; ");
   notices.replaceChildren(...items(job.notices ?? []));
   if (!graph.src) {
     const { svg } = await request("/", { type: "job_graph" });
     graph.src = `data:image/svg+xml,${encodeURIComponent(svg)}`;
   }
   element("job").hidden = false;
+}
+
+/** Describes the throughput and the lag of a source at all workers. */
+function describeSource(source) {
+  const lag = [[source.lagRecords, 1, "records"], [source.lagBytes, 1, "bytes"], [source.lagMillis, 1000, "s"]]
+    .filter(([value]) => value != null)
+    .map(([value, divisor, unit]) => `${number(Math.round(value / divisor))} ${unit}`);
+  const rate = number(Math.round(source.recordsPerSecond));
+  return `source ${source.source}: ${rate} records per second, lag ${lag.join(", ") || "unknown"}`;
 }
 
 /** Describes the group by the leader of the highest term that any replica reports. */

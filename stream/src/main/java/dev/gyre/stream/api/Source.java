@@ -3,6 +3,7 @@ package dev.gyre.stream.api;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -100,7 +101,7 @@ public interface Source<T> {
      * <p>The default implementation calls {@link #partitions}.
      */
     default void checkInput() {
-        partitions();
+        Objects.requireNonNull(partitions(), "partitions() returned null instead of a list");
     }
 
     /**
@@ -127,8 +128,8 @@ public interface Source<T> {
     /**
      * Returns whether this source is configured to read a partition that the job knows from an earlier run, such as one
      * of a topic that may since have been removed from the program. A partition that is not selected is not opened, and
-     * does not hold back the watermark. The job keeps its position, and resumes there if a later version of the program
-     * selects it again.
+     * does not hold back the watermark. If the source {@linkplain #remembersPartitions remembers} it, the job keeps its
+     * position, and resumes there if a later version of the program selects it again.
      *
      * <p>The result must depend only on the name and the source's configuration. The default implementation returns
      * true.
@@ -214,7 +215,8 @@ public interface Source<T> {
 
         /**
          * Returns whether the partition has caught up with its input, as of the last {@link #poll}. This method is
-         * called after every poll that does not finish the partition, so it must be very cheap.
+         * called after every poll that does not finish the partition, so it must be very cheap. A change takes effect
+         * only with the next poll, so return true from {@link #isReady} or keep the waits short.
          *
          * <p>The default implementation returns {@link ReadStatus#CAUGHT_UP}, so that any silence counts as idleness.
          * That is right only for a partition whose {@code poll} itself asks the external system, and throws if it gets
@@ -253,7 +255,8 @@ public interface Source<T> {
          * another worker, and when it is finished.
          *
          * <p>If the data behind a partition's name can be replaced, as when a topic is created again, the position must
-         * identify the data as well, for example by the topic's id. A reader that finds other data must not apply the
+         * identify the data as well, for example by the topic's id. What the program itself names, such as a table, belongs
+         * in {@link Source#snapshotIdentity} instead. A reader that finds other data must not apply the
          * position to it: it either throws, or starts afresh and returns a {@linkplain #warnings warning}.
          *
          * @return the position, not null. It must have a type that the job can {@linkplain dev.gyre.stream.codec.Types

@@ -90,10 +90,8 @@ public final class RestoredState {
                         .addAll(committables);
             }
         } else {
-            ((Map<?, ?>) value)
-                    .forEach((partition, position) -> positions
-                            .computeIfAbsent(section.operator(), absent -> new TreeMap<>())
-                            .put((String) partition, position));
+            var own = positions.computeIfAbsent(section.operator(), absent -> new TreeMap<>());
+            ((Map<?, ?>) value).forEach((partition, position) -> own.put((String) partition, position));
         }
     }
 
@@ -253,6 +251,20 @@ public final class RestoredState {
     public boolean hasLostPosition(String source, String partition) {
         return finished.contains(new PartitionId(source, partition))
                 && position(source, partition).isEmpty();
+    }
+
+    /** Returns whether the job that took the snapshot had a source, even one without partitions. */
+    public boolean hasSource(String source) {
+        return positions.containsKey(source);
+    }
+
+    /** Drops what is known about a partition, so that a later one with the same name is read from its beginning. */
+    public void forget(PartitionId partition) {
+        finished.remove(partition);
+        var own = positions.get(partition.source());
+        if (own != null) {
+            own.remove(partition.partition());
+        }
     }
 
     /** Returns the positions of a source's partitions, by partition name. */

@@ -13,9 +13,6 @@ import java.util.function.LongFunction;
  * depend on this class: {@link ControlState} checks every entry again when it is applied.
  */
 final class ControlEntryPlanner {
-    /** The most partition names in one entry, which keeps it well below the size limit of an entry. */
-    private static final int MAX_PARTITIONS = 500;
-
     /** The backoff between failing generations grows to 32 times the retry delay. */
     private static final int MAX_DOUBLINGS = 5;
 
@@ -295,7 +292,7 @@ final class ControlEntryPlanner {
         var names = heard.finished.keySet().stream()
                 .takeWhile(id -> id.source().equals(source))
                 .map(PartitionId::partition)
-                .limit(MAX_PARTITIONS)
+                .limit(SourcePartitionTable.MAX_PER_ENTRY)
                 .toList();
         return Optional.of(new ControlEntry.PartitionsFinished(state.generation(), source, names));
     }
@@ -310,15 +307,15 @@ final class ControlEntryPlanner {
         // Remove missing partitions first, because a closed source is not listed again.
         var gone = known.stream()
                 .filter(partition -> !named.contains(partition))
-                .limit(MAX_PARTITIONS)
+                .limit(SourcePartitionTable.MAX_PER_ENTRY)
                 .toList();
         if (!gone.isEmpty()) {
             return Optional.of(new ControlEntry.PartitionsGone(source, gone));
         }
         named.removeAll(known);
-        var found = named.stream().limit(MAX_PARTITIONS).toList();
+        var found = named.stream().limit(SourcePartitionTable.MAX_PER_ENTRY).toList();
         boolean closes = list.closed() && found.size() == named.size();
-        return found.isEmpty() && !closes && state.isListed(source)
+        return found.isEmpty() && !closes && state.hasFirstListing(source)
                 ? Optional.empty()
                 : Optional.of(new ControlEntry.PartitionsFound(source, found, closes));
     }

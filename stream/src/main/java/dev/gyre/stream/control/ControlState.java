@@ -329,6 +329,16 @@ public final class ControlState {
         return job.partitions.isListed(source);
     }
 
+    /** Returns whether the first listing of a source is complete. A long one takes several entries. */
+    boolean hasFirstListing(String source) {
+        return job.partitions.hasFirstListing(source);
+    }
+
+    /** Returns whether a partition was not in the first listing of its source. */
+    public boolean isDiscoveredLater(PartitionId partition) {
+        return job.partitions.isDiscoveredLater(partition);
+    }
+
     /** Returns whether discovery has ended for a source, so that it gets no further partitions. */
     public boolean isClosed(String source) {
         return job.partitions.isClosed(source);

@@ -9,7 +9,8 @@ record PartitionTransitions(JobState job) {
         var source = found.source();
         var added = job.partitions.fresh(source, found.partitions());
         boolean closes = found.closed() && !job.partitions.isClosed(source);
-        if (job.phase == JobPhase.COMPLETE || (added.isEmpty() && !closes && job.partitions.isListed(source))) {
+        boolean isNothingNew = added.isEmpty() && !closes && job.partitions.hasFirstListing(source);
+        if (job.phase == JobPhase.COMPLETE || isNothingNew) {
             return JobState.refused("nothing new in source " + source + ", or the job is complete");
         }
         if (!added.isEmpty() && found.closed() && job.partitions.isClosed(source)) {

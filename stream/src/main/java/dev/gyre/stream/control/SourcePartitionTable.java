@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -16,11 +17,17 @@ import java.util.stream.Stream;
  * it to another worker. It becomes unfinished again when a generation restores a snapshot that began before it
  * finished, or when a completed job is resumed. It is forgotten when its source no longer lists it.
  *
+ * <p>The table remembers which partitions were not in the first listing of their source, because those are read from
+ * their beginning. A long listing takes several entries, and ends with the first that is not full.
+ *
  * <p>Positions are not stored here but in the snapshot parts, each in exactly one. The worker that reads a partition
  * holds its position. That of a finished partition stays with its last reader, passes to the first remaining worker if
  * that one leaves, and is redistributed when a generation starts.
  */
 final class SourcePartitionTable {
+    /** The most partition names in one entry, which keeps it well below the size limit of an entry. */
+    static final int MAX_PER_ENTRY = 500;
+
     /** The owner of a partition that is not assigned. */
     static final int NOBODY = Integer.MIN_VALUE;
 
@@ -31,13 +38,20 @@ final class SourcePartitionTable {
      */
     record Kept(String partition, int owner, boolean finished) {}
 
-    /** The serialized form of a source. */
-    record KeptSource(String source, boolean closed, List<Kept> partitions) {}
+    /**
+     * The serialized form of a source.
+     *
+     * @param later the partitions that were not in the first listing; absent while that listing is incomplete, and
+     *     before format 10
+     */
+    record KeptSource(String source, boolean closed, List<Kept> partitions, Optional<List<String>> later) {}
 
     private static final class Source {
         private boolean closed;
         private final NavigableMap<String, Integer> owners = new TreeMap<>();
         private final TreeSet<String> finished = new TreeSet<>();
+        private final TreeSet<String> later = new TreeSet<>();
+        private boolean hasFirstListing;
 
         boolean isFinished() {
             return closed && owners.isEmpty();
@@ -65,7 +79,8 @@ final class SourcePartitionTable {
             var kept = new ArrayList<Kept>();
             source.owners.forEach((partition, owner) -> kept.add(new Kept(partition, owner, false)));
             source.finished.forEach(partition -> kept.add(new Kept(partition, NOBODY, true)));
-            all.add(new KeptSource(name, source.closed, kept));
+            var later = Optional.of(List.copyOf(source.later)).filter(names -> source.hasFirstListing);
+            all.add(new KeptSource(name, source.closed, kept, later));
         });
         return all;
     }
@@ -76,6 +91,8 @@ final class SourcePartitionTable {
         for (var one : kept) {
             var source = new Source();
             source.closed = one.closed;
+            source.hasFirstListing = one.later.isPresent() || !isFull(one.partitions.size());
+            one.later.ifPresent(source.later::addAll);
             for (var partition : one.partitions) {
                 if (partition.finished) {
                     source.finished.add(partition.partition);
@@ -87,10 +104,21 @@ final class SourcePartitionTable {
         }
     }
 
+    /** Returns whether so many partitions are what full entries, and no others, would have added. */
+    private static boolean isFull(int partitions) {
+        return partitions > 0 && partitions % MAX_PER_ENTRY == 0;
+    }
+
     /** Adds the partitions that are not yet known, without an owner. */
     void find(String name, Collection<String> partitions, boolean closed) {
         var source = sources.computeIfAbsent(name, unknown -> new Source());
-        fresh(name, partitions).forEach(id -> source.owners.put(id.partition(), NOBODY));
+        for (var id : fresh(name, partitions)) {
+            source.owners.put(id.partition(), NOBODY);
+            if (source.hasFirstListing) {
+                source.later.add(id.partition());
+            }
+        }
+        source.hasFirstListing |= closed || !isFull(partitions.size());
         source.closed = closed; // a new version of the job may reopen a closed source by following it
     }
 
@@ -193,6 +221,15 @@ final class SourcePartitionTable {
         changes++;
         source(id.source()).owners.remove(id.partition());
         source(id.source()).finished.remove(id.partition());
+        source(id.source()).later.remove(id.partition());
+    }
+
+    boolean hasFirstListing(String name) {
+        return source(name).hasFirstListing;
+    }
+
+    boolean isDiscoveredLater(PartitionId id) {
+        return source(id.source()).later.contains(id.partition());
     }
 
     private boolean isKnown(PartitionId id) {

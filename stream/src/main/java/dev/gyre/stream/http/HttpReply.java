@@ -3,9 +3,11 @@ package dev.gyre.stream.http;
 import com.sun.net.httpserver.HttpExchange;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.SourceStatus;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -32,12 +34,14 @@ record HttpReply(int status, String type, String body, Map<String, String> extra
 
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
+    private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
     private static final String SVG = "image/svg+xml";
 
     /** The header that asks a client to retry after a second. */
     private static final Map<String, String> RETRY_SOON = Map.of("Retry-After", "1");
 
     private static final JsonRecords<Answer> ANSWERS = JsonRecords.of(Answer.class);
+    private static final JsonRecords<SourceStatus> SOURCES = JsonRecords.of(SourceStatus.class);
     private static final JsonRecords<Problem> PROBLEMS = JsonRecords.of(Problem.class);
 
     /** Returns the job's answer as JSON, with the matching status code. */
@@ -50,6 +54,22 @@ record HttpReply(int status, String type, String body, Map<String, String> extra
             case Answer.Elsewhere elsewhere -> UNAVAILABLE;
         };
         return new HttpReply(status, JSON, line(ANSWERS.encode(answer)), status == UNAVAILABLE ? RETRY_SOON : Map.of());
+    }
+
+    /** Returns the job's status as JSON, with the status of its sources in a further field. */
+    static HttpReply status(Answer.Standing standing, List<SourceStatus> sources) {
+        var json = ANSWERS.toTree(standing);
+        var array = json.putArray("sources");
+        for (var source : sources) {
+            var fields = SOURCES.toTree(source);
+            fields.remove("type");
+            array.add(fields);
+        }
+        return new HttpReply(OK, JSON, json + "\n", Map.of());
+    }
+
+    static HttpReply metrics(String text) {
+        return new HttpReply(OK, PROMETHEUS, text, Map.of());
     }
 
     /** Returns an error of the server itself, as a {@link Problem} in JSON. */

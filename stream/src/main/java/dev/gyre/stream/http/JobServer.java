@@ -33,7 +33,9 @@ import org.slf4j.LoggerFactory;
  * <table>
  * <caption>Endpoints</caption>
  * <tr><th>Request<th>Role<th>Effect
- * <tr><td>{@code GET /status}<td>read<td>returns the {@linkplain LocalJob#status status}
+ * <tr><td>{@code GET /status}<td>read<td>returns the {@linkplain LocalJob#status status}, with the
+ * {@linkplain LocalJob#sources throughput and lag of the sources} in the field {@code sources}
+ * <tr><td>{@code GET /metrics}<td>read<td>returns those figures in the text format of Prometheus
  * <tr><td>{@code GET /graph}, {@code GET /graph.svg}<td>read<td>returns the job's graph as text or as SVG
  * <tr><td>{@code POST /snapshot}<td>admin<td>{@linkplain LocalJob#snapshot takes a snapshot}
  * <tr><td>{@code POST /rescale?workers=4}<td>admin<td>{@linkplain LocalJob#rescale(int) changes the number of workers}
@@ -45,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>{@code GET /}<td>none<td>returns the live page, which asks for a token if it needs one
  * </table>
  *
- * <p>A {@code POST} is answered when the operation has finished. Except for the graph and the page, the response is an
+ * <p>A {@code POST} is answered when the operation has finished. Except for the metrics, the graph and the page, the response is an
  * {@link dev.gyre.stream.control.Answer} or a {@link Problem} as JSON.
  *
  * <table>

@@ -90,6 +90,7 @@ final class Routes implements HttpHandler {
         post("/savepoint", this::savepoint, FOLDER);
         get("/graph", query -> HttpReply.text(running.job().describe()));
         get("/graph.svg", query -> HttpReply.drawing(running.job().toSvg()));
+        get("/metrics", query -> HttpReply.metrics(PrometheusText.of(running.sources())));
         // The page contains nothing about the job, and has to load before it can ask for a token.
         routes.put("/", new Route("GET", Optional.empty(), List.of(), query -> HttpReply.page()));
     }
@@ -252,12 +253,18 @@ final class Routes implements HttpHandler {
             var answer = asked.get(within.toNanos(), TimeUnit.NANOSECONDS);
             return answer instanceof Answer.Elsewhere
                     ? HttpReply.problem(HttpReply.TIMED_OUT, timeoutReason)
-                    : HttpReply.of(withFailure(answer));
+                    : reply(withFailure(answer));
         } catch (TimeoutException e) {
             return HttpReply.problem(HttpReply.TIMED_OUT, timeoutReason);
         } catch (ExecutionException e) {
             throw new IllegalStateException("the request to the job failed: " + e.getCause(), e.getCause());
         }
+    }
+
+    private HttpReply reply(Answer answer) {
+        return answer instanceof Answer.Standing standing
+                ? HttpReply.status(standing, running.sources())
+                : HttpReply.of(answer);
     }
 
     /** Adds the job's latest failure to the notices of a status, because a restart would otherwise go unnoticed. */

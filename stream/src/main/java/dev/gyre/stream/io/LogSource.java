@@ -1,7 +1,9 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -183,6 +185,7 @@ public final class LogSource<E> implements Source<E> {
     private final class Reader implements Partition<E> {
         private final int part;
         private long next;
+        private ReadStatus status = ReadStatus.BEHIND;
 
         Reader(int part, long next) {
             this.part = part;
@@ -197,19 +200,35 @@ public final class LogSource<E> implements Source<E> {
                         + ", but the entries before " + retained.from
                         + " have been trimmed; call trim only with positions that the Trimmer has reported");
             }
-            long end = retained.from + retained.entries.size();
+            long end = end();
             for (int left = max; left > 0 && next < end; left--) {
                 out.emit(retained.entries.get((int) (next - retained.from)));
                 next++;
             }
+            // The position is beyond the end while this node has not applied the log as far as the last reader's had.
+            status = next == end ? ReadStatus.CAUGHT_UP : ReadStatus.BEHIND;
             return next < end ? Polled.MORE : WHEN_WOKEN;
+        }
+
+        private long end() {
+            var retained = parts.get(part);
+            return retained.from + retained.entries.size();
+        }
+
+        @Override
+        public ReadStatus status() {
+            return status;
+        }
+
+        @Override
+        public Lag lag() {
+            return Lag.ofRecords(end() - next);
         }
 
         /** Returns false also while this node has not yet applied the log up to the position. */
         @Override
         public boolean isReady() {
-            var retained = parts.get(part);
-            return next < retained.from + retained.entries.size();
+            return next < end() || (next == end() && status == ReadStatus.BEHIND);
         }
 
         @Override

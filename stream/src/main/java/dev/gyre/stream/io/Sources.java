@@ -1,7 +1,9 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import java.util.Iterator;
 import java.util.List;
@@ -156,6 +158,16 @@ public final class Sources {
                 out.emit(values.apply(next++));
             }
             return next < end ? Polled.MORE : Polled.FINISHED;
+        }
+
+        @Override
+        public ReadStatus status() {
+            return next < end ? ReadStatus.BEHIND : ReadStatus.CAUGHT_UP;
+        }
+
+        @Override
+        public Lag lag() {
+            return Lag.ofRecords(end - next);
         }
 
         @Override

@@ -5,7 +5,9 @@ import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Savepoint;
+import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.SourceBoard;
 import dev.gyre.stream.stage.OperatorNotice;
 import java.time.Duration;
 import java.util.Collection;
@@ -31,6 +33,7 @@ public final class JobLifecycle {
     /** By worker, the latest notices of its operators. */
     private final ConcurrentSkipListMap<Integer, List<OperatorNotice>> notices = new ConcurrentSkipListMap<>();
 
+    private final SourceBoard sourceBoard = new SourceBoard();
     private final Gate gate;
 
     private volatile Optional<CommittedSnapshot> lastSnapshot = Optional.empty();
@@ -107,6 +110,11 @@ public final class JobLifecycle {
         return adoptedSavepoint;
     }
 
+    /** Returns the status of each source over all workers. */
+    public List<SourceStatus> sources() {
+        return sourceBoard.sources();
+    }
+
     /** Returns whether an earlier run had left the job complete. */
     public boolean wasComplete() {
         return wasComplete;
@@ -143,6 +151,11 @@ public final class JobLifecycle {
         public Collection<List<OperatorNotice>> shareNotices(int worker, List<OperatorNotice> latest) {
             notices.put(worker, latest);
             return notices.values();
+        }
+
+        @Override
+        public SourceBoard sourceBoard() {
+            return sourceBoard;
         }
 
         @Override

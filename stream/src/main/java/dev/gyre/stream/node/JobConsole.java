@@ -99,7 +99,8 @@ public final class JobConsole implements Service<JobControl, Void> {
                     standing.version(),
                     standing.snapshot().orElse(null),
                     records.getAsLong(),
-                    standing.notices());
+                    standing.notices(),
+                    job.sources());
             node.network().reply(message, status);
         });
     }

@@ -2,6 +2,7 @@ package dev.gyre.stream.node;
 
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
+import dev.gyre.stream.control.SourceStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,7 @@ public sealed interface JobControl {
      * @param snapshot the id of the last committed snapshot; null if there is none
      * @param records the records that this node has read since it started, if the application counts them; otherwise 0
      * @param notices conditions that need attention, such as failing snapshots; null in replies of earlier releases
+     * @param sources the throughput and lag of each source over all workers; null in replies of earlier releases
      */
     record JobStatusOk(
             String phase,
@@ -72,6 +74,7 @@ public sealed interface JobControl {
             long version,
             @Nullable Long snapshot,
             long records,
-            @Nullable List<String> notices)
+            @Nullable List<String> notices,
+            @Nullable List<SourceStatus> sources)
             implements JobControl {}
 }

@@ -29,17 +29,25 @@ public sealed interface JobMessage {
     @Requires(Role.MEMBER)
     record Linked(LinkMessage link) implements JobMessage {}
 
-    /** A worker's report to the coordinator. Nodes other than the leader ignore it. */
+    /**
+     * A worker's report to the coordinator. Nodes other than the leader ignore it.
+     *
+     * @param sources with a heartbeat in a cluster, the condition of the worker's sources
+     */
     @Requires(Role.MEMBER)
-    record Reported(int worker, Report report) implements JobMessage {}
+    record Reported(int worker, Report report, Optional<SourceReport> sources) implements JobMessage {}
 
     /** A worker's observation for the coordinator. Nodes other than the leader ignore it. */
     @Requires(Role.MEMBER)
     record Observed(int worker, Observation observation) implements JobMessage {}
 
-    /** The coordinator's request to repeat all reports that are still valid, with its notice for the status. */
+    /**
+     * The coordinator's request to repeat all reports that are still valid, with its notice for the status.
+     *
+     * @param sources in a cluster, the condition of the sources at all workers, for the receiver's status
+     */
     @Requires(Role.MEMBER)
-    record Solicited(Solicitation solicitation, Optional<String> notice) implements JobMessage {}
+    record Solicited(Solicitation solicitation, Optional<String> notice, Optional<SourceReport> sources) implements JobMessage {}
 
     /** A client's request. {@link Request.Status} requires the read role, and all others the admin role. */
     record Asked(Request request) implements JobMessage {}

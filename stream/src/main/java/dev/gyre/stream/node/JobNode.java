@@ -32,6 +32,8 @@ import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Savepoint;
+import dev.gyre.stream.control.Solicitation;
+import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.FrameTransport;
 import java.time.Duration;
@@ -75,6 +77,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final SavepointWriter savepoints;
     private final JobLog jobLog;
     private final InitialSavepoint initialSavepoint;
+    private final SourceBoard sourceBoard;
+    private final SourceMonitor sourceMonitor;
+    /** In a cluster, the condition of the sources at all workers that the current leader has sent last. */
+    private Optional<SourceReport> leadersSources = Optional.empty();
+
     private Optional<String> leader = Optional.empty();
     private boolean isReadPending;
     private boolean isRefused;
@@ -145,11 +152,14 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.parts =
                 new SnapshotParts(settings.stores().open(home), node.nodeIds().indexOf(node.nodeId()));
         this.savepoints = new SavepointWriter(node, state, parts.store(), this::ask);
+        this.sourceBoard = settings.watcher().sourceBoard();
+        this.sourceMonitor = new SourceMonitor(node, node.nodeIds().indexOf(node.nodeId()), sourceBoard);
         this.supervisor = new WorkerSupervisor(
                 node,
                 settings,
                 parts,
                 state,
+                sourceMonitor,
                 this::sendReport,
                 this::sendObservation,
                 delay -> node.timers().after(delay, new Signal.Turn()),
@@ -198,8 +208,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             case JobMessage.Framed(var from, var frame) ->
                 supervisor.transport().receiveFrame(message.src(), from, frame);
             case JobMessage.Linked(var link) -> supervisor.transport().receiveLinkMessage(message.src(), link);
-            case JobMessage.Reported(var worker, var report) -> {
+            case JobMessage.Reported(var worker, var report, var sources) -> {
                 if (isMember(message.src())) {
+                    sources.ifPresent(own -> sourceBoard.put(worker, own));
                     reported(worker, report);
                 }
             }
@@ -208,8 +219,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     carryOut(coordinator.observe(worker, observation, node.nowNanos()));
                 }
             }
-            case JobMessage.Solicited(var solicitation, var notice) -> {
+            case JobMessage.Solicited(var solicitation, var notice, var sources) -> {
                 coordinator.showNotice(notice);
+                leadersSources = sources;
                 supervisor.repeat();
             }
             case JobMessage.Asked(var request) -> ask(request, message);
@@ -302,7 +314,21 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         var notices = new ArrayList<>(jobLog.exclusions());
         initialSavepoint.notice().ifPresent(notices::add);
         notices.addAll(supervisor.notices());
+        notices.addAll(sourceReport().notices());
         return notices;
+    }
+
+    /** Returns the status of each source over all workers. A node without a leader knows only its own worker. */
+    public List<SourceStatus> sources() {
+        return sourceReport().sources();
+    }
+
+    private SourceReport sourceReport() {
+        if (settings.startsTogether()) {
+            return sourceBoard.sum();
+        }
+        sourceBoard.retain(worker -> worker == supervisor.id() || (isLeader() && state.alive().contains(worker)));
+        return leadersSources.filter(report -> !isLeader()).orElseGet(sourceBoard::sum);
     }
 
     private void retryRequests() {
@@ -355,7 +381,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         if (leader.get().equals(node.nodeId())) {
             reported(supervisor.id(), report);
         } else {
-            node.network().send(leader.get(), new JobMessage.Reported(supervisor.id(), report));
+            boolean hasSources = report instanceof Report.Alive && !settings.startsTogether();
+            var sources = Optional.of(sourceMonitor.latest()).filter(own -> hasSources);
+            node.network().send(leader.get(), new JobMessage.Reported(supervisor.id(), report, sources));
         }
     }
 
@@ -397,6 +425,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 coordinate(new ControlInput.ProposalEnded(ProposalOutcome.UNKNOWN));
             case RaftEvent.LeaderChanged(var role, var term, var newLeader) -> {
                 leader = newLeader;
+                leadersSources = Optional.empty();
                 coordinate(role == RoleName.LEADER ? new ControlInput.Leads() : new ControlInput.Follows());
                 beginWhenCaughtUp();
                 supervisor.repeat();
@@ -464,19 +493,20 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                                     ? new ControlInput.ReadDone()
                                     : new ControlInput.ReadFailed()));
         }
-        output.solicit()
-                .ifPresent(solicitation -> solicitation.workers().forEach(worker -> {
-                    if (worker == supervisor.id()) {
-                        node.signals().send(new Signal.Repeat());
-                    } else if (worker < node.nodeIds().size()) {
-                        node.network()
-                                .send(
-                                        node.nodeIds().get(worker),
-                                        new JobMessage.Solicited(solicitation, coordinator.notice()));
-                    }
-                }));
+        output.solicit().ifPresent(this::solicit);
         output.notices().forEach(notice -> log.warn("{}: {}", node.nodeId(), notice));
         scheduleCoordinator(output.wakeAt());
+    }
+
+    private void solicit(Solicitation solicitation) {
+        var sources = settings.startsTogether() ? Optional.<SourceReport>empty() : Optional.of(sourceReport());
+        for (int worker : solicitation.workers()) {
+            if (worker == supervisor.id()) {
+                node.signals().send(new Signal.Repeat());
+            } else if (worker < node.nodeIds().size()) {
+                node.network().send(node.nodeIds().get(worker), new JobMessage.Solicited(solicitation, coordinator.notice(), sources));
+            }
+        }
     }
 
     /**

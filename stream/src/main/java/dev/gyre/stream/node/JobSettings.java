@@ -149,6 +149,11 @@ public record JobSettings(
             return List.of(notices);
         }
 
+        /** Called once for the board on which this node publishes the condition of its sources. */
+        default SourceBoard sourceBoard() {
+            return new SourceBoard();
+        }
+
         /** Called when a snapshot has been committed. */
         default void snapshotCommitted(long snapshot) {}
     }

@@ -3,6 +3,7 @@ package dev.gyre.stream.node;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Observation;
+import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.control.PartitionOwner;
 import dev.gyre.stream.control.Report;
@@ -10,7 +11,9 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.io.SharedFolders;
 import dev.gyre.stream.stage.ConnectorCalls;
+import dev.gyre.stream.stage.PartitionReaders;
 import dev.gyre.stream.worker.Worker;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -24,14 +27,20 @@ import java.util.function.Consumer;
  * <p>In a cluster, every worker lists the sources that read files, because their folders might not be shared.
  */
 final class PartitionDiscovery {
+    /** How soon a source is asked again that cannot list its partitions yet. */
+    private static final long RETRY_NANOS = 50_000_000;
+
     private final Plan plan;
     private final ControlState state;
     private final int workerId;
-    /** By source, when to list it next. Has only the sources that are listed periodically. */
+    /** By source, when to list it next. Has only the sources that are listed periodically, or could not be. */
     private final TreeMap<String, Long> dueNanos = new TreeMap<>();
 
     /** By source, this node's view of the input folders that all workers list. */
     private final TreeMap<String, InputFolder> folders = new TreeMap<>();
+
+    /** The partitions that the job has forgotten during a rescale, which the workers still have to hand over. */
+    private final List<PartitionId> forgotten = new ArrayList<>();
 
     private final Consumer<Observation> observations;
 
@@ -54,11 +63,12 @@ final class PartitionDiscovery {
     /** Forgets what an earlier worker of this node has listed, before a new one runs together with {@code workers}. */
     void reset(List<Integer> workers) {
         dueNanos.clear();
+        forgotten.clear();
         folders.values().forEach(folder -> folder.reset(workers));
     }
 
     /** Returns whether this worker is the one that lists partitions. */
-    private boolean isLister() {
+    boolean isLister() {
         return state.lister().equals(Optional.of(workerId));
     }
 
@@ -84,7 +94,7 @@ final class PartitionDiscovery {
     void open(Worker worker, List<PartitionOwner> owners) {
         for (var owner : owners) {
             if (owner.owner() == workerId) {
-                worker.openPartition(owner.id().source(), owner.id().partition());
+                open(worker, owner.id());
             }
         }
         for (var stage : plan.stages()) {
@@ -95,26 +105,70 @@ final class PartitionDiscovery {
         }
     }
 
-    /** Lists and reports the partitions of each source that is due. This calls user code. */
-    void listDueSources(ReportSender reports, long nowNanos) {
-        folders.values().forEach(folder -> folder.listIfDue(nowNanos).ifPresent(observations));
-        if (!isLister()) {
-            return;
+    private void open(Worker worker, PartitionId id) {
+        var restored = worker.restored();
+        boolean isUnread = restored.position(id.source(), id.partition()).isEmpty()
+                && !restored.hasLostPosition(id.source(), id.partition());
+        // A savepoint comes without the control log, so its positions stand for the first listing.
+        boolean isFromSavepoint = state.lastCommitted().isEmpty() && restored.hasSource(id.source());
+        if (isUnread && (isFromSavepoint || state.isDiscoveredLater(id))) {
+            worker.source(id.source()).open(id.partition(), Optional.of(PartitionReaders.UNREAD));
+        } else {
+            worker.openPartition(id.source(), id.partition());
         }
+    }
+
+    /** Lists and reports the partitions of each source that is due. This calls user code. */
+    void listDueSources(Worker worker, ReportSender reports, long nowNanos) {
+        folders.values().forEach(folder -> folder.listIfDue(nowNanos).ifPresent(observations));
         for (var stage : plan.stages()) {
             var name = stage.root().name();
-            if (stage.root().part() instanceof Vertex.Part.Reads(var source) && !folders.containsKey(name)) {
-                var every = source.listedEvery();
-                boolean isDue = every.isEmpty()
-                        ? !state.isClosed(name)
-                        : dueNanos.getOrDefault(name, Long.MIN_VALUE) <= nowNanos;
-                if (isDue) {
-                    every.ifPresent(wait -> dueNanos.put(name, nowNanos + wait.toNanos()));
-                    reports.sendOnce(new Report.PartitionsListed(
-                            state.generation(), name, names(name, source), every.isEmpty()));
+            if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
+                finishDeselected(worker, name, source);
+                if (isLister() && !folders.containsKey(name)) {
+                    listIfDue(worker, name, source, nowNanos).ifPresent(reports::sendOnce);
                 }
             }
         }
+    }
+
+    private Optional<Report> listIfDue(Worker worker, String name, Source<?> source, long nowNanos) {
+        if (dueNanos.getOrDefault(name, Long.MIN_VALUE) > nowNanos) {
+            return Optional.empty();
+        }
+        dueNanos.remove(name);
+        var every = source.listedEvery();
+        if (every.isEmpty() && state.isClosed(name)) {
+            return Optional.empty();
+        }
+        if (ConnectorCalls.get(name, source::canList)) {
+            every.ifPresent(wait -> dueNanos.put(name, nowNanos + wait.toNanos()));
+            return Optional.of(
+                    new Report.PartitionsListed(state.generation(), name, names(name, source), every.isEmpty()));
+        }
+        dueNanos.put(name, nowNanos + RETRY_NANOS);
+        // The partitions of a savepoint must not wait, or the first snapshot would lack their positions.
+        var saved = worker.restored().positions(name).keySet();
+        return state.isListed(name) || saved.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Report.PartitionsListed(state.generation(), name, List.copyOf(saved), false));
+    }
+
+    /**
+     * Lets a bounded source end when only partitions that it does not select are left. Until then they stay unfinished,
+     * because a finished partition would not be opened by a program that selects it again.
+     */
+    private void finishDeselected(Worker worker, String name, Source<?> source) {
+        var readers = worker.source(name).partitions();
+        if (readers.hasDeselected() && state.isClosed(name) && !hasSelected(name, source)) {
+            readers.finishDeselected();
+        }
+    }
+
+    private boolean hasSelected(String name, Source<?> source) {
+        return state.knownPartitions(name).stream()
+                .filter(partition -> !state.isFinished(new PartitionId(name, partition)))
+                .anyMatch(partition -> ConnectorCalls.get(name, () -> source.selects(partition)));
     }
 
     /** Sends this node's views of the input folders again. */
@@ -134,6 +188,23 @@ final class PartitionDiscovery {
         if (folder != null) {
             folder.finished(partition.partition());
         }
+    }
+
+    /** Has the worker drop a partition that its source no longer lists. */
+    void forget(Worker worker, PartitionId partition) {
+        forgotten.add(partition);
+        if (state.operation().filter(Operation.Rescaling.class::isInstance).isEmpty()) {
+            dropForgotten(worker);
+        }
+    }
+
+    /** Has the worker drop the forgotten partitions. In a rescale that must wait, because their new owner awaits them. */
+    void dropForgotten(Worker worker) {
+        for (var id : forgotten) {
+            worker.restored().forget(id);
+            worker.source(id.source()).forget(id.partition());
+        }
+        forgotten.clear();
     }
 
     /** Returns the notices about input folders. */

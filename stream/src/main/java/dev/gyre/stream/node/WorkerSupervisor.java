@@ -11,6 +11,7 @@ import dev.gyre.stream.control.ClusterIdentity;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.control.ProgramDescription;
@@ -64,6 +65,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final WorkerIncarnation incarnation;
     private final StepScheduler steps;
     private final PartitionDiscovery discovery;
+    private final SourceMonitor sourceMonitor;
     private final SnapshotParts parts;
     private final FrameTransport transport;
     private final HeapWatch heap;
@@ -91,6 +93,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             JobSettings settings,
             SnapshotParts parts,
             ControlState state,
+            SourceMonitor sourceMonitor,
             Consumer<Report> coordinator,
             Consumer<Observation> observations,
             Consumer<Duration> stepTimer,
@@ -110,6 +113,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         this.transport = settings.transportMode()
                 .open(new FrameTransport.Context(node, new FrameSender(node), transportTimer, this));
         this.discovery = new PartitionDiscovery(settings, state, node.nodeId(), workerId, observations);
+        this.sourceMonitor = sourceMonitor;
         this.observations = observations;
         this.outputFolders = new OutputFolders(settings, program, state, node.nodeIds(), workerId);
         this.parts = parts;
@@ -171,7 +175,10 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             boolean isBusy = NonInlinedCall.get(() -> current.step(now, node::nowNanos));
             heap.check(current::keyedOperators);
             if (discovery.wakeAt() <= now) {
-                discovery.listDueSources(reports, now);
+                discovery.listDueSources(current, reports, now);
+            }
+            if (sourceMonitor.isDue(now)) {
+                sampleSources();
             }
             if (isBusy) {
                 scheduleStep();
@@ -250,12 +257,24 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             sendHeartbeat();
         }
         listPartitions();
+        if (sourceMonitor.isDue(node.nowNanos())) {
+            sampleSources();
+        }
+    }
+
+    /** Measures the sources. Nodes that share a process share the source objects, so only one asks for their warnings. */
+    private void sampleSources() {
+        var current = worker;
+        if (current != null) {
+            guarded(() -> sourceMonitor.sample(current.sources(), !settings.startsTogether() || discovery.isLister()));
+        }
     }
 
     /** Lists nothing without a worker: a program that the snapshot refuses must not change the job's partitions. */
     private void listPartitions() {
-        if (worker != null) {
-            guarded(() -> discovery.listDueSources(reports, node.nowNanos()));
+        var current = worker;
+        if (current != null) {
+            guarded(() -> discovery.listDueSources(current, reports, node.nowNanos()));
         }
     }
 
@@ -294,6 +313,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         var current = worker;
         worker = null;
         if (current != null) {
+            sourceMonitor.end(current.sources(), state.phase() == JobPhase.COMPLETE);
             current.close();
         }
     }
@@ -322,6 +342,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             case Decision.RescaleBegun begun -> rescale(begun.generation(), RescaleInstruction.of(begun));
             case Decision.RescaleCommitted(var ofGeneration, var assignment, var owners) ->
                 withWorker(ofGeneration, current -> {
+                    discovery.dropForgotten(current);
                     current.rescaleCommitted(
                             (source, partition) -> state.isFinished(new PartitionId(source, partition)));
                     if (!assignment.workers().contains(workerId)) {
@@ -331,11 +352,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             case Decision.RescaleAborted aborted -> closeWorker();
             case Decision.PartitionsAssigned(var owners) ->
                 withWorker(generation, current -> discovery.open(current, owners));
-            case Decision.PartitionsRemoved(var partitions) ->
-                partitions.forEach(id -> {
-                    reports.remove("partition " + id);
-                    discovery.removed(id);
-                });
+            case Decision.PartitionsRemoved(var partitions) -> partitions.forEach(this::removed);
             case Decision.SourceFinished(var source) ->
                 withWorker(generation, current -> current.sourceFinished(source));
             case Decision.Suspended suspended -> stop(false);
@@ -353,7 +370,18 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
     }
 
+    private void removed(PartitionId partition) {
+        reports.remove("partition " + partition);
+        discovery.removed(partition);
+        if (!state.isFinished(partition)) {
+            withWorker(generation, current -> discovery.forget(current, partition));
+        }
+    }
+
     private void stop(boolean isComplete) {
+        if (isComplete) {
+            sampleSources(); // for the warnings of the last partitions
+        }
         closeWorker();
         if (hasBegun()) {
             settings.watcher().stopped(isComplete);
@@ -528,6 +556,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         var output = new FencedWorkerOutput(
                 generation, transport, reports, parts, this::objectName, this::scheduleStep, discovery::isMissing);
         worker = new Worker(settings.plan(), setup, output);
+        sourceMonitor.begin(worker.sources());
         return worker;
     }
 

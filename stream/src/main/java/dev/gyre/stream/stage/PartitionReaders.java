@@ -1,9 +1,12 @@
 package dev.gyre.stream.stage;
 
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.operator.PartitionEvent;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +20,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The partitions of one source that a worker reads. They are polled round-robin, one batch each. The final positions of
- * finished partitions are kept as well. All positions that enter or leave this class have the partition's
+ * finished partitions are kept as well, and so are the positions of partitions that the source does not
+ * {@linkplain Source#selects select}, which take part in snapshots and rescales without being opened. All positions that enter or leave this class have the partition's
  * {@linkplain PartitionTimes event time attached}.
  */
 public final class PartitionReaders {
+    /** The position of a partition that has never been opened, and is to be read from its beginning. */
+    public static final Object UNREAD = List.of("gyre:unread-1");
+
+    /** The most warnings of finished partitions that are kept. A job may finish thousands of files a day. */
+    private static final int MAX_FINAL_WARNINGS = 100;
+
     private static final Logger log = LoggerFactory.getLogger(PartitionReaders.class);
 
     private final String name;
@@ -37,6 +47,12 @@ public final class PartitionReaders {
      */
     private final TreeMap<String, Object> finished = new TreeMap<>();
 
+    /** The positions of the unfinished partitions that the source does not select. */
+    private final TreeMap<String, Object> deselected = new TreeMap<>();
+
+    /** The latest warnings that partitions had when they finished. */
+    private final ArrayDeque<String> finalWarnings = new ArrayDeque<>();
+
     private int cursor;
     private boolean hadMore;
 
@@ -45,6 +61,7 @@ public final class PartitionReaders {
         final String name;
         final Source.Partition<Object> partition;
         long wakeAt = Long.MIN_VALUE;
+        ReadStatus status = ReadStatus.CAUGHT_UP;
 
         Reader(String name, Source.Partition<Object> partition) {
             this.name = name;
@@ -70,8 +87,33 @@ public final class PartitionReaders {
     }
 
     void open(String name, Optional<Object> position) {
+        if (!source.selects(name)) {
+            log.info("source \"{}\" does not select partition \"{}\", which is therefore not read", this.name, name);
+            deselected.put(name, position.orElse(UNREAD));
+            return;
+        }
         events.accept(new PartitionEvent.Added(name));
-        open.add(new Reader(name, source.open(name, position.map(stored -> times.add(name, stored)))));
+        var partition = position.equals(Optional.of(UNREAD))
+                ? source.openDiscovered(name)
+                : source.open(name, position.map(stored -> times.add(name, stored)));
+        open.add(new Reader(name, partition));
+    }
+
+    boolean isDeselected(String name) {
+        return deselected.containsKey(name);
+    }
+
+    /** Returns whether this worker has a partition that the source does not select. */
+    public boolean hasDeselected() {
+        return !deselected.isEmpty();
+    }
+
+    /** Reports the partitions that the source does not select as finished, so that the source can end. */
+    public void finishDeselected() {
+        for (var next = deselected.pollFirstEntry(); next != null; next = deselected.pollFirstEntry()) {
+            finished.put(next.getKey(), next.getValue());
+            onFinished.accept(next.getKey());
+        }
     }
 
     /** Keeps the final position of a finished partition. */
@@ -151,10 +193,65 @@ public final class PartitionReaders {
             case Polled.Finished over -> {
                 open.remove(next);
                 finished.put(next.name, position(next));
+                keepWarnings(next);
                 next.partition.close();
                 events.accept(new PartitionEvent.Removed(next.name));
                 onFinished.accept(next.name);
+                return;
             }
+        }
+        var status = next.partition.status();
+        if (status != next.status) {
+            next.status = Objects.requireNonNull(status, "status() returned null");
+            events.accept(new PartitionEvent.Status(next.name, status));
+        }
+    }
+
+    private void keepWarnings(Reader reader) {
+        finalWarnings.addAll(reader.partition.warnings());
+        while (finalWarnings.size() > MAX_FINAL_WARNINGS) {
+            finalWarnings.removeFirst();
+        }
+    }
+
+    /**
+     * Asks the partitions for their lag and their warnings.
+     *
+     * @param asksSource whether to include the warnings of the source itself
+     */
+    public SourceSample sample(boolean asksSource) {
+        return ConnectorCalls.get(name, () -> {
+            var unreachable = namesWith(ReadStatus.UNREACHABLE);
+            var warnings = new ArrayList<String>();
+            describe(unreachable, "cannot be read at the moment", warnings);
+            describe(namesWith(ReadStatus.GONE), "cannot be found any more; event time does not wait", warnings);
+            if (asksSource) {
+                warnings.addAll(source.warnings());
+            }
+            var lag = Lag.UNKNOWN;
+            for (var reader : open) {
+                lag = lag.plus(reader.partition.lag());
+                warnings.addAll(reader.partition.warnings());
+            }
+            warnings.addAll(finalWarnings);
+            return new SourceSample(open.size(), unreachable.size(), lag, List.copyOf(warnings));
+        });
+    }
+
+    private List<String> namesWith(ReadStatus status) {
+        var names = new ArrayList<String>();
+        for (var reader : open) {
+            if (reader.status == status) {
+                names.add(reader.name);
+            }
+        }
+        return names;
+    }
+
+    private static void describe(List<String> names, String condition, List<String> warnings) {
+        if (!names.isEmpty()) {
+            var others = names.size() == 1 ? "" : " and " + (names.size() - 1) + " more";
+            warnings.add("partition \"" + names.getFirst() + "\"" + others + " " + condition);
         }
     }
 
@@ -172,9 +269,10 @@ public final class PartitionReaders {
         return earliest;
     }
 
-    /** Returns the positions of all partitions, including finished ones. */
+    /** Returns the positions of all partitions, including finished and deselected ones. */
     public Map<String, Object> positions() {
         var positions = new TreeMap<>(finished);
+        positions.putAll(deselected);
         open.forEach(reader -> positions.put(reader.name, position(reader)));
         return positions;
     }
@@ -200,13 +298,13 @@ public final class PartitionReaders {
         }
     }
 
-    /** Returns whether this worker reads a partition or keeps its final position. */
+    /** Returns whether this worker reads a partition or keeps its position. */
     boolean has(String name) {
-        return finished.containsKey(name) || open.stream().anyMatch(reader -> reader.name.equals(name));
+        return finished.containsKey(name) || deselected.containsKey(name) || open.stream().anyMatch(reader -> reader.name.equals(name));
     }
 
     /**
-     * Gives up a partition, open or finished, and returns its position. Returns nothing if this worker does not have
+     * Gives up a partition, open or not, and returns its position. Returns nothing if this worker does not have
      * it.
      */
     Optional<Object> release(String name) {
@@ -219,7 +317,24 @@ public final class PartitionReaders {
                 return Optional.of(position);
             }
         }
+        if (deselected.containsKey(name)) {
+            return Optional.ofNullable(deselected.remove(name));
+        }
         return Optional.ofNullable(finished.remove(name));
+    }
+
+    /** Closes a partition and drops its position, if this worker has it. */
+    void forget(String name) {
+        finished.remove(name);
+        deselected.remove(name);
+        for (var reader : open) {
+            if (reader.name.equals(name)) {
+                open.remove(reader);
+                reader.partition.close();
+                break;
+            }
+        }
+        events.accept(new PartitionEvent.Removed(name));
     }
 
     /** Closes all partitions. Failures are logged, so that one does not keep the others open. */

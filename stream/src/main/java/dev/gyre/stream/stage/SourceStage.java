@@ -5,6 +5,7 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.state.CollisionWarning;
@@ -21,6 +22,7 @@ import java.util.function.Predicate;
  */
 public final class SourceStage extends Stage {
     private final PartitionReaders partitions;
+    private final AbstractSourceOutput output;
     private final StageListener listener;
     /** The most records to read at a time, given how many the chain emits for each. */
     private int maxRecords = ExchangeOutlet.INITIAL_CREDIT;
@@ -53,17 +55,30 @@ public final class SourceStage extends Stage {
         super(plan, workerId, chain);
         var name = plan.root().name();
         this.listener = listener;
+        this.output = chain.sourceOutput(plan);
         this.partitions = new PartitionReaders(
-                name,
-                source,
-                chain.sourceOutput(plan),
-                finished -> listener.partitionFinished(name, finished),
-                chain,
-                times);
+                name, source, output, finished -> listener.partitionFinished(name, finished), chain, times);
     }
 
     public PartitionReaders partitions() {
         return partitions;
+    }
+
+    /** Returns the number of records that the partitions have emitted. */
+    public long emitted() {
+        return output.emitted();
+    }
+
+    /** Drops a partition that the job has forgotten. Do not call this while partitions are moving in a rescale. */
+    public void forget(String partition) {
+        if (received.remove(partition) != null || partitions.has(partition)) {
+            try {
+                partitions.forget(partition);
+            } catch (Exception | Error e) {
+                throw chain.sourceFailure(name(), e);
+            }
+            hasUnflushed = true;
+        }
     }
 
     public void open(String name, Optional<Object> position) {
@@ -240,6 +255,9 @@ public final class SourceStage extends Stage {
                 head.partitionEvent(new PartitionEvent.Removed(name));
             } else {
                 open(name, Optional.of(position));
+                if (partitions.isDeselected(name)) {
+                    head.partitionEvent(new PartitionEvent.Removed(name));
+                }
             }
         });
         received.clear();

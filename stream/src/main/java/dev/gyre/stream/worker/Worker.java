@@ -11,6 +11,7 @@ import dev.gyre.stream.stage.BufferDebloater;
 import dev.gyre.stream.stage.NonInlinedCall;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.OperatorNotice;
+import dev.gyre.stream.stage.SourceStage;
 import dev.gyre.stream.stage.StageListener;
 import dev.gyre.stream.stage.Stages;
 import dev.gyre.stream.transport.ExchangeChannels;
@@ -270,6 +271,16 @@ public final class Worker {
     /** Returns whether every stage has reached the end of its input. */
     public boolean isEnded() {
         return stages.haveEnded();
+    }
+
+    /** Returns the stages that read the sources. */
+    public List<SourceStage> sources() {
+        return stages.sources();
+    }
+
+    /** Returns the stage that reads a source. */
+    public SourceStage source(String name) {
+        return stages.source(name);
     }
 
     /** Starts reading a partition, at its restored position if there is one. */

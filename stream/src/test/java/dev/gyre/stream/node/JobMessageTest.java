@@ -9,6 +9,7 @@ import dev.gyre.core.link.LinkFrame;
 import dev.gyre.core.link.LinkMessage;
 import dev.gyre.core.link.Stamp;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Observation;
@@ -17,6 +18,7 @@ import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.SnapshotPart;
 import dev.gyre.stream.control.Solicitation;
+import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
@@ -48,6 +50,11 @@ class JobMessageTest {
                     77, new ProgramDescription(8, "f0", List.of(new ProgramDescription.Fact("a", "b")))),
             new Observation.Leaving(77),
             new Observation.InputSeen(3, "lines", "/in at node n2", List.of("a"), List.of("b"), true, 1000));
+
+    private static final SourceReport SOURCES = new SourceReport(
+            List.of(SourceStatus.of("lines", 2, 1, 300, 12.5, Lag.ofBytes(7))),
+            List.of(new SourceReport.Warning("lines", "a.log was truncated", 1)));
+
     private static final List<Request> REQUESTS = List.of(
             new Request.SnapshotNow("r1"),
             new Request.RescaleTo("r2", 4),
@@ -96,10 +103,11 @@ class JobMessageTest {
     @Test
     void everyMessageIsTheSameBehindText() {
         var messages = new ArrayList<JobMessage>();
-        REPORTS.forEach(report -> messages.add(new JobMessage.Reported(2, report)));
+        REPORTS.forEach(report -> messages.add(new JobMessage.Reported(2, report, Optional.empty())));
+        messages.add(new JobMessage.Reported(2, new Report.Alive(2, 77), Optional.of(SOURCES)));
         REQUESTS.forEach(request -> messages.add(new JobMessage.Asked(request)));
         ANSWERS.forEach(answer -> messages.add(new JobMessage.Answered(answer)));
-        messages.add(new JobMessage.Solicited(new Solicitation(3, List.of(0, 1)), Optional.of("slow")));
+        messages.add(new JobMessage.Solicited(new Solicitation(3, List.of(0, 1)), Optional.of("slow"), Optional.of(SOURCES)));
         messages.add(new JobMessage.Woken());
         OBSERVATIONS.forEach(observation -> messages.add(new JobMessage.Observed(2, observation)));
         for (var message : messages) {
@@ -115,12 +123,12 @@ class JobMessageTest {
     void statusOfANodeOfAnEarlierVersionIsUnderstood() {
         var json = JsonRecords.of(JobControl.class);
         var status = new JobControl.JobStatusOk(
-                "running", "n0", List.of("n0"), List.of("n0"), 1, 2, 7L, 5, List.of("no snapshot works"));
+                "running", "n0", List.of("n0"), List.of("n0"), 1, 2, 7L, 5, List.of("no snapshot works"), SOURCES.sources());
         assertThat(json.decode(json.encode(status))).isEqualTo(status);
         var old = "{\"type\":\"job_status_ok\",\"phase\":\"running\",\"workers\":[],\"alive\":[],"
                 + "\"generation\":1,\"version\":1,\"records\":5}";
         assertThat(json.decode(old.getBytes(StandardCharsets.UTF_8)))
-                .isEqualTo(new JobControl.JobStatusOk("running", null, List.of(), List.of(), 1, 1, null, 5, null));
+                .isEqualTo(new JobControl.JobStatusOk("running", null, List.of(), List.of(), 1, 1, null, 5, null, null));
     }
 
     @Test

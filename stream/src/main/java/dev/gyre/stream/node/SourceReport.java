@@ -1,0 +1,76 @@
+package dev.gyre.stream.node;
+
+import dev.gyre.stream.control.SourceStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * The status and the warnings of a job's sources, at one worker or at all of them. Its size is bounded, because it
+ * travels with heartbeats.
+ *
+ * @param sources the status of each source, in order of name
+ * @param warnings at most one warning of each kind
+ */
+public record SourceReport(List<SourceStatus> sources, List<Warning> warnings) {
+    /** The report of a node that has never had a worker. */
+    static final SourceReport EMPTY = new SourceReport(List.of(), List.of());
+
+    /** The most kinds of warning for one source. Thousands of files may each have their own. */
+    private static final int MAX_KINDS = 10;
+
+    private static final Pattern DIGITS = Pattern.compile("\\d+");
+
+    /**
+     * A warning of a source.
+     *
+     * @param similar the number of further warnings that it stands for
+     */
+    public record Warning(String source, String text, int similar) {
+        /** Returns what warnings have in common that differ only in counts, offsets or the numbers of partitions. */
+        String kind() {
+            return source + " " + DIGITS.matcher(text).replaceAll("0");
+        }
+
+        String notice() {
+            return "source \"" + source + "\": " + text + (similar == 0 ? "" : " (and " + similar + " more like it)");
+        }
+    }
+
+    /** Returns a report in which warnings of one kind, and those beyond the limit, are folded into one. */
+    static SourceReport of(Collection<SourceStatus> sources, List<Warning> warnings) {
+        var byKind = new LinkedHashMap<String, Warning>();
+        var kindsBySource = new TreeMap<String, List<String>>();
+        for (var warning : warnings) {
+            var kinds = kindsBySource.computeIfAbsent(warning.source, absent -> new ArrayList<>());
+            var kind = warning.kind();
+            if (!byKind.containsKey(kind) && kinds.size() < MAX_KINDS) {
+                kinds.add(kind);
+            }
+            byKind.merge(
+                    kinds.contains(kind) ? kind : kinds.getLast(),
+                    warning,
+                    (first, next) -> new Warning(first.source, first.text, first.similar + next.similar + 1));
+        }
+        return new SourceReport(List.copyOf(sources), List.copyOf(byKind.values()));
+    }
+
+    /** Returns the reports of several workers as one. */
+    static SourceReport sum(Collection<SourceReport> reports) {
+        var sources = new TreeMap<String, SourceStatus>();
+        var warnings = new ArrayList<Warning>();
+        for (var report : reports) {
+            report.sources.forEach(status -> sources.merge(status.source(), status, SourceStatus::plus));
+            warnings.addAll(report.warnings);
+        }
+        return of(sources.values(), warnings);
+    }
+
+    /** Returns the warnings as notices for the job's status. */
+    List<String> notices() {
+        return warnings.stream().map(Warning::notice).toList();
+    }
+}
