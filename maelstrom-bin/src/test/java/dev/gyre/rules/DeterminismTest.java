@@ -41,6 +41,7 @@ class DeterminismTest {
             "dev.gyre.stream.snapshot.SnapshotDiskThread", // waits for the disk so that no worker has to
             "dev.gyre.stream.LocalJob", // starts a job on threads, and may be called from any thread
             "dev.gyre.stream.LocalJob$Rehearsal", // starts a warm-up job and waits for it
+            "dev.gyre.stream.testing.Patience", // waits for the threads of a source under test
             "dev.gyre.stream.io.FileStat", // compares a file's modification time with the machine's clock
             "dev.gyre.stream.state.HeapGauge$Jvm", // measures garbage collection, to fail a job that is out of memory
             "dev.gyre.examples.kv.Kv", // a command line client, which waits for replies

@@ -1,16 +1,16 @@
 package dev.gyre.stream.testing;
 
-import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.FailedRecord;
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.RawRecord;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
-import dev.gyre.stream.codec.Types;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /**
  * A test harness that reads all partitions of a {@link Source} and checks that they resume correctly.
@@ -26,20 +26,24 @@ import java.util.TreeSet;
  * By default it asks for one record per poll, so the source is resumed from every position that a snapshot could
  * contain. A wrong position shows up as a missing or repeated record.
  *
- * <p>The kit never sleeps: it ignores the wait of {@link Polled#later}. This class is not thread-safe.
+ * <p>The kit ignores the wait of {@link Polled#later}. It waits only for a partition that has emitted nothing and is
+ * {@link ReadStatus#BEHIND} or {@link ReadStatus#UNREACHABLE}, so it can test a source that reads in the background.
+ *
+ * <p>Each method whose name starts with {@code check} plays one kind of trouble that a job meets when it runs unattended,
+ * and throws an {@link AssertionError} if the source breaks its contract. The test supplies the action that causes the
+ * trouble. Records that are read meanwhile are added to {@link #received}. Use a new kit for each check.
+ *
+ * <p>Close the kit if the source holds threads or connections. This class is not thread-safe.
  *
  * @param <T> the type of the records
  */
-public final class SourceKit<T> {
-    private static final int MAX_STEPS = 10_000_000;
+public final class SourceKit<T> implements AutoCloseable {
+    /** The number of polls after which a source is taken to be endless. */
+    static final int MAX_STEPS = 10_000_000;
 
-    private final Source<T> source;
-    private final TreeMap<String, Source.Partition<T>> open = new TreeMap<>();
-    private final TreeMap<String, Object> positions = new TreeMap<>();
-    private final TreeSet<String> finished = new TreeSet<>();
+    private final RestartableSource<T> partitions;
+    private final SourceChecks<T> checks;
     private final TreeSet<String> notified = new TreeSet<>();
-    private final List<Read<T>> received = new ArrayList<>();
-    private Types types = Types.builtIn();
     private int max = 1;
     private String last = "";
 
@@ -54,7 +58,8 @@ public final class SourceKit<T> {
     public record Read<T>(String partition, T value, long time) {}
 
     private SourceKit(Source<T> source) {
-        this.source = source;
+        this.partitions = new RestartableSource<>(source);
+        this.checks = new SourceChecks<>(partitions);
     }
 
     /** Returns a kit that has opened, at their beginning, all partitions that {@code source} currently lists. */
@@ -66,7 +71,7 @@ public final class SourceKit<T> {
 
     /** Registers records, enums or sealed interfaces that occur in positions, and returns this kit. */
     public SourceKit<T> types(Class<?>... more) {
-        types = types.with(more);
+        partitions.types = partitions.types.with(more);
         return this;
     }
 
@@ -76,24 +81,22 @@ public final class SourceKit<T> {
         return this;
     }
 
+    /** Sets how long the kit waits for the source to do something, which is 30 seconds by default, and returns this kit. */
+    public SourceKit<T> timeout(Duration timeout) {
+        partitions.patience = new Patience(timeout);
+        return this;
+    }
+
     /**
-     * Lists the source's partitions again and opens those that are new.
+     * Lists the source's partitions again, and {@linkplain Source#openDiscovered opens} those that are new. Partitions
+     * that are not listed any more are closed and forgotten, unless the source
+     * {@linkplain Source#remembersPartitions remembers} them.
      *
      * @return the names of the new partitions
      * @throws IllegalStateException if the source lists a name twice
      */
     public List<String> find() {
-        var names = source.partitions();
-        if (new TreeSet<>(names).size() < names.size()) {
-            throw new IllegalStateException("the source lists a partition name more than once: " + names);
-        }
-        var found = names.stream().filter(name -> !positions.containsKey(name)).toList();
-        for (var name : found) {
-            var partition = source.open(name, Optional.empty());
-            open.put(name, partition);
-            positions.put(name, partition.position());
-        }
-        return found;
+        return partitions.find();
     }
 
     /**
@@ -102,46 +105,27 @@ public final class SourceKit<T> {
      * @return the result of the poll, or {@link Polled#FINISHED} if all partitions are finished
      */
     public Polled step() {
-        if (open.isEmpty()) {
-            return Polled.FINISHED;
-        }
-        var next = open.higherKey(last);
-        last = next == null ? open.firstKey() : next;
-        return step(last);
+        var next = partitions.after(last);
+        next.ifPresent(name -> last = name);
+        return next.map(this::step).orElse(Polled.FINISHED);
     }
 
     /**
-     * Reopens and polls the named partition, and returns the result of the poll.
+     * Reopens and polls the named partition, and returns the result of the poll. The poll is repeated while the partition
+     * emits nothing and is behind or unreachable.
      *
      * @throws IllegalArgumentException if the partition is unknown or finished, or if its position cannot be serialized
+     * @throws AssertionError if the partition stays behind or unreachable until the {@linkplain #timeout timeout}
      */
     public Polled step(String name) {
-        var partition = reopen(name);
-        var polled = partition.poll(new Receiver(name), max);
-        positions.put(name, partition.position());
-        if (polled instanceof Polled.Finished) {
-            partition.close();
-            open.remove(name);
-            finished.add(name);
+        if (!partitions.isUnfinished(name)) {
+            throw new IllegalArgumentException("partition " + name + " is unknown or finished; the open partitions are "
+                    + partitions.unfinished());
         }
-        return polled;
-    }
-
-    private Source.Partition<T> reopen(String name) {
-        var old = open.get(name);
-        if (old == null) {
-            throw new IllegalArgumentException(
-                    "partition " + name + " is unknown or finished; the open partitions are " + open.keySet());
+        if (!notified.remove(name)) { // a reopened reader would not know about the commit
+            partitions.release(name);
         }
-        if (notified.remove(name)) {
-            return old; // a reopened reader would not know about the commit
-        }
-        old.close();
-        var where = "the position of partition " + name;
-        var position = types.fromBytes(types.toBytes(old.position(), where), where);
-        var renewed = source.open(name, Optional.of(Objects.requireNonNull(position, where)));
-        open.put(name, renewed);
-        return renewed;
+        return partitions.pollUntilAnswered(name, max);
     }
 
     /**
@@ -152,12 +136,12 @@ public final class SourceKit<T> {
      */
     public List<T> run() {
         int idle = 0;
-        for (int steps = 0; !open.isEmpty() && idle <= open.size(); steps++) {
-            int before = received.size();
-            idle = step() instanceof Polled.Later && received.size() == before ? idle + 1 : 0;
+        for (int steps = 0; !isFinished() && idle <= partitions.unfinishedCount(); steps++) {
+            long before = partitions.inputs();
+            idle = step() instanceof Polled.Later && partitions.inputs() == before ? idle + 1 : 0;
             if (steps > MAX_STEPS) {
                 throw new IllegalStateException("the source still has records after " + steps + " polls of "
-                        + open.keySet() + "; use step() for an endless source");
+                        + partitions.unfinished() + "; use step() for an endless source");
             }
         }
         return values();
@@ -169,33 +153,29 @@ public final class SourceKit<T> {
      * effect of the notification can be observed.
      */
     public void commit() {
-        notified.addAll(open.keySet());
-        open.forEach((name, partition) -> partition.committed(positionOf(name)));
-    }
-
-    private Object positionOf(String name) {
-        return Objects.requireNonNull(positions.get(name));
+        notified.addAll(partitions.unfinished());
+        partitions.unfinished().forEach(partitions::commit);
     }
 
     /** Returns the current position of each partition, including finished ones, by name. */
     public Map<String, Object> positions() {
-        return new TreeMap<>(positions);
+        return partitions.positions();
     }
 
     /** Returns whether every partition has returned {@link Polled#FINISHED}. */
     public boolean isFinished() {
-        return open.isEmpty();
+        return partitions.unfinishedCount() == 0;
     }
 
     /** Returns the names of the finished partitions, in ascending order. */
     public List<String> finished() {
-        return List.copyOf(finished);
+        return partitions.finished();
     }
 
     /** Returns and clears the records read so far, with their partitions and event times. */
     public List<Read<T>> received() {
-        var out = List.copyOf(received);
-        received.clear();
+        var out = List.copyOf(partitions.received);
+        partitions.received.clear();
         return out;
     }
 
@@ -204,22 +184,121 @@ public final class SourceKit<T> {
         return received().stream().map(Read::value).toList();
     }
 
-    /** Collects the records that one partition emits. */
-    private final class Receiver implements Output<T> {
-        private final String partition;
+    /**
+     * Returns and clears the input that the source has {@linkplain dev.gyre.stream.api.Output#reject rejected} so far.
+     * The kit continues after such input, as a job with {@code onError} does.
+     */
+    public List<FailedRecord<RawRecord>> rejected() {
+        var out = List.copyOf(partitions.rejected);
+        partitions.rejected.clear();
+        return out;
+    }
 
-        Receiver(String partition) {
-            this.partition = partition;
-        }
+    /**
+     * Returns the warnings of the source, of its current readers, and of the partitions that have finished. A reader that
+     * a step has replaced takes its warnings with it.
+     */
+    public List<String> warnings() {
+        return partitions.warnings();
+    }
 
-        @Override
-        public void emit(T value) {
-            emit(value, Long.MIN_VALUE);
-        }
+    /** Returns the lag of all unfinished partitions together. */
+    public Lag lag() {
+        return partitions.lag();
+    }
 
-        @Override
-        public void emit(T value, long time) {
-            received.add(new Read<>(partition, value, time));
-        }
+    /**
+     * Checks that the lag is positive while records wait and the source is not polled, and zero once they are emitted.
+     *
+     * @param append adds several records to a partition. It may do nothing if the source has unread records already
+     */
+    public void checkLag(Runnable append) {
+        checks.lag(append);
+    }
+
+    /**
+     * Checks that an outage is not taken for idleness. After the source has caught up and has been cut off, each
+     * partition must become {@link ReadStatus#UNREACHABLE} or throw, and one that is opened meanwhile must not claim to
+     * have caught up. Afterwards all must catch up again.
+     *
+     * @param cut makes the external system stop answering
+     * @param restore makes it answer again; it is run even if the check fails
+     */
+    public void checkOutage(Runnable cut, Runnable restore) {
+        checks.outage(cut, restore);
+    }
+
+    /**
+     * Checks that a position is not applied to other data under the same name. The kit reads everything, closes the
+     * partitions, has their data replaced, and resumes. The source must then throw, return a warning, or emit all of the
+     * new data.
+     *
+     * @param replace replaces the data by other records, and by more of them, for example by creating a topic again
+     */
+    public void checkReplacement(Runnable replace) {
+        checks.replacement(replace);
+    }
+
+    /**
+     * Checks that this source's positions are not applied to the input of a source that is configured differently. Either
+     * the {@linkplain Source#snapshotIdentity identities} must differ, or {@code other} must behave as described at
+     * {@link #checkReplacement}.
+     *
+     * @param other a source of the same kind whose input has other records, and more of them
+     */
+    public void checkOtherInput(Source<T> other) {
+        checks.otherInput(other);
+    }
+
+    /**
+     * Checks that a deleted partition does not hold back the watermark, neither at once nor after a restart. It must
+     * become {@link ReadStatus#GONE}, finish, be forgotten, or throw.
+     *
+     * @param delete deletes the partition in the external system
+     * @throws IllegalArgumentException if the partition is unknown
+     */
+    public void checkDisappearance(String partition, Runnable delete) {
+        checks.disappearance(partition, delete);
+    }
+
+    /**
+     * Checks that a partition is not read by a later version of the program that leaves it out. Either the
+     * {@linkplain Source#snapshotIdentity identities} must differ, or {@code narrower} must {@linkplain Source#selects
+     * select} all partitions that it lists, and neither list nor select this one.
+     *
+     * @param narrower the source of that program
+     * @throws IllegalArgumentException if the partition is unknown
+     */
+    public void checkDeselection(String partition, Source<T> narrower) {
+        checks.deselection(partition, narrower);
+    }
+
+    /**
+     * Checks that the source's read-ahead is bounded. The kit takes one record of each partition, lets the source fetch
+     * until it stops, and then reads everything. The source must stay within the limit throughout, and hold nothing once
+     * its partitions are closed. Give it a backlog that is several times the limit, in many partitions.
+     *
+     * @param limitBytes the most that the source may hold, including any allowance for single records
+     * @param heldBytes returns how much it has fetched and not emitted, such as
+     *     {@link dev.gyre.stream.connector.ReadAhead#heldBytes}
+     */
+    public void checkReadAhead(long limitBytes, LongSupplier heldBytes) {
+        checks.readAhead(limitBytes, heldBytes);
+    }
+
+    /**
+     * Checks that the death of a background thread fails the job. After the source has caught up and the thread has been
+     * killed, a poll or a listing must throw.
+     *
+     * @param kill makes the thread throw, preferably an {@link Error}, for example from a client that the test controls
+     */
+    public void checkThreadFailure(Runnable kill) {
+        checks.threadFailure(kill);
+    }
+
+    /** Closes all open partitions. */
+    @Override
+    public void close() {
+        partitions.closeAll();
     }
 }

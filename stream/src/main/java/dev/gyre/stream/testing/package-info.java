@@ -1,8 +1,9 @@
 /**
- * Test harnesses that run one part of a job in isolation, on the calling thread and without a clock.
+ * Test harnesses that run one part of a job in isolation, on the calling thread.
  * <ul>
  *   <li>{@link OperatorKit} runs functions, folds, timers and windows.
- *   <li>{@link SourceKit} reads a source, and reopens it from its position before every poll.
+ *   <li>{@link SourceKit} reads a source, reopens it from its position before every poll, and checks how it handles
+ *       outages and other trouble.
  *   <li>{@link SinkKit} drives a sink through snapshots and crashes.
  *   <li>{@link DistributorKit} runs the exchange between workers. Applications rarely need it.
  * </ul>
@@ -19,6 +20,7 @@
  * state, positions and committables as often as possible. Code that would lose data in a recovery therefore fails in an
  * ordinary unit test.
  *
- * <p>The kits are deterministic and work with any test framework; they report misuse by throwing exceptions.
+ * <p>The kits are deterministic, unless they have to wait for a connector's own threads. They work with any test
+ * framework, and report misuse by throwing exceptions.
  */
 package dev.gyre.stream.testing;
