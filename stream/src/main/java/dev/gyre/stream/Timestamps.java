@@ -88,7 +88,9 @@ public final class Timestamps<T> {
     /**
      * Stops waiting for a partition that has delivered no record for {@code timeout}. By default, a silent partition
      * holds back the watermark, and with it all windows and timers. An idle partition counts again as soon as it
-     * delivers a record, but its records may be late by then.
+     * delivers a record, but its records may be late by then. Only a partition that has
+     * {@linkplain dev.gyre.stream.api.ReadStatus#CAUGHT_UP caught up} with its input becomes idle, and not one that
+     * cannot be read.
      *
      * <pre>{@code
      * Stream<Order> timed = orders.assignInstants(Order::placedAt)

@@ -117,6 +117,7 @@ class JobCommandTest {
         assertThat(out())
                 .startsWith("phase       running\nworkers     0 2\nspare       1\nunder way   nothing\nsnapshot    ")
                 .containsPattern("(?m)^generation  1$")
+                .containsPattern("(?m)^source      .+: \\d+ records, \\d+ per second, lag ")
                 .containsPattern("(?m)^version     \\d+$");
         assertThat(job("rescale 1")).isZero();
         assertThat(job("status")).isZero();

@@ -35,6 +35,12 @@ public record SourceReport(List<SourceStatus> sources, List<Warning> warnings) {
             return source + " " + DIGITS.matcher(text).replaceAll("0");
         }
 
+        /** Folds another warning into this one. Equal texts are one warning that several workers have. */
+        Warning plus(Warning other) {
+            int more = text.equals(other.text) ? Math.max(similar, other.similar) : similar + other.similar + 1;
+            return new Warning(source, text, more);
+        }
+
         String notice() {
             return "source \"" + source + "\": " + text + (similar == 0 ? "" : " (and " + similar + " more like it)");
         }
@@ -53,7 +59,7 @@ public record SourceReport(List<SourceStatus> sources, List<Warning> warnings) {
             byKind.merge(
                     kinds.contains(kind) ? kind : kinds.getLast(),
                     warning,
-                    (first, next) -> new Warning(first.source, first.text, first.similar + next.similar + 1));
+                    Warning::plus);
         }
         return new SourceReport(List.copyOf(sources), List.copyOf(byKind.values()));
     }

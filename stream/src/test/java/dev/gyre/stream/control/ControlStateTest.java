@@ -71,6 +71,18 @@ class ControlStateTest {
     }
 
     @Test
+    void imageRemembersWhichPartitionsWereNotInTheFirstListing() {
+        taken(new PartitionsFound("in", List.of("first"), false));
+        taken(new PartitionsFound("in", List.of("second"), false));
+        var restored = new ControlState(8);
+        restored.restore(state.encode());
+        restored.apply(new PartitionsFound("in", List.of("third"), false));
+        assertThat(restored.knownPartitions("in"))
+                .filteredOn(name -> restored.isDiscoveredLater(new PartitionId("in", name)))
+                .containsExactly("second", "third");
+    }
+
+    @Test
     void groupsArePowersOfTwo() {
         assertThatThrownBy(() -> new ControlState(3)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -2,11 +2,14 @@ package dev.gyre.stream.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.SourceStatus;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,6 +29,33 @@ class JobServerTest {
             assertThat(status.snapshot()).isEmpty();
             assertThat(status.notices()).isEmpty();
         }
+    }
+
+    @Test
+    void statusAndMetricsShowTheSources() throws Exception {
+        try (var job = ServedJob.start()) {
+            job.endsExactly();
+            assertThat(job.get("/status").body())
+                    .contains("\"sources\":[{\"source\":\"numbers\",\"partitions\":0,", "\"records\":100000,");
+            var metrics = job.get("/metrics");
+            assertThat(metrics.headers().firstValue("Content-Type").orElseThrow()).contains("version=0.0.4");
+            assertThat(metrics.body()).contains("gyre_source_records_total{of=\"numbers\"} 100000\n");
+        }
+    }
+
+    @Test
+    void metricsGroupTheSourcesByMeterAndEscapeTheirNames() {
+        var text = PrometheusText.of(List.of(
+                SourceStatus.of("a\"\\", 1, 0, 5, 0, Lag.ofTime(Duration.ofMillis(1500))),
+                SourceStatus.of("b", 1, 0, 6, 0, Lag.UNKNOWN)));
+        assertThat(text)
+                .doesNotContain("lag_records", "lag_seconds{of=\"b\"}")
+                .contains("gyre_source_lag_seconds{of=\"a\\\"\\\\\"} 1.5\n")
+                .contains("""
+                        # TYPE gyre_source_records_total counter
+                        gyre_source_records_total{of="a\\"\\\\"} 5
+                        gyre_source_records_total{of="b"} 6
+                        """);
     }
 
     @Test

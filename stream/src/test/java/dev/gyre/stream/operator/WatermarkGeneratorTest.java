@@ -2,6 +2,7 @@ package dev.gyre.stream.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.api.ReadStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +37,35 @@ class WatermarkGeneratorTest {
         batch(generator, 106);
         assertThat(recorder.order)
                 .containsExactly("100@100", "105@105", "96@96", "epoch 94", "104@104", "106@106", "epoch 95");
+    }
+
+    private static void emptyPoll(Operator generator, String partition, long nowNanos, ReadStatus status) {
+        generator.partitionEvent(new PartitionEvent.BatchStart(partition, nowNanos));
+        generator.partitionEvent(new PartitionEvent.Status(partition, status));
+        generator.endBatch();
+    }
+
+    @Test
+    void partitionThatIsBehindBecomesIdleAsSoonAsItHasCaughtUp() {
+        var generator = generator(0, 100, false);
+        emptyPoll(generator, "filtered", 0, ReadStatus.BEHIND);
+        batchOf(generator, "busy", 500, 50);
+        assertThat(recorder.epochs).isEmpty();
+        assertThat(generator.wakeAt()).isEqualTo(Long.MAX_VALUE);
+        emptyPoll(generator, "filtered", 501, ReadStatus.CAUGHT_UP);
+        assertThat(recorder.epochs).containsExactly(49L);
+    }
+
+    @Test
+    void idleTimeoutStartsAgainAfterAnOutage() {
+        var generator = generator(0, 100, false);
+        emptyPoll(generator, "a", 0, ReadStatus.CAUGHT_UP);
+        emptyPoll(generator, "a", 50, ReadStatus.UNREACHABLE);
+        emptyPoll(generator, "a", 500, ReadStatus.CAUGHT_UP);
+        assertThat(generator.isIdle("a")).isFalse();
+        assertThat(generator.wakeAt()).isEqualTo(600);
+        generator.partitionEvent(new PartitionEvent.Quiet(600));
+        assertThat(generator.isIdle("a")).isTrue();
     }
 
     private WatermarkGenerator withLimits(long disorder, FutureLimits limits, TimeUnitCheck unit) {

@@ -1,0 +1,147 @@
+package dev.gyre.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.io.Sinks;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a job that is started again with other partitions than its snapshot has. */
+@Timeout(60)
+class ChangingPartitionsTest {
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final Shards source = new Shards();
+    private final Queue<Long> read = new ConcurrentLinkedQueue<>();
+    private final Queue<Long> windows = new ConcurrentLinkedQueue<>();
+
+    /** Counts records, which are minutes, in windows of a minute. */
+    private final Job job = Job.named("minutes", 16, flow -> flow.source("in", source)
+            .inspect(read::add)
+            .assignMillis(minute -> 1_700_000_040_000L + 60_000 * minute)
+            .inOrder()
+            .keyBy("all", minute -> 0)
+            .window(Windows.tumbling(Duration.ofMinutes(1)))
+            .count("count")
+            .values()
+            .sink("out", Sinks.forEach(window -> windows.add(window.value()))));
+
+    private LocalJob start(Job program, String state) throws InterruptedException {
+        read.clear();
+        return LocalJob.start(program, LocalJob.Settings.workers(1).upTo(2).durableIn(folder.resolve(state)));
+    }
+
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofSeconds(30))
+                .until(condition);
+    }
+
+    @Test
+    void deselectedPartitionHoldsNoWatermarkAndResumesWhenItIsSelectedAgain() throws InterruptedException {
+        source.append("live", 0L);
+        source.append("trial", 0L);
+        try (var running = start(job, "state")) {
+            await(() -> read.size() == 2);
+            assertThat(running.snapshot().join()).isInstanceOf(Answer.Done.class);
+        }
+        source.deselected.add("trial");
+        source.append("trial", 100L);
+        source.append("live", 1L, 2L);
+        try (var running = start(job, "state")) {
+            await(() -> windows.size() == 2);
+            for (var workers : List.of(List.of(1), List.of(0, 1))) {
+                assertThat(running.rescale(workers).join()).isInstanceOf(Answer.Done.class);
+                int closed = windows.size();
+                source.append("live", closed + 1L);
+                await(() -> windows.size() > closed);
+            }
+            assertThat(running.snapshot().join()).isInstanceOf(Answer.Done.class);
+            assertThat(read).containsExactly(1L, 2L, 3L, 4L);
+        }
+        source.deselected.clear();
+        try (var running = start(job, "state")) {
+            await(() -> !read.isEmpty());
+            assertThat(read).containsExactly(100L);
+            assertThat(running.failure()).isEmpty();
+        }
+    }
+
+    @Test
+    void boundedSourceEndsWithoutItsDeselectedPartitions() throws InterruptedException {
+        source.isBounded = true;
+        source.append("live", 0L);
+        source.append("trial", 1L);
+        try (var running = start(job, "state")) {
+            running.await();
+        }
+        source.deselected.add("trial");
+        source.append("trial", 3L);
+        source.append("live", 2L);
+        source.shard("live").warnings = List.of("live was truncated");
+        try (var running = start(job, "state")) {
+            running.await();
+            assertThat(read).containsExactly(2L);
+            assertThat(running.sources()).containsExactly(SourceStatus.of("in", 0, 0, 1, 0, Lag.UNKNOWN));
+            assertThat(((Answer.Standing) running.status().join()).notices())
+                    .containsExactly("source \"in\": live was truncated");
+        }
+        source.deselected.clear();
+        try (var running = start(job, "state")) {
+            running.await();
+            assertThat(read).containsExactly(3L);
+        }
+    }
+
+    @Test
+    void partitionThatAppearsWhileTheJobIsStoppedIsReadFromItsBeginning() throws InterruptedException {
+        source.startsAtEnd = true;
+        source.append("first", 0L);
+        try (var running = start(job, "state")) {
+            await(() -> source.shard("first").readers.get() == 1);
+            assertThat(running.savepoint(folder.resolve("savepoint")).join()).isInstanceOf(Answer.Done.class);
+        }
+        source.append("second", 1L, 2L);
+        for (var state : List.of("state", "new state")) {
+            try (var running = start(job.startingFrom(folder.resolve("savepoint")), state)) {
+                await(() -> read.size() == 2);
+                assertThat(read).containsExactly(1L, 2L);
+                assertThat(running.failure()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void positionsOfASavepointSurviveASnapshotBeforeTheFirstListing() throws InterruptedException {
+        source.append("a", 0L);
+        try (var running = start(job, "state")) {
+            await(() -> read.size() == 1);
+            assertThat(running.savepoint(folder.resolve("savepoint")).join()).isInstanceOf(Answer.Done.class);
+        }
+        source.canList = false;
+        try (var running = start(job.startingFrom(folder.resolve("savepoint")), "new state")) {
+            assertThat(running.snapshot().join()).isInstanceOf(Answer.Done.class);
+        }
+        source.canList = true;
+        source.append("a", 1L);
+        try (var running = start(job, "new state")) {
+            await(() -> read.contains(1L));
+            assertThat(read).containsExactly(1L);
+            assertThat(running.failure()).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,247 @@
+package dev.gyre.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Simulation;
+import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.raft.RaftGroups;
+import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.node.JobControl;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests in virtual time what a job on two of three nodes makes of the status, lag and listings of its source. */
+class SourceContractTest {
+    /** The time by which the job is running. The scripts count from there. */
+    private static final Duration START = Duration.ofSeconds(4);
+
+    private static final long EPOCH_MILLIS = 1_700_000_040_000L;
+
+    private final Shards source = new Shards();
+    private final List<Long> read = new ArrayList<>();
+    private final List<Long> late = new ArrayList<>();
+    private final List<Long> windows = new ArrayList<>();
+
+    sealed interface Nothing {
+        record None() implements Nothing {}
+    }
+
+    /** The actions and assertions of a test, each at a time in seconds. */
+    private record Script(SimulationRun<Nothing> run, List<String> pending) {
+        void at(double seconds, Runnable action) {
+            var name = "the step at " + seconds;
+            pending.add(name);
+            run.after(START.plusMillis((long) (seconds * 1000)), () -> {
+                action.run();
+                done(name);
+            });
+        }
+
+        void call(double seconds, String node, JobControl request, Consumer<JobControl> check) {
+            var name = request + " at " + seconds;
+            var client = run.client(JobControl.class);
+            pending.add(name);
+            at(seconds, () -> client.call(node, request, Duration.ofSeconds(5)).whenDone(outcome -> {
+                assertThat(outcome).isInstanceOf(Outcome.Ok.class);
+                check.accept(outcome.orThrow());
+                done(name);
+            }));
+        }
+
+        void statusOfEachNode(double seconds, Consumer<JobControl.JobStatusOk> check) {
+            for (var node : run.nodeIds()) {
+                call(seconds, node, new JobControl.JobStatus(), reply -> check.accept((JobControl.JobStatusOk) reply));
+            }
+        }
+
+        private void done(String name) {
+            pending.remove(name);
+            if (pending.isEmpty()) {
+                run.finish();
+            }
+        }
+    }
+
+    /** Counts records, which are minutes, in windows of a minute. */
+    private Job job(UnaryOperator<Timestamps<Long>> options) {
+        return Job.named("minutes", 16, flow -> options.apply(flow.source("in", source)
+                        .inspect(read::add)
+                        .assignMillis(minute -> EPOCH_MILLIS + 60_000 * minute))
+                .inOrder()
+                .keyBy("all", minute -> 0)
+                .window(Windows.tumbling(Duration.ofMinutes(1)))
+                .lateTo(tooLate -> tooLate.values().sink("late", Sinks.forEach(late::add)))
+                .count("count")
+                .values()
+                .sink("out", Sinks.forEach(window -> windows.add(window.value()))));
+    }
+
+    private static void simulate(Job job, Consumer<Script> script) {
+        ServiceFactory<Nothing, Void> factory = node -> {
+            ClusterJob.embed(node, RaftGroups.embed(node), job, ClusterJob.Settings.workers(2));
+            return (event, network) -> {};
+        };
+        var pending = new ArrayList<String>();
+        Simulation.of(Nothing.class, factory)
+                .nodes(3)
+                .faults(Set.of())
+                .latency(Latency.constant(Duration.ofMillis(5)))
+                .chaos(Duration.ofSeconds(30))
+                .run(1, run -> script.accept(new Script(run, pending)));
+        assertThat(pending).isEmpty();
+    }
+
+    private static SourceStatus onlySource(JobControl.JobStatusOk status) {
+        assertThat(status.sources()).hasSize(1);
+        return Objects.requireNonNull(status.sources()).getFirst();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void outageIsNotIdlenessEvenIfThePartitionWasIdleBefore(boolean wasIdle) {
+        source.append("a", 0L);
+        source.append("b", 0L);
+        simulate(job(time -> time.idleAfter(Duration.ofSeconds(wasIdle ? 1 : 5))), script -> {
+            script.at(0, () -> source.shard("a").statusAtEnd = ReadStatus.UNREACHABLE);
+            script.at(0.5, () -> source.append("a", 1L, 2L, 3L));
+            script.at(0.5, () -> source.append("b", 10L));
+            script.at(7, () -> assertThat(windows).isEmpty());
+            script.at(7.1, () -> source.shard("a").statusAtEnd = ReadStatus.CAUGHT_UP);
+            script.at(13, () -> assertThat(windows).containsExactly(2L, 1L, 1L, 1L));
+        });
+        assertThat(late).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"GONE", "DORMANT"})
+    void partitionReleasesTheWatermarkWithoutAnIdleTimeout(ReadStatus status) {
+        source.append("a", 0L, 1L, 2L);
+        source.append("b");
+        simulate(job(time -> time), script -> {
+            script.at(0, () -> assertThat(windows).isEmpty());
+            script.at(0.1, () -> source.shard("b").statusAtEnd = status);
+            script.at(0.5, () -> assertThat(windows).hasSize(2));
+            script.statusOfEachNode(
+                    2,
+                    reply -> assertThat(reply.notices())
+                            .filteredOn(notice -> notice.startsWith("source \"in\": partition \"b\" cannot be found"))
+                            .hasSize(status == ReadStatus.GONE ? 1 : 0));
+            script.at(2.1, () -> source.shard("b").statusAtEnd = ReadStatus.CAUGHT_UP);
+            script.at(2.5, () -> source.append("a", 3L, 4L));
+            script.at(3, () -> assertThat(windows).as("it is awaited again").hasSize(2));
+        });
+    }
+
+    @Test
+    void everyNodeReportsTheThroughputLagAndWarningsOfAllWorkers() {
+        source.append("a-0", 0L, 1L);
+        source.append("a-1", 0L);
+        simulate(job(time -> time), script -> {
+            script.at(0, () -> source.shards.forEach((name, shard) -> {
+                shard.statusAtEnd = ReadStatus.UNREACHABLE;
+                shard.warnings = List.of("no answer for " + name);
+                source.append(name, 2L, 3L);
+            }));
+            script.statusOfEachNode(2, status -> {
+                assertThat(onlySource(status)).isEqualTo(SourceStatus.of("in", 2, 2, 3, 0, Lag.ofRecords(4)));
+                assertThat(status.notices())
+                        .anyMatch(text -> text.matches(
+                                "source \"in\": partition \"a-.\" cannot be read at the moment \\(and 1 more like it\\)"))
+                        .anyMatch(text -> text.matches("source \"in\": no answer for a-. \\(and 1 more like it\\)"));
+            });
+            script.at(2.5, () -> source.shards.values().forEach(shard -> {
+                shard.statusAtEnd = ReadStatus.CAUGHT_UP;
+                shard.warnings = List.of();
+            }));
+            for (int i = 0; i < 40; i++) {
+                script.at(3 + i / 10.0, () -> source.append("a-0", 4L));
+            }
+            script.statusOfEachNode(6, status -> {
+                assertThat(onlySource(status).recordsPerSecond()).isBetween(9.0, 11.0);
+                assertThat(onlySource(status).unreachablePartitions()).isZero();
+                assertThat(status.notices()).noneMatch(text -> text.startsWith("source"));
+            });
+        });
+    }
+
+    @Test
+    void unlistedPartitionIsClosedAndALaterOneOfItsNameIsReadFromItsBeginning() {
+        source.remembers = false;
+        source.append("a", 0L, 1L, 2L);
+        source.append("b", 0L);
+        simulate(job(time -> time), script -> {
+            script.at(0, () -> source.shard("b").isListed = false);
+            script.at(1, () -> {
+                assertThat(source.shard("b").readers).hasValue(0);
+                assertThat(windows).hasSize(2);
+                read.clear();
+                source.shards.remove("b");
+                source.append("b", 7L, 8L);
+            });
+            script.at(2, () -> assertThat(read).containsExactly(7L, 8L));
+        });
+    }
+
+    @Test
+    void partitionsThatAreForgottenDuringARescaleDoNotStallIt() {
+        source.remembers = false;
+        IntStream.range(0, 30).forEach(i -> source.append("s" + i, 0L));
+        simulate(job(time -> time), script -> {
+            script.call(0.1, "n0", new JobControl.Rescale(3), reply -> {});
+            // From the last backwards, because those move.
+            var names = List.copyOf(source.shards.keySet()).reversed();
+            for (int i = 0; i < names.size(); i++) {
+                var shard = source.shard(names.get(i));
+                script.at(0.05 + i / 100.0, () -> shard.isListed = false);
+            }
+            script.statusOfEachNode(3, status -> {
+                assertThat(status.generation()).isOne();
+                assertThat(source.shards.values()).allMatch(shard -> shard.readers.get() == 0);
+            });
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 500, 501})
+    void onlyPartitionsAfterTheFirstListingAreOpenedAsDiscovered(int first) {
+        source.startsAtEnd = true;
+        LongStream.range(0, first).forEach(i -> source.append("old-" + i, 0L));
+        simulate(Job.named("j", 16, flow -> flow.source("in", source).sink("out", Sinks.forEach(read::add))), script -> {
+            script.at(0, () -> source.append("new", 1L, 2L));
+            script.at(0.5, () -> assertThat(read).containsExactly(1L, 2L));
+        });
+    }
+
+    @Test
+    void sourceThatCannotListYetIsAskedAgainAndItsWarningIsShown() {
+        source.canList = false;
+        source.warnings = List.of("no broker answers");
+        source.append("a", 0L);
+        simulate(job(time -> time), script -> {
+            script.statusOfEachNode(
+                    0,
+                    status -> assertThat(status.notices()).containsExactly("source \"in\": no broker answers"));
+            script.at(0.5, () -> assertThat(read).isEmpty());
+            script.at(0.6, () -> source.canList = true);
+            script.at(0.8, () -> assertThat(read).containsExactly(0L));
+        });
+    }
+}
