@@ -66,7 +66,10 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
         } finally {
             restore.run();
         }
-        drain(partitions);
+        if (fails(() -> drain(partitions))) { // a request from the outage may fail only now, and a job would recover
+            partitions.closeAll();
+            drain(partitions);
+        }
     }
 
     private void awaitUnreachable(String name) {
