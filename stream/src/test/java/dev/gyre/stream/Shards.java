@@ -74,7 +74,7 @@ final class Shards implements Source<Long> {
     }
 
     @Override
-    public List<String> warnings() {
+    public List<String> sourceWarnings() {
         return warnings;
     }
 

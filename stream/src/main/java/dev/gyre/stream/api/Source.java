@@ -142,7 +142,7 @@ public interface Source<T> {
      * Returns the current warnings that concern no single partition, such as a listing that keeps failing. In all other
      * respects this is like {@link Partition#warnings}. The default implementation returns an empty list.
      */
-    default List<String> warnings() {
+    default List<String> sourceWarnings() {
         return List.of();
     }
 

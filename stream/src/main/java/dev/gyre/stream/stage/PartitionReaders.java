@@ -226,7 +226,7 @@ public final class PartitionReaders {
             describe(unreachable, "cannot be read at the moment", warnings);
             describe(namesWith(ReadStatus.GONE), "cannot be found any more; event time does not wait", warnings);
             if (asksSource) {
-                warnings.addAll(source.warnings());
+                warnings.addAll(source.sourceWarnings());
             }
             var lag = Lag.UNKNOWN;
             for (var reader : open) {

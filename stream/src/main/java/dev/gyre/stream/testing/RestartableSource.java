@@ -43,7 +43,7 @@ final class RestartableSource<T> {
 
     /** Lists the partitions of any source, once it can answer. */
     List<String> list(Source<?> any) {
-        patience.await(any::canList, () -> "canList() still returns false; the warnings are " + any.warnings());
+        patience.await(any::canList, () -> "canList() still returns false; the warnings are " + any.sourceWarnings());
         var names = any.partitions();
         if (new TreeSet<>(names).size() < names.size()) {
             throw new IllegalStateException("the source lists a partition name more than once: " + names);
@@ -170,7 +170,7 @@ final class RestartableSource<T> {
 
     /** Returns the warnings that a job's status would show. */
     List<String> warnings() {
-        var warnings = new ArrayList<>(source.warnings());
+        var warnings = new ArrayList<>(source.sourceWarnings());
         readers.values().forEach(reader -> warnings.addAll(reader.warnings()));
         warnings.addAll(finalWarnings);
         return warnings;
