@@ -185,7 +185,8 @@ public final class LogSource<E> implements Source<E> {
     private final class Reader implements Partition<E> {
         private final int part;
         private long next;
-        private ReadStatus status = ReadStatus.BEHIND;
+        /** The status at the end of the last poll. */
+        private ReadStatus status = ReadStatus.CAUGHT_UP;
 
         Reader(int part, long next) {
             this.part = part;

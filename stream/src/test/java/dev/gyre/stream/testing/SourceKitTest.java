@@ -141,12 +141,14 @@ class SourceKitTest {
     @Test
     void readerMustNotClaimToHaveCaughtUpBeforeItsFirstAnswer() {
         var source = withReaders((spy, real) -> {
-            boolean[] isFirst = {true};
+            int[] polls = {0};
             doAnswer(call -> {
-                        var status = isFirst[0] ? ReadStatus.CAUGHT_UP : real.status();
-                        isFirst[0] = false;
-                        return status;
+                        polls[0]++;
+                        return real.poll(call.getArgument(0), call.getArgument(1));
                     })
+                    .when(spy)
+                    .poll(any(), anyInt());
+            doAnswer(call -> polls[0] <= 1 ? ReadStatus.CAUGHT_UP : real.status())
                     .when(spy)
                     .status();
         });
