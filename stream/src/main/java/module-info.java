@@ -20,6 +20,7 @@ module dev.gyre.stream {
     exports dev.gyre.stream.io;
     exports dev.gyre.stream.snapshot;
     exports dev.gyre.stream.testing;
+    exports dev.gyre.stream.writeahead;
 
     opens dev.gyre.stream.control to
             com.fasterxml.jackson.databind;

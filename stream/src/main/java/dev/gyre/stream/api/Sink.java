@@ -77,6 +77,9 @@ import java.util.Optional;
  * }
  * }</pre>
  *
+ * <p>If the destination cannot stage output, but can store a number atomically with it, a
+ * {@link dev.gyre.stream.writeahead.WriteAheadWriter} delivers exactly once by keeping the records in snapshots.
+ *
  * <p>Test a sink with {@link dev.gyre.stream.testing.SinkKit}. The page {@code docs/connectors/custom.md} explains the
  * example.
  *
@@ -94,6 +97,19 @@ public interface Sink<T> {
      * @return the writer, not null
      */
     Writer<T> open(Context context);
+
+    /**
+     * Opens the writer of one worker, with further facts about the job. This is the method that a job calls. The
+     * default implementation ignores {@code environment} and calls {@link #open(Context)}.
+     *
+     * <p>A sink that overrides this method implements the other by passing {@link SinkEnvironment#UNKNOWN}. A sink that
+     * wraps another should override both.
+     *
+     * @return the writer, not null
+     */
+    default Writer<T> open(Context context, SinkEnvironment environment) {
+        return open(context);
+    }
 
     /**
      * Returns a description of the destination, if this sink needs it exclusively. Building a job fails if two of its
@@ -162,10 +178,28 @@ public interface Sink<T> {
          * later.
          *
          * <p>The worker checks between batches, so {@link #write} must accept the rest of a batch in any case. The
-         * default implementation returns true.
+         * barriers of snapshots wait too, so the writer must become ready without one: to wait for a snapshot, use
+         * {@link #pendingOutput}. The default implementation returns true.
          */
         default boolean isReady() {
             return true;
+        }
+
+        /**
+         * Returns how much output this writer holds until a snapshot is committed, whether it is prepared or not. The
+         * job takes additional snapshots and applies backpressure accordingly. It is called often, and must be cheap.
+         * The default implementation returns {@link PendingOutput#NONE}.
+         */
+        default PendingOutput pendingOutput() {
+            return PendingOutput.NONE;
+        }
+
+        /**
+         * Returns what the job's status should say about this writer, such as how many records it has skipped. It is
+         * called every few seconds, and must not throw. The default implementation returns empty.
+         */
+        default Optional<SinkNotice> statusNotice() {
+            return Optional.empty();
         }
 
         /**

@@ -1,0 +1,109 @@
+package dev.gyre.stream.api;
+
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * The facts about the running job with which a sink's writer is {@linkplain Sink#open(Sink.Context, SinkEnvironment)
+ * opened}, in addition to its {@link Sink.Context}. The job creates the environment; a test can start from
+ * {@link #UNKNOWN}, or use a {@link dev.gyre.stream.testing.SinkKit}.
+ *
+ * <p>Instances are immutable: each {@code with} method returns a modified copy.
+ */
+public final class SinkEnvironment {
+    /**
+     * The environment of a writer that is opened through {@link Sink#open(Sink.Context)} alone. The sink is named
+     * "sink", the cluster has no id, there is no savepoint and no {@code onError}, and the clock stands still.
+     */
+    public static final SinkEnvironment UNKNOWN =
+            new SinkEnvironment("sink", Optional.empty(), false, OnError.FAIL, () -> 0);
+
+    private final String name;
+    private final Optional<String> clusterId;
+    private final boolean isFromSavepoint;
+    private final OnError onError;
+    private final LongSupplier clock;
+
+    /** What the program has asked for with {@code onError} directly before the sink. */
+    public enum OnError {
+        /** There is no such call: a record that cannot be written fails the job. */
+        FAIL,
+        /** {@code onError()} was called: a record that cannot be written is counted and skipped. */
+        SKIP,
+        /**
+         * {@code onError(handler)} was called. The handler receives the records for which {@link Sink.Writer#write}
+         * throws. A record that fails later cannot reach it, and must not be dropped in its name.
+         */
+        DIVERT
+    }
+
+    private SinkEnvironment(
+            String name, Optional<String> clusterId, boolean isFromSavepoint, OnError onError, LongSupplier clock) {
+        this.name = name;
+        this.clusterId = clusterId;
+        this.isFromSavepoint = isFromSavepoint;
+        this.onError = onError;
+        this.clock = clock;
+    }
+
+    /** Returns the name of the sink in the job, for messages. */
+    public String name() {
+        return name;
+    }
+
+    /**
+     * Returns the identity of the cluster that runs the job, as 16 hexadecimal digits, or empty if the job runs on
+     * another engine that has none. It is drawn at random when a job starts without stored data, and stays the same
+     * through recoveries, rescales and restarts. A copy of the job that starts from a savepoint has another one, so
+     * names that contain it do not collide with those of the original.
+     */
+    public Optional<String> clusterId() {
+        return clusterId;
+    }
+
+    /**
+     * Returns whether {@link Sink.Context#prepared} comes from a savepoint. Those committables were prepared by another
+     * job, which may still be running and has usually committed them.
+     */
+    public boolean isFromSavepoint() {
+        return isFromSavepoint;
+    }
+
+    /** Returns what the program wants to happen to records that the sink cannot write. */
+    public OnError onError() {
+        return onError;
+    }
+
+    /**
+     * Returns the time of the worker's monotonic clock in nanoseconds, which is virtual in a simulation. Only
+     * differences have a meaning, and only within one writer's life. Call this on the worker's thread.
+     */
+    public long nanoTime() {
+        return clock.getAsLong();
+    }
+
+    /** Returns a copy with another {@link #name}. */
+    public SinkEnvironment withName(String sink) {
+        return new SinkEnvironment(sink, clusterId, isFromSavepoint, onError, clock);
+    }
+
+    /** Returns a copy with another {@link #clusterId}. */
+    public SinkEnvironment withClusterId(String id) {
+        return new SinkEnvironment(name, Optional.of(id), isFromSavepoint, onError, clock);
+    }
+
+    /** Returns a copy with another value of {@link #isFromSavepoint}. */
+    public SinkEnvironment withSavepoint(boolean isRestoredFromOne) {
+        return new SinkEnvironment(name, clusterId, isRestoredFromOne, onError, clock);
+    }
+
+    /** Returns a copy with another value of {@link #onError}. */
+    public SinkEnvironment withOnError(OnError choice) {
+        return new SinkEnvironment(name, clusterId, isFromSavepoint, choice, clock);
+    }
+
+    /** Returns a copy whose {@link #nanoTime} comes from {@code nanoTime}. */
+    public SinkEnvironment withClock(LongSupplier nanoTime) {
+        return new SinkEnvironment(name, clusterId, isFromSavepoint, onError, nanoTime);
+    }
+}

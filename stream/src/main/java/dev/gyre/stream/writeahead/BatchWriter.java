@@ -1,0 +1,75 @@
+package dev.gyre.stream.writeahead;
+
+import java.util.List;
+
+/**
+ * Writes batches exactly once, by continuing from the mark of the writer that prepared them. All methods block, and are
+ * called on one thread.
+ *
+ * <p>The mark after a whole batch is the batch's number. A batch with refused records takes several transactions, and
+ * the mark between them has the number in its upper half and the count of finished records in its lower half.
+ */
+final class BatchWriter<R> {
+    private final Destination<R> destination;
+    private final RefusalHandler<R> refusals;
+    /** This writer's own mark. Only a successor can change it behind this writer's back. */
+    private long ownMark;
+
+    /** The mark of the batch that is being written. */
+    private long mark;
+
+    BatchWriter(Destination<R> destination, RefusalHandler<R> refusals) {
+        this.destination = destination;
+        this.refusals = refusals;
+    }
+
+    /** Returns whether a batch of another writer has been written completely, without disturbing that writer. */
+    boolean isWritten(StoredBatch batch) {
+        return covers(destination.mark(batch), batch);
+    }
+
+    /** Writes those records of a batch that have not been written yet. */
+    void write(StoredBatch batch) {
+        boolean isOwn = batch.writer().equals(destination.writer());
+        if (!isOwn && isWritten(batch)) {
+            return;
+        }
+        mark = isOwn ? ownMark : destination.takeOver(batch);
+        while (!covers(mark, batch) && !writeRest(batch)) {
+            long expected = mark;
+            mark = destination.takeOver(batch);
+            if (mark == expected) {
+                throw new IllegalStateException(
+                        batch + " was rejected for another mark than " + expected + ", but that is the mark");
+            }
+        }
+        if (isOwn) {
+            ownMark = mark;
+        }
+    }
+
+    /** Writes the records after the mark. Returns false if another writer has moved the mark meanwhile. */
+    private boolean writeRest(StoredBatch batch) {
+        int done = mark >>> Integer.SIZE == batch.number() ? (int) mark : 0;
+        return refusals.write(
+                batch.writer() + "/" + batch.number(),
+                batch.target(),
+                new DecodedRecords<>(batch, destination),
+                done,
+                (records, deadLetters, end) -> commit(batch, records, deadLetters, end));
+    }
+
+    private boolean commit(StoredBatch batch, List<R> records, List<RefusedRecord<R>> deadLetters, int end) {
+        long next = end == batch.records() ? batch.number() : batch.number() << Integer.SIZE | end;
+        boolean isCommitted = destination.commit(new Transaction<>(batch, mark, next, records, deadLetters));
+        if (isCommitted) {
+            mark = next;
+        }
+        return isCommitted;
+    }
+
+    private static boolean covers(long mark, StoredBatch batch) {
+        long unfinished = mark >>> Integer.SIZE;
+        return unfinished == 0 ? mark >= batch.number() : unfinished > batch.number();
+    }
+}

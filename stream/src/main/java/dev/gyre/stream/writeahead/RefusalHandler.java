@@ -1,0 +1,197 @@
+package dev.gyre.stream.writeahead;
+
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkEnvironment.OnError;
+import dev.gyre.stream.api.SinkNotice;
+import java.util.AbstractList;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The treatment of the records that the destination of one writer refuses. It finds them, and applies the program's
+ * choice:
+ *
+ * <ul>
+ *   <li>With a {@linkplain WriteAheadOptions#withRefusalHandler handler} or {@linkplain
+ *       WriteAheadOptions#withDeadLetters dead letters}, a refused record goes to those, and the job continues.
+ *   <li>Otherwise, if {@code onError()} precedes the sink, the record is skipped.
+ *   <li>Otherwise the job fails with a {@link PermanentFailure} that shows the record. This includes
+ *       {@code onError(handler)}, whose handler expects the job's record, which does not exist any more.
+ * </ul>
+ *
+ * <p>A {@link WriteAheadWriter} has its own instance. A writer that does not wait for snapshots can use one directly.
+ * {@link #notice} may be called on any thread, and the other methods on one at a time.
+ *
+ * @param <R> the type of the records for the destination
+ */
+public final class RefusalHandler<R> {
+    private final SinkEnvironment environment;
+    private final WriteAheadOptions<R> options;
+    private final Function<? super R, String> describe;
+    private volatile Optional<SinkNotice> notice = Optional.empty();
+    private long count;
+
+    /**
+     * An atomic write of a part of a list.
+     *
+     * @param <R> the type of the records
+     */
+    @FunctionalInterface
+    public interface Attempt<R> {
+        /**
+         * Writes records and dead letters, or nothing.
+         *
+         * @param end the index in the whole list up to which all records are done afterwards
+         * @return whether to continue with the rest of the list
+         * @throws RefusalException if one of {@code records} is refused
+         */
+        boolean write(List<R> records, List<RefusedRecord<R>> deadLetters, int end);
+    }
+
+    /**
+     * Creates the handler of one writer.
+     *
+     * @param describe returns a short description that identifies a record in messages
+     */
+    public RefusalHandler(
+            SinkEnvironment environment, WriteAheadOptions<R> options, Function<? super R, String> describe) {
+        this.environment = environment;
+        this.options = options;
+        this.describe = describe;
+    }
+
+    /**
+     * Writes a list in order, leaving out the refused records. It takes one attempt if there are none. If a refusal does
+     * not name its records, the refused part is halved until one record remains, and the parts before it are written on
+     * the way. A record is thus judged after all its predecessors, as it would be if each were written alone.
+     *
+     * @param id the beginning of the {@linkplain RefusedRecord#id ids} of refused records, which end with their index
+     * @param target the place that the records are written to
+     * @param from the index of the first record to write
+     * @return true, or false if an attempt has returned false
+     * @throws PermanentFailure if a record is refused, and the program has not chosen to continue
+     */
+    public boolean write(String id, String target, List<R> records, int from, Attempt<R> attempt) {
+        var refused = new TreeMap<Integer, RefusedRecord<R>>();
+        var ends = new ArrayDeque<>(List.of(records.size()));
+        for (int start = from; !ends.isEmpty(); ) {
+            int end = ends.element();
+            var leftOut = refused.subMap(start, end);
+            var part = new Part<>(records, start, end, leftOut);
+            try {
+                if (!attempt.write(part, options.hasDeadLetters() ? List.copyOf(leftOut.values()) : List.of(), end)) {
+                    return false;
+                }
+                leftOut.clear();
+                start = ends.pop();
+            } catch (RefusalException e) {
+                var culprits = culprits(e, part, target);
+                culprits.forEach((inPart, cause) -> {
+                    int index = part.indexInWhole(inPart);
+                    var record = new RefusedRecord<>(id + "/" + index, target, records.get(index), cause);
+                    handle(record);
+                    refused.put(index, record);
+                });
+                // Ending the next attempt at the last culprit keeps its predecessors from being sent again and again.
+                int next = culprits.isEmpty() ? (start + end) >>> 1 : part.indexInWhole(culprits.lastKey()) + 1;
+                if (next < end) {
+                    ends.push(next);
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Returns the records that are known to have caused a refusal, by their index in the part. */
+    private SortedMap<Integer, Throwable> culprits(RefusalException refusal, List<R> part, String target) {
+        if (part.isEmpty()) {
+            throw new PermanentFailure(
+                    environment.name(),
+                    "cannot write to " + target + ", which refuses a transaction without records: "
+                            + refusal.getMessage(),
+                    refusal);
+        }
+        var culprits = new TreeMap<>(refusal.culprits());
+        var cause = refusal.getCause();
+        if (cause != null && part.size() == 1) {
+            culprits.put(0, cause);
+        }
+        return culprits;
+    }
+
+    /**
+     * Applies the program's choice to a refused record, and counts it. If this method returns, the caller must store the
+     * dead letter if there are any, and continue without the record.
+     *
+     * @throws PermanentFailure if the program has not chosen to continue
+     */
+    public void handle(RefusedRecord<R> refused) {
+        var what = describe.apply(refused.record()) + ": " + refused.reason();
+        boolean isDiverted = options.hasDeadLetters() || options.handler().isPresent();
+        if (!isDiverted && environment.onError() != OnError.SKIP) {
+            throw new PermanentFailure(
+                    environment.name(),
+                    "cannot write to " + refused.target() + ", which refuses " + what + ". " + advice(),
+                    refused.cause());
+        }
+        options.handler().ifPresent(handler -> handler.accept(refused));
+        var outcome = isDiverted ? "diverted" : "skipped";
+        notice = Optional.of(new SinkNotice(++count, "were refused and " + outcome + ", most recently " + what));
+    }
+
+    private String advice() {
+        return environment.onError() == OnError.DIVERT
+                ? "The handler of onError(…) receives only the records that cannot be converted. To continue, give the"
+                        + " sink deadLetters(…) or onRefusal(…)"
+                : "To continue, give the sink deadLetters(…) or onRefusal(…), or skip such records with onError()"
+                        + " directly before the sink";
+    }
+
+    /** Returns the number of refused records and the last of them, for the job's status. */
+    public Optional<SinkNotice> notice() {
+        return notice;
+    }
+
+    /** A view of a range of a list, without the records that are known to be refused. */
+    private static final class Part<R> extends AbstractList<R> {
+        private final List<R> whole;
+        private final int start;
+        private final int size;
+        /** The index in the whole list of each record, or null if none is left out. */
+        private final int @Nullable [] indexes;
+
+        Part(List<R> whole, int start, int end, SortedMap<Integer, ?> leftOut) {
+            this.whole = whole;
+            this.start = start;
+            this.size = end - start - leftOut.size();
+            this.indexes = leftOut.isEmpty()
+                    ? null
+                    : IntStream.range(start, end)
+                            .filter(index -> !leftOut.containsKey(index))
+                            .toArray();
+        }
+
+        int indexInWhole(int index) {
+            Objects.checkIndex(index, size);
+            return indexes == null ? start + index : indexes[index];
+        }
+
+        @Override
+        public R get(int index) {
+            return whole.get(indexInWhole(index));
+        }
+
+        @Override
+        public int size() {
+            return size;
+        }
+    }
+}

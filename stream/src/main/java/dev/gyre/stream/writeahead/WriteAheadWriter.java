@@ -1,0 +1,253 @@
+package dev.gyre.stream.writeahead;
+
+import dev.gyre.stream.api.PendingOutput;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkNotice;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A sink's writer that delivers exactly once by keeping records in the snapshot, and writing them when that is
+ * committed. A connector supplies the encoding and the destination:
+ *
+ * <pre>{@code
+ * public Writer<String> open(Context context, SinkEnvironment environment) {
+ *     return WriteAheadWriter.open(context, environment, options, new LineBuffer(), new StoreDestination(store));
+ * }
+ * }</pre>
+ *
+ * <p><b>Delivery.</b> The records between two snapshots form a {@link StoredBatch}. When the snapshot is committed, a
+ * background thread writes the batch in one transaction, together with a {@linkplain Destination mark}. If the writer
+ * is gone by then, another one receives the batch and continues from the mark. Batches are written in order, and no
+ * later snapshot is committed before they are.
+ *
+ * <p><b>Memory.</b> The writer holds about {@link WriteAheadOptions#bufferBytes}, counting the batches that are being
+ * written. When half of that waits for a snapshot, the job takes one, and at the limit it applies backpressure. A job
+ * without periodic snapshots gets them while output is waiting.
+ *
+ * <p><b>Refused records.</b> A record that the destination refuses is identified, and treated as {@link RefusalHandler}
+ * describes. The choice is that of the running program, so a job that has failed at a record in a committed snapshot
+ * continues once its program skips or diverts such records. A batch with refused records is written in several
+ * transactions. Every record of it is either written or stored as a dead letter exactly once; a handler may see a
+ * record again after a failure.
+ *
+ * <p><b>Changed programs.</b> A batch stores its target and its layout, and is written where it was meant to go. A job
+ * that starts from a savepoint is the exception: it leaves batches for another target to the original job. It writes
+ * those for its own target only if the original has not done so within the destination's {@linkplain
+ * Destination#patience patience}.
+ *
+ * @param <T> the type of the job's records
+ */
+public final class WriteAheadWriter<T> implements Sink.Writer<T> {
+    private static final Logger log = LoggerFactory.getLogger(WriteAheadWriter.class);
+
+    /** How often to check whether the original job has written a batch from a savepoint. */
+    private static final Duration SAVEPOINT_POLL = Duration.ofMillis(200);
+
+    private final String sink;
+    private final long maxBytes;
+    private final RecordBuffer<T> buffer;
+    private final Destination<?> destination;
+    private final RefusalHandler<?> refusals;
+    private final BatchWriter<?> batches;
+    private final CommitThread thread;
+    private final MarkRetirement retirement = new MarkRetirement();
+    private final long opening;
+    /** The batches whose snapshot is not known to be committed, by snapshot. */
+    private final TreeMap<Long, StoredBatch> prepared = new TreeMap<>();
+    /** The batches of committed snapshots that are not known to be written, in order. */
+    private final ArrayDeque<Queued> queued = new ArrayDeque<>();
+
+    private int bufferedRecords;
+    private long preparedBytes;
+    private long queuedBytes;
+    private long lastNumber;
+
+    private record Queued(StoredBatch batch, long task) {}
+
+    private <R> WriteAheadWriter(
+            SinkEnvironment environment,
+            WriteAheadOptions<R> options,
+            RecordBuffer<T> buffer,
+            Destination<R> destination) {
+        var handler = new RefusalHandler<>(environment, options, destination::describe);
+        this.sink = environment.name();
+        this.maxBytes = options.bufferBytes();
+        this.buffer = buffer;
+        this.destination = destination;
+        this.refusals = handler;
+        this.batches = new BatchWriter<>(destination, handler);
+        this.thread = new CommitThread(sink, destination);
+        this.opening = thread.submit(destination::open);
+    }
+
+    /**
+     * Opens a writer, which connects and writes the batches in {@link Sink.Context#prepared} in the background. The
+     * writer owns {@code buffer} and {@code destination}, and closes them.
+     *
+     * @throws dev.gyre.stream.api.PermanentFailure if another kind of sink has prepared the committables
+     */
+    public static <T, R> WriteAheadWriter<T> open(
+            Sink.Context context,
+            SinkEnvironment environment,
+            WriteAheadOptions<R> options,
+            RecordBuffer<T> buffer,
+            Destination<R> destination) {
+        var writer = new WriteAheadWriter<>(environment, options, buffer, destination);
+        try {
+            context.prepared().forEach(environment.isFromSavepoint() ? writer::adopt : writer::commit);
+            return writer;
+        } catch (RuntimeException e) {
+            writer.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public void write(T value, long time) {
+        buffer.add(value, time);
+        bufferedRecords++;
+    }
+
+    /** {@inheritDoc} This writer is not ready while it connects, and while it is full and writing. */
+    @Override
+    public boolean isReady() {
+        return hasShown() || (thread.hasFinished(opening) && waitingBytes() + queuedBytes < maxBytes);
+    }
+
+    /** {@inheritDoc} This writer does not urge a snapshot while it is writing, since that could not be committed yet. */
+    @Override
+    public PendingOutput pendingOutput() {
+        if (bufferedRecords == 0 && prepared.isEmpty()) {
+            return PendingOutput.NONE;
+        }
+        long waiting = waitingBytes();
+        if (waiting < maxBytes / 2 || !hasShown()) {
+            return PendingOutput.SOME;
+        }
+        return waiting < maxBytes ? PendingOutput.MUCH : PendingOutput.FULL;
+    }
+
+    private long waitingBytes() {
+        return buffer.bytes() + preparedBytes;
+    }
+
+    @Override
+    public Optional<SinkNotice> statusNotice() {
+        return refusals.notice();
+    }
+
+    /** {@inheritDoc} The committable repeats the batches that are still being written. */
+    @Override
+    public Optional<Object> prepare(long snapshot) {
+        if (bufferedRecords > 0) {
+            var batch = new StoredBatch(
+                    destination.writer(),
+                    ++lastNumber,
+                    destination.target(),
+                    buffer.layout(),
+                    bufferedRecords,
+                    buffer.take());
+            bufferedRecords = 0;
+            preparedBytes += batch.bytes();
+            prepared.put(snapshot, batch);
+        }
+        dropWritten();
+        var all = new ArrayList<StoredBatch>();
+        queued.forEach(one -> all.add(one.batch()));
+        all.addAll(prepared.values());
+        retirement.prepared(snapshot, all);
+        return all.isEmpty() ? Optional.empty() : Optional.of(StoredBatch.toCommittable(all));
+    }
+
+    @Override
+    public void committed(long snapshot) {
+        var due = prepared.headMap(snapshot, true).values();
+        for (var batch : due) {
+            preparedBytes -= batch.bytes();
+            queue(batch, () -> batches.write(batch));
+        }
+        due.clear();
+        retirement.committed(
+                snapshot,
+                writer -> thread.submit(() -> destination.retire(writer)),
+                () -> thread.submit(destination::retireEarlierGenerations));
+    }
+
+    @Override
+    public void commit(Object committable) {
+        for (var batch : read(committable)) {
+            retirement.inherited(batch.writer());
+            queue(batch, () -> batches.write(batch));
+        }
+    }
+
+    private List<StoredBatch> read(Object committable) {
+        return StoredBatch.ofCommittable(sink, committable, destination::migrate);
+    }
+
+    /** Takes on a committable from a savepoint. */
+    private void adopt(Object committable) {
+        long startNanos = System.nanoTime();
+        for (var batch : read(committable)) {
+            if (batch.target().equals(destination.target())) {
+                queue(batch, () -> writeAfterOriginal(batch, startNanos));
+            } else {
+                log.warn(
+                        "\"{}\" writes to {}, and leaves the savepoint's {} records for {} to the job that took it",
+                        sink,
+                        destination.target(),
+                        batch.records(),
+                        batch.target());
+            }
+        }
+    }
+
+    private void writeAfterOriginal(StoredBatch batch, long startNanos) {
+        while (System.nanoTime() - startNanos < destination.patience().toNanos()) {
+            if (batches.isWritten(batch)) {
+                return;
+            }
+            if (!thread.pause(SAVEPOINT_POLL)) {
+                throw new CancellationException("closed while waiting for the original job to write " + batch);
+            }
+        }
+        batches.write(batch);
+    }
+
+    private void queue(StoredBatch batch, Runnable write) {
+        queuedBytes += batch.bytes();
+        queued.add(new Queued(batch, thread.submit(write)));
+    }
+
+    private void dropWritten() {
+        while (!queued.isEmpty() && thread.hasFinished(queued.element().task())) {
+            queuedBytes -= queued.remove().batch().bytes();
+        }
+    }
+
+    /** {@inheritDoc} This writer also returns false while it connects. */
+    @Override
+    public boolean hasShown() {
+        dropWritten();
+        return thread.hasFinished(opening) && queued.isEmpty();
+    }
+
+    /** Closes the writer. Batches of committed snapshots are still written, and this method waits briefly for them. */
+    @Override
+    public void close() {
+        try {
+            thread.close(prepared.isEmpty());
+        } finally {
+            buffer.close();
+        }
+    }
+}
