@@ -29,6 +29,7 @@ class DeterminismTest {
         "dev.gyre.stream.http..", // a front end to LocalJob, for any thread: see LayersTest
         "dev.gyre.stream.local..", // lets the threads of an application wait for a LocalJob
         "dev.gyre.stream.connector..", // the threads on which connectors wait for other systems
+        "dev.gyre.stream.writeahead..", // waits for the destinations of sinks so that no worker has to
         "dev.gyre.jdbc..", // waits for databases so that no worker has to
         "dev.gyre.orders..", // starts servers, and customers who order by the clock
         "dev.gyre.maelstrom.process..",
@@ -44,6 +45,7 @@ class DeterminismTest {
             "dev.gyre.stream.testing.Patience", // waits for the threads of a source under test
             "dev.gyre.stream.io.FileStat", // compares a file's modification time with the machine's clock
             "dev.gyre.stream.state.HeapGauge$Jvm", // measures garbage collection, to fail a job that is out of memory
+            "dev.gyre.stream.testing.SinkKit", // waits for writers that commit in the background
             "dev.gyre.examples.kv.Kv", // a command line client, which waits for replies
             "dev.gyre.core.codec.DeepStack"); // parses deeply nested JSON on a thread with a large stack
 

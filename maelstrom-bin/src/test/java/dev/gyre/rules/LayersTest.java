@@ -165,6 +165,7 @@ class LayersTest {
                 "control",
                 "exchange",
                 "snapshot",
+                "writeahead",
                 "codec",
                 "io",
                 "connector",

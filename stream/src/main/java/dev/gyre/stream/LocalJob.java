@@ -147,7 +147,7 @@ public final class LocalJob implements AutoCloseable {
      *     are started, and the spare ones stay idle
      * @param snapshots the folder for snapshots; if empty, they are kept on the heap until the job is closed
      * @param snapshotInterval the pause between the end of one snapshot and the start of the next; if empty, snapshots
-     *     are taken only on request and when the input ends
+     *     are taken on request, when the input ends, and every five seconds while an exactly-once sink holds output
      * @param data the folder for the job's control log, which records the committed snapshots; if empty, the job cannot
      *     resume after it is closed. {@link #durableIn} sets both folders
      * @param restarts how many times the job restarts after a failure of user code without committing a snapshot in
@@ -209,7 +209,8 @@ public final class LocalJob implements AutoCloseable {
 
         /**
          * Returns a copy that takes snapshots periodically. The interval bounds how much input is processed again after
-         * a failure, and determines how often transactional sinks commit.
+         * a failure, and determines how often transactional sinks commit. A sink that runs out of room for its output
+         * gets a snapshot earlier.
          *
          * @param interval the pause between the end of one snapshot and the start of the next
          */

@@ -5,6 +5,7 @@ import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.Handler;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.graph.FailedRecordPolicy;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Operators;
@@ -99,6 +100,9 @@ public final class Stream<T> {
      * {@link #inspectFrontier} and {@link #discard} throw {@link IllegalArgumentException}. Output that a
      * {@link #flatMap} function emitted before it threw is not taken back.
      *
+     * <p>Before a sink for Kafka or a database, this also skips the records that the other system refuses later, even if
+     * they are already in the snapshot from which the job resumes.
+     *
      * <p>Failures that are not the fault of one record are never skipped: a
      * {@link dev.gyre.stream.api.PermanentFailure}, a {@link dev.gyre.core.StorageException}, and a
      * {@link VirtualMachineError} other than a stack overflow.
@@ -119,6 +123,9 @@ public final class Stream<T> {
      *
      * <p>Exceptions cannot be serialized, so convert a {@link FailedRecord} before it is kept in state or sent to
      * another process.
+     *
+     * <p>Before a sink, the handler receives the records for which the sink's writer throws. A record that Kafka or a
+     * database refuses later exists only in its converted form, and needs the dead letters of that sink.
      *
      * @param handler called when the next operator is added, with the stream of failed records; it must use that
      *     stream, for example by adding a sink
@@ -465,7 +472,7 @@ public final class Stream<T> {
      * @see dev.gyre.stream.io.Sinks
      */
     public void sink(String name, Sink<? super T> sink) {
-        graph.sink(name, sink, errors.guardSink(graph, name, vertex));
+        graph.sink(name, sink, errors.forSink(), errors.guardSink(graph, name, vertex));
     }
 
     /**
@@ -477,6 +484,6 @@ public final class Stream<T> {
      * }</pre>
      */
     public void discard() {
-        graph.sink("discard " + vertex.id(), (Sink<T>) context -> (value, time) -> {}, unguarded("discard"));
+        graph.sink("discard " + vertex.id(), (Sink<T>) context -> (value, time) -> {}, OnError.FAIL, unguarded("discard"));
     }
 }

@@ -19,6 +19,12 @@ final class ControlEntryPlanner {
     /** For how many heartbeat timeouts lost workers are awaited before a minority may change the job's program. */
     private static final int TIMEOUTS_TO_RETURN = 10;
 
+    /**
+     * The pause between the snapshots that sinks ask for in a job without periodic ones. Output appears while somebody
+     * watches, and a short batch job still takes only its final snapshot.
+     */
+    private static final Duration INTERVAL_FOR_SINKS = Duration.ofSeconds(5);
+
     private final ControlState state;
     private final ControlSettings settings;
     private final WorkerReports heard;
@@ -135,9 +141,20 @@ final class ControlEntryPlanner {
         return Optional.empty();
     }
 
-    /** Returns the time at which the next periodic snapshot is due, or {@link Long#MAX_VALUE} if none is. */
+    /** Returns the pause before the next snapshot that no user has requested, or empty if none is planned. */
+    private Optional<Duration> snapshotInterval() {
+        var regular = settings.snapshotInterval().or(() -> Optional.of(INTERVAL_FOR_SINKS)
+                .filter(interval -> heard.isSnapshotWanted()));
+        if (!heard.isSnapshotUrgent()) {
+            return regular;
+        }
+        var urgent = wasLastSnapshotCommitted() ? Duration.ZERO : settings.retryDelay();
+        return regular.filter(interval -> interval.compareTo(urgent) < 0).or(() -> Optional.of(urgent));
+    }
+
+    /** Returns the time at which the next such snapshot is due, or {@link Long#MAX_VALUE} if none is. */
     long wakeAt() {
-        return settings.snapshotInterval()
+        return snapshotInterval()
                 .filter(interval -> state.isIdle())
                 .map(interval -> operation.sinceNanos() + interval.toNanos())
                 .orElse(Long.MAX_VALUE);
@@ -338,11 +355,15 @@ final class ControlEntryPlanner {
 
     /** Returns whether the retry delay after an aborted snapshot has elapsed. */
     private boolean isRetryDue(long nowNanos) {
+        return wasLastSnapshotCommitted() || hasLasted(settings.retryDelay(), nowNanos);
+    }
+
+    private boolean wasLastSnapshotCommitted() {
         long last = state.lastCommitted()
                 .or(() -> state.savepoint().map(Savepoint::snapshot))
                 .map(CommittedSnapshot::snapshot)
                 .orElse(0L);
-        return state.nextSnapshot() == last + 1 || hasLasted(settings.retryDelay(), nowNanos);
+        return state.nextSnapshot() == last + 1;
     }
 
     /** Returns the snapshot that must follow a rescale or the end of the input, or the entry that completes the job. */
@@ -360,7 +381,7 @@ final class ControlEntryPlanner {
     }
 
     private Optional<ControlEntry> byInterval(long nowNanos) {
-        return settings.snapshotInterval()
+        return snapshotInterval()
                 .filter(interval -> operation.age(state.operation(), nowNanos) >= interval.toNanos())
                 .map(interval -> snapshot());
     }

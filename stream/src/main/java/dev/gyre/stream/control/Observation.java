@@ -45,4 +45,13 @@ public sealed interface Observation {
             boolean closed,
             long intervalNanos)
             implements Observation {}
+
+    /**
+     * The wish of a worker whose sinks hold output that only a snapshot can release.
+     *
+     * @param generation the worker's generation
+     * @param snapshot the id of the next snapshot; the wish lapses when that begins
+     * @param isUrgent whether a sink is running out of room, so that the snapshot should not wait for any interval
+     */
+    record SnapshotWanted(long generation, long snapshot, boolean isUrgent) implements Observation {}
 }

@@ -39,6 +39,10 @@ final class WorkerReports {
     private Optional<String> snapshotFailure = Optional.empty();
     private Optional<String> failure = Optional.empty();
     private Optional<End> end = Optional.empty();
+    /** The latest snapshot that a worker has asked for, and the latest that one has asked for urgently. */
+    private long wanted;
+
+    private long wantedUrgently;
 
     /** The partitions reported as finished, with the reporting worker. */
     final SortedMap<PartitionId, Integer> finished = new TreeMap<>();
@@ -69,6 +73,8 @@ final class WorkerReports {
         finished.clear();
         listed.clear();
         inputs.clear();
+        wanted = 0;
+        wantedUrgently = 0;
     }
 
     /** Drops the reports that changes of the state have made obsolete. */
@@ -164,6 +170,12 @@ final class WorkerReports {
                 alive(worker, next.incarnation(), nowNanos);
             }
             case Observation.Leaving(var incarnation) -> leaving.merge(worker, incarnation, Math::max);
+            case Observation.SnapshotWanted(var wishGeneration, var id, var isUrgent) -> {
+                if (wishGeneration == generation) {
+                    wanted = Math.max(wanted, id);
+                    wantedUrgently = isUrgent ? Math.max(wantedUrgently, id) : wantedUrgently;
+                }
+            }
             case Observation.InputSeen view -> {
                 if (view.generation() == generation && state.workers().contains(worker)) {
                     var input = inputs.computeIfAbsent(view.source(), source -> new InputViews(state, source));
@@ -234,6 +246,16 @@ final class WorkerReports {
         if (isCurrent) {
             to.add(worker);
         }
+    }
+
+    /** Returns whether a sink has output that waits for the next snapshot. */
+    boolean isSnapshotWanted() {
+        return wanted == state.nextSnapshot();
+    }
+
+    /** Returns whether a sink runs out of room unless the next snapshot is taken. */
+    boolean isSnapshotUrgent() {
+        return wantedUrgently == state.nextSnapshot();
     }
 
     boolean areReady() {

@@ -1,5 +1,6 @@
 package dev.gyre.stream.graph;
 
+import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.operator.FailedRecordSkipper;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -49,6 +50,14 @@ public record FailedRecordPolicy(boolean skips, Optional<Consumer<Vertex>> handl
     public Vertex guardSource(Graph graph, Vertex source) {
         Vertex.OperatorFactory guard = (site, next) -> new FailedRecordSkipper.SourceGuard(next, diverts());
         return divert(graph, graph.stateless(source.name(), guard, source));
+    }
+
+    /** Returns this choice as a sink sees it, which applies it to the records that its destination refuses. */
+    public OnError forSink() {
+        if (!skips) {
+            return OnError.FAIL;
+        }
+        return diverts() ? OnError.DIVERT : OnError.SKIP;
     }
 
     /** Adds a guard for a sink if necessary, and returns the vertex that the sink should read from. */

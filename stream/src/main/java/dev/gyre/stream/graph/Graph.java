@@ -2,6 +2,8 @@ package dev.gyre.stream.graph;
 
 import dev.gyre.stream.api.NumberSink;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.manifest.Declaration;
@@ -132,7 +134,7 @@ public final class Graph {
     }
 
     /** Adds a sink, whose name and destination must be unique. */
-    public Vertex sink(String name, Sink<?> sink, Vertex input) {
+    public Vertex sink(String name, Sink<?> sink, OnError onError, Vertex input) {
         sink.place().ifPresent(place -> {
             if (!destinations.add(place)) {
                 throw new IllegalArgumentException("job \"" + job + "\": sink \"" + name + "\" writes to " + place
@@ -141,7 +143,7 @@ public final class Graph {
         });
         var declaration = Declaration.SINK.identifiedBy(
                 sink.snapshotIdentity(), "its prepared output would be lost or committed to the wrong place");
-        return program.add(add(unique(name), new Vertex.Part.Writes(perWorker(sink)), input), declaration);
+        return program.add(add(unique(name), new Vertex.Part.Writes(perWorker(sink), onError), input), declaration);
     }
 
     /** Gives each worker its own copy of a sink that has captured an object which is not thread-safe. */
@@ -152,9 +154,14 @@ public final class Graph {
 
     private record PerWorkerSink(FunctionCopies sinks) implements Sink<Object> {
         @Override
-        @SuppressWarnings("unchecked") // it is the original sink or a copy of it
         public Sink.Writer<Object> open(Sink.Context context) {
-            return ((Sink<Object>) sinks.forWorker(context.worker())).open(context);
+            return open(context, SinkEnvironment.UNKNOWN);
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // it is the original sink or a copy of it
+        public Sink.Writer<Object> open(Sink.Context context, SinkEnvironment environment) {
+            return ((Sink<Object>) sinks.forWorker(context.worker())).open(context, environment);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.gyre.stream.graph;
 
 import dev.gyre.stream.api.NumberSink;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.Operator;
@@ -46,8 +47,8 @@ public final class Vertex {
         /** An operator that is chained to its input. */
         record Applies(OperatorFactory factory) implements Part {}
 
-        /** A sink. */
-        record Writes(Sink<?> sink) implements Part {}
+        /** A sink, with what the program wants to happen to the records that it cannot write. */
+        record Writes(Sink<?> sink, OnError onError) implements Part {}
 
         /** A sink for unboxed numbers. */
         record WritesNumbers(NumberSink sink) implements Part {}

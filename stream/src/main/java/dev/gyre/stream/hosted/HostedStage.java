@@ -2,6 +2,7 @@ package dev.gyre.stream.hosted;
 
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
@@ -90,9 +91,10 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
                 whole.site(site.worker),
                 site.assignment,
                 outlets,
-                (name, sink) -> SinkOperator.open(
+                (name, sink, onError) -> SinkOperator.open(
                         sink,
-                        new Sink.Context(site.worker, site.generation, site.prepared.getOrDefault(name, List.of()))));
+                        new Sink.Context(site.worker, site.generation, site.prepared.getOrDefault(name, List.of())),
+                        SinkEnvironment.UNKNOWN.withName(name).withOnError(onError)));
         this.chain = maker.create(plan.root());
         this.saver = new KeyGroupSaver(types);
         chain.outlets().forEach(outlets::add);

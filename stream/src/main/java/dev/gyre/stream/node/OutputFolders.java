@@ -40,7 +40,7 @@ final class OutputFolders {
         for (var vertex : settings.plan().vertices()) {
             if (!settings.startsTogether()
                     && nodes.size() > 1
-                    && vertex.part() instanceof Vertex.Part.Writes(var sink)) {
+                    && vertex.part() instanceof Vertex.Part.Writes(var sink, var onError)) {
                 SharedFolders.output(sink).ifPresent(output -> bySink.put(vertex.name(), output));
             }
         }

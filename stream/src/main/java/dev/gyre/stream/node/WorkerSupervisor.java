@@ -3,6 +3,7 @@ package dev.gyre.stream.node;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Timer;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
@@ -66,6 +67,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final StepScheduler steps;
     private final PartitionDiscovery discovery;
     private final SourceMonitor sourceMonitor;
+    private final SnapshotRequester snapshotRequester;
     private final SnapshotParts parts;
     private final FrameTransport transport;
     private final HeapWatch heap;
@@ -114,6 +116,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 .open(new FrameTransport.Context(node, new FrameSender(node), transportTimer, this));
         this.discovery = new PartitionDiscovery(settings, state, node.nodeId(), workerId, observations);
         this.sourceMonitor = sourceMonitor;
+        this.snapshotRequester = new SnapshotRequester(settings.control(), state, observations);
         this.observations = observations;
         this.outputFolders = new OutputFolders(settings, program, state, node.nodeIds(), workerId);
         this.parts = parts;
@@ -180,6 +183,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             if (sourceMonitor.isDue(now)) {
                 sampleSources();
             }
+            snapshotRequester.update(generation, current.pendingOutput());
             if (isBusy) {
                 scheduleStep();
             } else {
@@ -250,13 +254,17 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
     }
 
-    /** Refreshes the notices, and sends a heartbeat and lists partitions if those are due. */
+    /** Refreshes the notices, and sends a heartbeat, lists partitions and asks for a snapshot if those are due. */
     void tick() {
         updateNotices();
         if (hasBegun() && node.nowNanos() - lastHeartbeatNanos >= heartbeatIntervalNanos) {
             sendHeartbeat();
         }
         listPartitions();
+        var current = worker;
+        if (current != null) {
+            guarded(() -> snapshotRequester.repeat(generation, current.pendingOutput()));
+        }
         if (sourceMonitor.isDue(node.nowNanos())) {
             sampleSources();
         }
@@ -552,7 +560,11 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         var manifest = settings.plan().manifest().inCluster(cluster().id());
         var snapshots = new SnapshotSettings(
                 settings.types(), this::objectName, settings.portionBytes(), arePeriodic, Optional.of(manifest));
-        var setup = new WorkerSetup(workerId, generation, assignment, joining, restored, snapshots);
+        var sinks = SinkEnvironment.UNKNOWN
+                .withClusterId(cluster().id())
+                .withSavepoint(joining.isEmpty() && state.savepoint().isPresent())
+                .withClock(node::nowNanos);
+        var setup = new WorkerSetup(workerId, generation, assignment, joining, restored, snapshots, sinks);
         var output = new FencedWorkerOutput(
                 generation, transport, reports, parts, this::objectName, this::scheduleStep, discovery::isMissing);
         worker = new Worker(settings.plan(), setup, output);

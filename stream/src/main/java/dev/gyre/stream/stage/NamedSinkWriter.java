@@ -1,6 +1,8 @@
 package dev.gyre.stream.stage;
 
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkNotice;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +22,21 @@ record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.
     @Override
     public boolean isReady() {
         return ConnectorCalls.get(sink, writer::isReady);
+    }
+
+    @Override
+    public PendingOutput pendingOutput() {
+        return ConnectorCalls.get(sink, writer::pendingOutput);
+    }
+
+    /** Reports a failure as the notice, because the status is also collected while a failed worker is closed. */
+    @Override
+    public Optional<SinkNotice> statusNotice() {
+        try {
+            return writer.statusNotice();
+        } catch (RuntimeException e) {
+            return Optional.of(new SinkNotice(0, "cannot report its status: " + e));
+        }
     }
 
     @Override

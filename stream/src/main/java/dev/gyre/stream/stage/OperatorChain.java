@@ -2,8 +2,10 @@ package dev.gyre.stream.stage;
 
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.api.OperatorFailure;
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Item;
@@ -115,6 +117,12 @@ public record OperatorChain(
         for (var generator : watermarkGenerators) {
             generator.recordNotices().forEach(notice -> notices.add(new OperatorNotice(root, notice)));
         }
+        for (var sink : sinks) {
+            sink.writer()
+                    .statusNotice()
+                    .map(notice -> new NoticeSource.Notice(notice.records(), notice.text()))
+                    .ifPresent(notice -> notices.add(new OperatorNotice(sink.name(), notice)));
+        }
     }
 
     /** Returns the names of the windows, joins and timers, whose state includes a watermark. */
@@ -199,11 +207,21 @@ public record OperatorChain(
     /** Returns whether some sink does not accept records at the moment. */
     public boolean isSinkFull() {
         for (var sink : sinks) {
-            if (!sink.writer().isReady()) {
+            if (!sink.isReady()) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Returns the most urgent level of output that one of the sinks holds for a snapshot. */
+    public PendingOutput pendingOutput() {
+        var most = PendingOutput.NONE;
+        for (var sink : sinks) {
+            var pending = sink.writer().pendingOutput();
+            most = pending.compareTo(most) > 0 ? pending : most;
+        }
+        return most;
     }
 
     /**
@@ -231,7 +249,7 @@ public record OperatorChain(
     /** A function that opens the writer of a sink. */
     @FunctionalInterface
     public interface SinkOpener {
-        Sink.Writer<Object> open(String name, Sink<?> sink);
+        Sink.Writer<Object> open(String name, Sink<?> sink, OnError onError);
     }
 
     /** A factory of the operator chains of one worker. */
@@ -247,7 +265,7 @@ public record OperatorChain(
                     plan.site(0),
                     Assignment.of(0, plan.groups(), List.of(0)),
                     (edge, worker, item) -> {},
-                    (name, sink) -> (value, time) -> {});
+                    (name, sink, onError) -> (value, time) -> {});
         }
 
         /** Creates the chain of the stage that begins at {@code root}. */
@@ -291,8 +309,8 @@ public record OperatorChain(
                     register(operator, vertex, chain);
                     yield operator;
                 }
-                case Vertex.Part.Writes(var sink) -> open(vertex, sink, chain);
-                case Vertex.Part.WritesNumbers(var sink) -> new NumberSinkOperator(open(vertex, sink, chain));
+                case Vertex.Part.Writes(var sink, var onError) -> open(vertex, sink, onError, chain);
+                case Vertex.Part.WritesNumbers(var sink) -> new NumberSinkOperator(open(vertex, sink, OnError.FAIL, chain));
                 case Vertex.Part.Exchanges exchange -> exchange(consumer, chain);
                 case Vertex.Part.Unites union ->
                     outlet(ExchangeOutlet.local(site.worker(), plan.edge(consumer), transport), chain);
@@ -301,8 +319,8 @@ public record OperatorChain(
             };
         }
 
-        private SinkOperator open(Vertex vertex, Sink<?> sink, OperatorChain chain) {
-            var end = new SinkOperator(vertex.name(), callUserCode(vertex, () -> opener.open(vertex.name(), sink)));
+        private SinkOperator open(Vertex vertex, Sink<?> sink, OnError onError, OperatorChain chain) {
+            var end = new SinkOperator(vertex.name(), callUserCode(vertex, () -> opener.open(vertex.name(), sink, onError)));
             chain.sinks.add(end);
             chain.names.put(end, vertex.name());
             return end;

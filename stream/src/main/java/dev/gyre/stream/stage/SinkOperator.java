@@ -1,6 +1,8 @@
 package dev.gyre.stream.stage;
 
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.operator.Terminal;
 import java.util.Objects;
 
@@ -9,6 +11,7 @@ public final class SinkOperator extends Terminal {
     private final String name;
     private final Sink.Writer<Object> writer;
     private final NamedSinkWriter named;
+    private boolean waitsForSnapshots;
 
     SinkOperator(String name, Sink.Writer<Object> writer) {
         this.name = name;
@@ -18,8 +21,9 @@ public final class SinkOperator extends Terminal {
 
     /** Opens a worker's writer of {@code sink}. */
     @SuppressWarnings("unchecked") // the graph was built with matching types
-    public static Sink.Writer<Object> open(Sink<?> sink, Sink.Context context) {
-        return Objects.requireNonNull(((Sink<Object>) sink).open(context), "open(…) returned null instead of a writer");
+    public static Sink.Writer<Object> open(Sink<?> sink, Sink.Context context, SinkEnvironment environment) {
+        return Objects.requireNonNull(
+                ((Sink<Object>) sink).open(context, environment), "open(…) returned null instead of a writer");
     }
 
     public String name() {
@@ -29,6 +33,19 @@ public final class SinkOperator extends Terminal {
     /** Returns the writer, wrapped so that its failures name the sink. */
     public Sink.Writer<Object> writer() {
         return named;
+    }
+
+    /**
+     * Sets whether a writer that is {@linkplain PendingOutput#FULL full} stops its stage until a snapshot is committed.
+     * At first it does not, because only the host knows whether a barrier is queued behind the records.
+     */
+    public void setWaitsForSnapshots(boolean waits) {
+        waitsForSnapshots = waits;
+    }
+
+    /** Returns whether the stage may pass more records to this sink. */
+    boolean isReady() {
+        return named.isReady() && !(waitsForSnapshots && named.pendingOutput() == PendingOutput.FULL);
     }
 
     /** Returns the writer as the sink created it. */

@@ -1,6 +1,7 @@
 package dev.gyre.stream.stage;
 
 import dev.gyre.core.InvariantViolation;
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,6 +108,16 @@ public final class Stages {
     /** Returns whether some sink does not accept records at the moment. */
     public boolean isSinkFull() {
         return !holdsForAll(stage -> !stage.chain.isSinkFull());
+    }
+
+    /** Returns the most urgent level of output that one of the sinks holds for a snapshot. */
+    public PendingOutput pendingOutput() {
+        var most = PendingOutput.NONE;
+        for (int i = 0; i < all.size(); i++) {
+            var pending = all.get(i).chain.pendingOutput();
+            most = pending.compareTo(most) > 0 ? pending : most;
+        }
+        return most;
     }
 
     /** Returns and resets the time that the stages have spent handing over state. */

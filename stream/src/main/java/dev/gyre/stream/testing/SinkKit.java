@@ -1,10 +1,22 @@
 package dev.gyre.stream.testing;
 
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkNotice;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.writeahead.WriteAheadWriter;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 
 /**
  * A test harness that drives the writers of a {@link Sink} through snapshots and crashes.
@@ -30,22 +42,47 @@ import java.util.Objects;
  * {@linkplain #crash() crash} between any two. Committables are serialized and deserialized before the next generation
  * receives them. The kit does not replay records after a crash: the test writes them again.
  *
- * <p>The kit does not call {@link Sink.Writer#commit}, {@link Sink.Writer#hasArrived} or {@link Sink.Writer#hasShown}.
- * This class is not thread-safe.
+ * <p>{@link #checkExactlyOnce} runs a sink through all these situations and more. The kit waits for the background
+ * thread of a {@link WriteAheadWriter} wherever a job would; for other writers that commit in the background, call
+ * {@link #settle}. This class is not thread-safe.
  *
  * @param <T> the type of the records
  */
 public final class SinkKit<T> implements AutoCloseable {
-    private final Sink<T> sink;
+    /** How long to wait for a writer's background work. It covers the start of a server on a busy machine. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static final String COMMITTABLE = "the committable of a sink";
+
+    /** The number of kits, which gives each its own cluster id. */
+    private static final AtomicLong KITS = new AtomicLong();
+
     private final List<Sink.Writer<T>> writers = new ArrayList<>();
+    /** The crashed writers that have a thread, which is stopped when the kit is closed. */
+    private final List<Sink.Writer<T>> abandoned = new ArrayList<>();
+    /** The committables of workers that a rescale has removed. Snapshots hold them until they are passed on. */
+    private final List<byte[]> inherited = new ArrayList<>();
+
+    private Sink<T> sink;
+    private SinkEnvironment environment;
     private List<byte[]> prepared = List.of();
     private List<byte[]> committed = List.of();
+    /** How many of the inherited committables the last prepared snapshot holds. */
+    private int inheritedInSnapshot;
+
     private Types types = Types.builtIn();
     private long generation;
     private long snapshot;
+    private long nowNanos;
 
-    private SinkKit(Sink<T> sink) {
+    private SinkKit(Sink<T> sink, SinkEnvironment environment) {
+        var id = environment.clusterId().orElseGet(SinkKit::nextClusterId);
         this.sink = sink;
+        this.environment = environment.withClusterId(id).withClock(() -> nowNanos);
+    }
+
+    private static String nextClusterId() {
+        return HexFormat.of().toHexDigits(KITS.incrementAndGet());
     }
 
     /** Returns a kit that has opened one writer of {@code sink}, as worker 0 of generation 1. */
@@ -57,9 +94,39 @@ public final class SinkKit<T> implements AutoCloseable {
      * Returns a kit that has opened one writer of {@code sink} for each of {@code workers} workers, numbered from 0.
      */
     public static <T> SinkKit<T> of(Sink<T> sink, int workers) {
-        var kit = new SinkKit<>(sink);
+        return of(sink, workers, SinkEnvironment.UNKNOWN);
+    }
+
+    /**
+     * Returns a kit whose writers are opened in {@code environment}, for example to test {@code onError}. The kit
+     * supplies the {@linkplain #advance clock}, and a cluster id if there is none.
+     */
+    public static <T> SinkKit<T> of(Sink<T> sink, int workers, SinkEnvironment environment) {
+        var kit = new SinkKit<>(sink, environment);
         kit.open(workers);
         return kit;
+    }
+
+    /**
+     * Checks that a sink makes each record visible exactly once, and only when its snapshot is committed. The check takes
+     * the sink through aborted snapshots, crashes before and after a commit, a writer that continues after it has been
+     * replaced, and rescales. For a {@link WriteAheadWriter} it also starts a copy from a savepoint, which must neither
+     * repeat records nor disturb the original.
+     *
+     * <pre>{@code
+     * SinkKit.checkExactlyOnce(sink, number -> "record " + number, store::lines);
+     * }</pre>
+     *
+     * @param sink a sink whose destination is empty, and whose committables have built-in types
+     * @param records returns a different record for each number from 0 on
+     * @param visible reads the records that are visible in the destination, in any order
+     * @throws AssertionError if a record is missing, repeated or early; the message names the situation
+     */
+    public static <T> void checkExactlyOnce(
+            Sink<T> sink, IntFunction<T> records, Callable<? extends Collection<T>> visible) {
+        try (var kit = of(sink, 2)) {
+            new ExactlyOnceCheck<>(kit, records, visible).run(sink);
+        }
     }
 
     /** Registers records, enums or sealed interfaces that occur in committables, and returns this kit. */
@@ -71,13 +138,19 @@ public final class SinkKit<T> implements AutoCloseable {
     private void open(int workers) {
         generation++;
         writers.clear();
+        inherited.clear();
+        inheritedInSnapshot = 0;
         for (int worker = 0; worker < workers; worker++) {
             var own = new ArrayList<Object>();
             for (int i = worker; i < committed.size(); i += workers) {
-                own.add(Objects.requireNonNull(types.fromBytes(committed.get(i), "the committable of a sink")));
+                own.add(read(committed.get(i)));
             }
-            writers.add(sink.open(new Sink.Context(worker, generation, own)));
+            writers.add(sink.open(new Sink.Context(worker, generation, own), environment));
         }
+    }
+
+    private Object read(byte[] committable) {
+        return Objects.requireNonNull(types.fromBytes(committable, COMMITTABLE));
     }
 
     /** Writes a record to the writer of worker 0, as {@link #write(int, Object)} does. */
@@ -86,15 +159,20 @@ public final class SinkKit<T> implements AutoCloseable {
     }
 
     /**
-     * Writes a record without an event time to the writer of {@code worker}. A writer that is not ready is flushed
-     * first.
+     * Writes a record without an event time to the writer of {@code worker}. A writer that is not ready is flushed first,
+     * and is waited for while it works in the background. If its {@link Sink.Writer#pendingOutput} is full, the kit takes
+     * a {@link #snapshot} first.
      *
-     * @throws IllegalStateException if the writer is still not ready after the flush
+     * @throws IllegalStateException if the writer is still not ready after that
      */
     public void write(int worker, T value) {
         var writer = writers.get(worker);
         if (!writer.isReady()) {
             writer.flush();
+            await(() -> writer.isReady() || isSettled(writer));
+        }
+        if (writer.pendingOutput() == PendingOutput.FULL) {
+            snapshot();
         }
         if (!writer.isReady()) {
             throw new IllegalStateException(
@@ -109,6 +187,44 @@ public final class SinkKit<T> implements AutoCloseable {
     }
 
     /**
+     * Waits until all writers have finished their background work, as {@link Sink.Writer#hasArrived} and
+     * {@link Sink.Writer#hasShown} report it. An exception of a writer is thrown as it is.
+     *
+     * @throws IllegalStateException if that takes more than a minute
+     */
+    public void settle() {
+        flush();
+        writers.forEach(SinkKit::settle);
+    }
+
+    static void settle(Sink.Writer<?> writer) {
+        await(() -> isSettled(writer));
+    }
+
+    private static boolean isSettled(Sink.Writer<?> writer) {
+        return writer.hasArrived() && writer.hasShown();
+    }
+
+    private void settleWriteAheadWriters() {
+        writers.stream().filter(WriteAheadWriter.class::isInstance).forEach(SinkKit::settle);
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long startNanos = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                throw new IllegalStateException("a writer has not finished its background work within " + TIMEOUT);
+            }
+            try {
+                Thread.sleep(1);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("interrupted while waiting for a writer", e);
+            }
+        }
+    }
+
+    /**
      * Starts the next snapshot by calling {@link Sink.Writer#prepare} on each writer. Calling this method again without
      * {@link #commit} simulates an aborted snapshot.
      *
@@ -117,11 +233,12 @@ public final class SinkKit<T> implements AutoCloseable {
      */
     public long prepare() {
         snapshot++;
-        var all = new ArrayList<byte[]>();
+        var all = new ArrayList<>(inherited);
         for (var writer : writers) {
-            writer.prepare(snapshot).ifPresent(object -> all.add(types.toBytes(object, "the committable of a sink")));
+            writer.prepare(snapshot).ifPresent(object -> all.add(types.toBytes(object, COMMITTABLE)));
         }
         prepared = all;
+        inheritedInSnapshot = inherited.size();
         return snapshot;
     }
 
@@ -130,12 +247,21 @@ public final class SinkKit<T> implements AutoCloseable {
      * {@link #tell} is called.
      */
     public void commit() {
+        settleWriteAheadWriters();
         committed = prepared;
+        environment = environment.withSavepoint(false);
     }
 
-    /** Calls {@link Sink.Writer#committed} on each writer, with the id of the snapshot that was prepared last. */
+    /**
+     * Calls {@link Sink.Writer#committed} on each writer, with the id of the snapshot that was prepared last. Worker 0
+     * then commits the output of the workers that a {@link #rescale} has removed.
+     */
     public void tell() {
         writers.forEach(writer -> writer.committed(snapshot));
+        for (; inheritedInSnapshot > 0; inheritedInSnapshot--) {
+            writers.getFirst().commit(read(inherited.removeFirst()));
+        }
+        settleWriteAheadWriters();
     }
 
     /** Takes a complete snapshot: calls {@link #prepare}, {@link #commit} and {@link #tell}. */
@@ -150,7 +276,9 @@ public final class SinkKit<T> implements AutoCloseable {
      * committables of the last committed snapshot are distributed among the new writers.
      */
     public void crash(int workers) {
+        writers.stream().filter(WriteAheadWriter.class::isInstance).forEach(abandoned::add);
         open(workers);
+        settleWriteAheadWriters();
     }
 
     /** Crashes as {@link #crash(int)} does, and restarts with the same number of writers. */
@@ -158,9 +286,81 @@ public final class SinkKit<T> implements AutoCloseable {
         crash(writers.size());
     }
 
+    /**
+     * Closes the writers, and resumes from the last committed snapshot with as many writers of {@code changed}, as when
+     * a job is started again with another version of its program.
+     */
+    public void restart(Sink<T> changed) {
+        writers.forEach(Sink.Writer::close);
+        sink = changed;
+        open(writers.size());
+        settleWriteAheadWriters();
+    }
+
+    /**
+     * Changes the number of workers within the current generation. The workers with the highest numbers leave: their
+     * writers prepare one last time and are closed, and the next {@link #snapshot} commits their output.
+     *
+     * @throws IllegalArgumentException if {@code workers} is less than 1
+     */
+    public void rescale(int workers) {
+        if (workers < 1) {
+            throw new IllegalArgumentException("the number of workers must be at least 1, but was " + workers);
+        }
+        while (writers.size() > workers) {
+            try (var leaving = writers.removeLast()) {
+                leaving.flush();
+                settle(leaving);
+                leaving.prepare(snapshot + 1).ifPresent(object -> inherited.add(types.toBytes(object, COMMITTABLE)));
+            }
+        }
+        while (writers.size() < workers) {
+            var context = new Sink.Context(writers.size(), generation, List.of());
+            writers.add(sink.open(context, environment.withSavepoint(false)));
+        }
+    }
+
+    /**
+     * Returns a kit for another job, which has started with as many writers of {@code copy} from a savepoint of the last
+     * committed snapshot. It has its own cluster id, and this kit keeps running. The new writers are not waited for.
+     */
+    public SinkKit<T> copyFromSavepoint(Sink<T> copy) {
+        var kit = new SinkKit<>(copy, environment.withClusterId(nextClusterId()).withSavepoint(true));
+        kit.types = types;
+        kit.committed = committed;
+        kit.generation = generation;
+        kit.snapshot = snapshot;
+        kit.open(writers.size());
+        return kit;
+    }
+
+    /** Advances the clock of {@link SinkEnvironment#nanoTime}, which otherwise stands still. */
+    public void advance(Duration time) {
+        nowNanos += time.toNanos();
+    }
+
+    /** Returns the most urgent {@link Sink.Writer#pendingOutput} of all writers. */
+    public PendingOutput pendingOutput() {
+        return writers.stream()
+                .map(Sink.Writer::pendingOutput)
+                .max(Comparator.naturalOrder())
+                .orElse(PendingOutput.NONE);
+    }
+
+    /** Returns the {@linkplain Sink.Writer#statusNotice notices} of the current writers, in the order of their workers. */
+    public List<SinkNotice> notices() {
+        return writers.stream().flatMap(writer -> writer.statusNotice().stream()).toList();
+    }
+
+    /** Returns the writers of the current generation. */
+    List<Sink.Writer<T>> writers() {
+        return List.copyOf(writers);
+    }
+
     /** Closes the writers of the current generation. */
     @Override
     public void close() {
         writers.forEach(Sink.Writer::close);
+        abandoned.forEach(Sink.Writer::close);
     }
 }

@@ -1,6 +1,7 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
@@ -62,8 +63,9 @@ record StageBuilder(WorkerSetup setup, ExchangeChannels channels, StageListener 
         return byName.isEmpty() && namesakes == 1 ? setup.restored().watermark(stage) : byName;
     }
 
-    private Sink.Writer<Object> openSink(String name, Sink<?> sink) {
+    private Sink.Writer<Object> openSink(String name, Sink<?> sink, OnError onError) {
         var prepared = setup.restored().prepared(name);
-        return SinkOperator.open(sink, new Sink.Context(setup.id(), setup.generation(), prepared));
+        var environment = setup.sinks().withName(name).withOnError(onError);
+        return SinkOperator.open(sink, new Sink.Context(setup.id(), setup.generation(), prepared), environment);
     }
 }

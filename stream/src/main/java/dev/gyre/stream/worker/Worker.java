@@ -1,6 +1,7 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.core.InvariantViolation;
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.checkpoint.InheritedCommittables;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.exchange.IntakeKind;
@@ -56,6 +57,7 @@ public final class Worker {
     private final RestoredState restored;
     private final long restoreBytesPerStep;
     private final SnapshotParticipant snapshots;
+    private final SinkBackpressure backpressure;
     private final WorkerOutput output;
     private final Stages stages;
     private final ExchangeChannels channels;
@@ -88,6 +90,7 @@ public final class Worker {
         var assignment = schedule.map(first -> first.portion().to()).orElse(setup.assignment());
         this.stages = new StageBuilder(setup, channels, new Listener()).build(plan, assignment);
         snapshots = new SnapshotParticipant(generation, setup.snapshots(), stages, inherited, output);
+        backpressure = new SinkBackpressure(stages);
         restoreBytesPerStep = (long) ROUNDS_PER_STEP * setup.snapshots().portionBytes();
         restored.openSome(restoreBytesPerStep);
         isReady = setup.joining().isPresent();
@@ -99,6 +102,7 @@ public final class Worker {
     }
 
     private RescaleParticipant begin(RescaleInstruction instruction, MigrationSchedule schedule) {
+        backpressure.setRescaling(true);
         rescaling = new RescaleParticipant(workerId, generation, instruction, schedule, stages, output);
         return rescaling;
     }
@@ -161,7 +165,7 @@ public final class Worker {
             hasMore = NonInlinedCall.get(() -> stages.processItems(clock));
             isLate = hasMore && clock.getAsLong() - nowNanos > STEP_NANOS;
             if (!hasMore || round % ROUNDS_PER_READ == 0 || (isLate && reads)) {
-                hasMore |= NonInlinedCall.get(() -> stages.read(nowNanos, clock));
+                hasMore |= !backpressure.holdsSources() && NonInlinedCall.get(() -> stages.read(nowNanos, clock));
                 isLate = clock.getAsLong() - nowNanos > STEP_NANOS;
             }
             madeProgress |= hasMore;
@@ -194,11 +198,13 @@ public final class Worker {
      * @param stops whether the sources stop reading after the barrier, unless the snapshot is aborted
      */
     public void snapshot(long snapshot, boolean stops) {
+        backpressure.snapshotBegun(snapshot);
         snapshots.begin(snapshot, stops);
     }
 
     /** Stops writing an aborted snapshot. */
     public void snapshotAborted(long snapshot) {
+        backpressure.snapshotAborted(snapshot);
         snapshots.aborted(snapshot);
     }
 
@@ -207,8 +213,16 @@ public final class Worker {
         snapshots.committed(snapshot);
     }
 
+    /** Returns how urgently the sinks need a snapshot. */
+    public PendingOutput pendingOutput() {
+        return stages.pendingOutput();
+    }
+
     /** Returns when the worker needs a step even if nothing arrives, or {@link Long#MAX_VALUE} if it does not. */
     public long wakeAt(long nowNanos) {
+        if (backpressure.holdsSources()) {
+            return nowNanos + OperatorChain.SINK_POLL_NANOS;
+        }
         boolean awaitsSink = isSinkFull || snapshots.awaitsSinks();
         long earliest = awaitsSink ? nowNanos + OperatorChain.SINK_POLL_NANOS : Long.MAX_VALUE;
         for (var source : stages.sources()) {
@@ -323,6 +337,7 @@ public final class Worker {
      * @param isFinished returns whether a partition, given by source and name, has been finished in the meantime
      */
     public void rescaleCommitted(BiPredicate<String, String> isFinished) {
+        backpressure.setRescaling(false);
         for (var source : stages.sources()) {
             source.committed(partition -> isFinished.test(source.name(), partition));
         }
@@ -357,6 +372,7 @@ public final class Worker {
 
         @Override
         public void barrierAligned(long snapshot, Plan.StagePlan stage, long watermark, OperatorChain chain) {
+            backpressure.barrierPassed(snapshot, chain);
             snapshots.barrierAligned(snapshot, stage, watermark, chain);
         }
 

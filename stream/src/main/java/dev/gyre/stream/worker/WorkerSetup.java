@@ -1,5 +1,6 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.exchange.Assignment;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param joining the rescale in which the worker joins; empty if it starts with its generation
  * @param restored the state to start from
  * @param snapshots how the worker writes its parts of snapshots
+ * @param sinks the environment of the worker's sinks, apart from what differs between them
  */
 public record WorkerSetup(
         int id,
@@ -21,4 +23,16 @@ public record WorkerSetup(
         Assignment assignment,
         Optional<RescaleInstruction> joining,
         RestoredState restored,
-        SnapshotSettings snapshots) {}
+        SnapshotSettings snapshots,
+        SinkEnvironment sinks) {
+    /** Creates the setup of a worker that runs outside a cluster. */
+    public WorkerSetup(
+            int id,
+            long generation,
+            Assignment assignment,
+            Optional<RescaleInstruction> joining,
+            RestoredState restored,
+            SnapshotSettings snapshots) {
+        this(id, generation, assignment, joining, restored, snapshots, SinkEnvironment.UNKNOWN);
+    }
+}
