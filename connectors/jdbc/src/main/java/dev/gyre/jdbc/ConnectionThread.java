@@ -15,9 +15,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A database connection with a thread that executes tasks on it, so that workers do not block.
  *
- * <p>Tasks run in order, each in its own transaction, and must be idempotent. A task that fails transiently on a reused
- * connection is retried once on a new one. After any other failure all later tasks fail too, and the job restarts from
- * its last snapshot.
+ * <p>Tasks run in order, each in its own transaction, and must be idempotent. They cannot rely on the state of a
+ * session, because each may get another connection. A task is retried once if its connection or a prepared statement
+ * may have been stale. After any other failure all later tasks fail too, and the job restarts from its last snapshot.
  */
 final class ConnectionThread implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ConnectionThread.class);
@@ -28,10 +28,9 @@ final class ConnectionThread implements AutoCloseable {
     /** The limit on queued tasks. Workers queue only a few at a time, so reaching it indicates a bug. */
     private static final int MAX_WORK = 1 << 10;
 
-    private final DataSource database;
+    private final ConnectionLease lease;
     private final TableName table;
     private final ThreadPoolExecutor thread;
-    private @Nullable Connection connection;
     private @Nullable RuntimeException failure;
 
     /** An idempotent task that runs in a transaction. */
@@ -42,7 +41,7 @@ final class ConnectionThread implements AutoCloseable {
 
     /** Creates the thread. If {@code isAwaited} is true, the JVM does not exit until its tasks are done. */
     ConnectionThread(DataSource database, TableName table, boolean isAwaited) {
-        this.database = database;
+        this.lease = new ConnectionLease(database);
         this.table = table;
         this.thread = new ThreadPoolExecutor(
                 1,
@@ -88,7 +87,7 @@ final class ConnectionThread implements AutoCloseable {
             throw failure;
         }
         try {
-            boolean isFresh = connection == null;
+            boolean isFresh = !lease.hasConnected();
             try {
                 return transaction(work);
             } catch (SQLException e) {
@@ -104,38 +103,46 @@ final class ConnectionThread implements AutoCloseable {
         } catch (RuntimeException e) {
             failure = e;
             throw e;
+        } catch (Error e) {
+            failure = new DatabaseException(table + ": " + e, e);
+            throw failure;
         }
     }
 
     private <R> R transaction(Work<R> work) throws SQLException {
-        var open = connection == null ? database.getConnection() : connection;
-        connection = open;
         try {
-            open.setAutoCommit(false);
-            var result = work.in(open);
-            open.commit();
-            return result;
-        } catch (SQLException | RuntimeException e) {
+            var connection = lease.acquire();
+            R result;
             try {
-                open.rollback();
-            } catch (SQLException lost) {
-                e.addSuppressed(lost);
+                result = commit(work, connection);
+            } catch (SQLException e) {
+                if (!DatabaseException.mayBeStalePlan(e)) {
+                    throw e;
+                }
+                // This connection has dropped its prepared statements, while others of a pool still have theirs.
+                log.debug("{}: retrying with new prepared statements", table, e);
+                result = commit(work, connection);
             }
-            disconnect();
+            lease.release();
+            return result;
+        } catch (SQLException | RuntimeException | Error e) {
+            lease.discard();
             throw e;
         }
     }
 
-    /** Closes the connection. The next task opens a new one. */
-    private void disconnect() {
-        var open = connection;
-        connection = null;
-        if (open != null) {
+    private static <R> R commit(Work<R> work, Connection connection) throws SQLException {
+        try {
+            var result = work.in(connection);
+            connection.commit();
+            return result;
+        } catch (SQLException | RuntimeException | Error e) {
             try {
-                open.close();
-            } catch (SQLException e) {
-                log.debug("{}: a connection could not be closed", table, e);
+                connection.rollback();
+            } catch (SQLException lost) {
+                e.addSuppressed(lost);
             }
+            throw e;
         }
     }
 
@@ -143,7 +150,7 @@ final class ConnectionThread implements AutoCloseable {
     @Override
     public void close() {
         if (!thread.isShutdown()) {
-            thread.execute(this::disconnect);
+            thread.execute(lease::discard);
             thread.shutdown();
         }
     }

@@ -6,6 +6,8 @@ import java.sql.SQLException;
 import java.sql.SQLNonTransientConnectionException;
 import java.sql.SQLRecoverableException;
 import java.sql.SQLTransientException;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -26,6 +28,33 @@ final class DatabaseException extends RuntimeException {
      */
     private static final Set<String> PERMANENT_CLASSES = Set.of("21", "22", "23", "42", "0A", "28", "3D", "3F");
 
+    /** The SQLSTATE classes of a refused row: cardinality, data, constraints, a view's check option. */
+    private static final Set<String> ROW_CLASSES = Set.of("21", "22", "23", "44");
+
+    /** Further SQLSTATEs of a refused row: it is too large for an index, or a trigger has raised an exception. */
+    private static final Set<String> ROW_STATES = Set.of("54000", "P0001", "45000");
+
+    /** The SQLSTATEs of a prepared statement whose name is taken or unknown. */
+    private static final Set<String> STATEMENT_NAME_STATES = Set.of("42P05", "26000");
+
+    /** The SQLSTATEs that stand in for failures which MySQL and SQLite identify only by a number. */
+    private static final Map<Integer, String> MYSQL_STATES = Map.of(
+            1205, "55P03", // lock wait timeout
+            1290, "25006", // the server is read-only
+            1265, "22000", // data truncated
+            1366, "22000", // incorrect value
+            1364, "23502", // a column has no default
+            3819, "23514"); // check constraint
+
+    private static final Map<Integer, String> SQLITE_STATES = Map.of(
+            1, "42000", // SQLITE_ERROR, such as a missing table
+            5, "55P03", // SQLITE_BUSY
+            6, "55P03", // SQLITE_LOCKED
+            13, "53100", // SQLITE_FULL
+            18, "22001", // SQLITE_TOOBIG
+            19, "23000", // SQLITE_CONSTRAINT
+            20, "22000"); // SQLITE_MISMATCH
+
     DatabaseException(String message, Throwable cause) {
         super(message, cause);
     }
@@ -38,24 +67,42 @@ final class DatabaseException extends RuntimeException {
             return new DatabaseException(
                     table + ": " + e.getMessage(), new SQLTransientException(e.getMessage(), e.getSQLState(), e));
         }
-        return PERMANENT_CLASSES.contains(kind(e))
+        if (STATEMENT_NAME_STATES.contains(state(e))) {
+            return new PermanentFailure(
+                    table.toString(),
+                    "cannot be used: " + e.getMessage() + ". A pooler such as PgBouncer in transaction mode does not"
+                            + " keep prepared statements: add prepareThreshold=0 to the JDBC URL",
+                    e);
+        }
+        return PERMANENT_CLASSES.contains(kind(e)) || isCausedByRow(e)
                 ? new PermanentFailure(table.toString(), "cannot be used: " + e.getMessage(), e)
                 : new DatabaseException(table + ": " + e.getMessage(), e);
     }
 
     /** Returns whether the same statement may succeed later, without a change to the job or the schema. */
     static boolean isTransient(SQLException e) {
+        if (isCausedByRow(e)) {
+            return false; // MariaDB's driver reports every SQLSTATE that it does not know as transient
+        }
         return e instanceof SQLTransientException
                 || e instanceof SQLRecoverableException
                 || e instanceof SQLNonTransientConnectionException
                 || e.getCause() instanceof IOException
                 || TRANSIENT_CLASSES.contains(kind(e))
-                || TRANSIENT_STATES.contains(String.valueOf(e.getSQLState()));
+                || TRANSIENT_STATES.contains(state(e));
+    }
+
+    /**
+     * Returns whether the failure may be PostgreSQL's "cached plan must not change result type", which follows a change
+     * of a table's columns. It shares its SQLSTATE with all unsupported features, and its message is translated.
+     */
+    static boolean mayBeStalePlan(SQLException e) {
+        return state(e).equals("0A000");
     }
 
     /** Returns whether a value or row caused the failure. */
     static boolean isCausedByRow(SQLException e) {
-        return Set.of("21", "22", "23").contains(kind(e));
+        return ROW_CLASSES.contains(kind(e)) || ROW_STATES.contains(state(e));
     }
 
     /** Returns whether the failure is a constraint violation, such as a duplicate key. */
@@ -64,7 +111,16 @@ final class DatabaseException extends RuntimeException {
     }
 
     private static String kind(SQLException e) {
-        var state = String.valueOf(e.getSQLState());
+        var state = state(e);
         return state.length() == 5 ? state.substring(0, 2) : "";
+    }
+
+    private static String state(SQLException e) {
+        if (e.getClass().getName().startsWith("org.sqlite.")) {
+            return SQLITE_STATES.getOrDefault(e.getErrorCode(), "");
+        }
+        var state = Objects.requireNonNullElse(e.getSQLState(), "");
+        boolean isGeneral = state.equals("HY000") || state.equals("01000");
+        return isGeneral ? MYSQL_STATES.getOrDefault(e.getErrorCode(), state) : state;
     }
 }

@@ -30,22 +30,24 @@ record Tables(String name, DataSource database) {
             shared = there;
             return there;
         } catch (FileNotFoundException e) {
-            if ("true".equals(System.getenv("CI"))) {
-                throw new UncheckedIOException(e);
-            }
-            throw new TestAbortedException(e.getMessage(), e);
+            throw ScratchServer.notInstalled(e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    static String freshName() {
+        return "test" + COUNT.incrementAndGet();
+    }
+
+    /** Returns an empty database of PostgreSQL. {@link Database} has the other kinds. */
     static Tables fresh() throws SQLException {
-        var name = "test" + COUNT.incrementAndGet();
+        var name = freshName();
         new Tables("postgres", source(server().url())).run("CREATE DATABASE " + name);
         return new Tables(name, source(server().url(name, "gyre")));
     }
 
-    private static DataSource source(String url) {
+    static DataSource source(String url) {
         var source = new PGSimpleDataSource();
         source.setUrl(url);
         return source;
