@@ -1,30 +1,40 @@
 package dev.gyre.jdbc;
 
+import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.sql.Types;
+import java.sql.Time;
+import java.sql.Timestamp;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
+import java.time.Period;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Date;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Converts column values and binds them to statements. */
+/** Converts the values that a program gives for columns. */
+@SuppressWarnings("JavaUtilDate") // result sets return such values
 final class ColumnValues {
     /** The number of characters of a value that a message quotes. */
     private static final int MAX_SHOWN = 100;
 
+    /** The memory of a small object and its reference. */
+    private static final int OBJECT_BYTES = 24;
+
     private ColumnValues() {}
 
     /**
-     * Normalizes a value to a type that both JDBC and snapshots support.
+     * Normalizes a value to a type that both {@link ValueBinder} and snapshots support. Arrays become lists.
      *
      * @throws IllegalArgumentException if the type is not supported
      */
@@ -52,30 +62,61 @@ final class ColumnValues {
             case LocalDateTime time -> time;
             case LocalDate date -> date;
             case LocalTime time -> time;
+            case Duration interval -> interval;
+            case Period interval -> interval;
+            case Timestamp time -> time; // the driver decides between its instant and its local time
+            case java.sql.Date date -> date.toLocalDate();
+            case Time time -> new Timestamp(time.getTime()).toLocalDateTime().toLocalTime(); // with milliseconds
+            case Date time -> new Timestamp(time.getTime());
+            case java.sql.Array array -> of(column, elements(column, array));
+            case Collection<?> elements -> ofArray(column, elements.toArray());
+            case Object array when array.getClass().isArray() -> ofArray(column, array);
             default ->
                 throw new IllegalArgumentException("column \"" + column + "\" was given a "
                         + value.getClass().getName()
-                        + ", which is not supported. Convert it to a number, string, boolean, date, time, UUID"
-                        + " or byte[]");
+                        + ", which is not supported. Convert it to a number, string, boolean, date, time, duration,"
+                        + " UUID or byte[], or to a list of those");
         };
     }
 
-    /** Binds a normalized value to a parameter. */
-    static void bind(PreparedStatement statement, int index, @Nullable Object value, boolean hasUuids)
-            throws SQLException {
-        switch (value) {
-            case null -> statement.setNull(index, Types.NULL);
-            case byte[] bytes -> statement.setBytes(index, bytes);
-            case Instant time -> statement.setObject(index, time.atOffset(ZoneOffset.UTC));
-            case UUID id when !hasUuids -> statement.setString(index, id.toString());
-            default -> statement.setObject(index, value);
+    private static Object elements(String column, java.sql.Array array) {
+        try {
+            return array.getArray();
+        } catch (SQLException e) {
+            throw new IllegalArgumentException(
+                    "column \"" + column + "\" was given a java.sql.Array that cannot be read: call getArray() on it"
+                            + " while its result set is open",
+                    e);
         }
+    }
+
+    private static List<@Nullable Object> ofArray(String column, Object array) {
+        var elements = new ArrayList<@Nullable Object>();
+        for (int i = 0; i < Array.getLength(array); i++) {
+            elements.add(of(column, Array.get(array, i)));
+        }
+        return elements;
+    }
+
+    /** Returns roughly how much memory a normalized value takes. */
+    static long bytes(@Nullable Object value) {
+        long bytes = OBJECT_BYTES;
+        if (value instanceof String text) {
+            bytes += text.length();
+        } else if (value instanceof byte[] array) {
+            bytes += array.length;
+        } else if (value instanceof List<?> elements) {
+            for (int i = 0; i < elements.size(); i++) {
+                bytes += bytes(elements.get(i));
+            }
+        }
+        return bytes;
     }
 
     /** Formats a value for a message. */
     static String describe(@Nullable Object value) {
         var text = value instanceof byte[] bytes ? bytes.length + " bytes" : String.valueOf(value);
         var shown = text.length() <= MAX_SHOWN ? text : text.substring(0, MAX_SHOWN) + "…";
-        return value instanceof String ? "'" + shown + "'" : shown;
+        return value instanceof String ? "'" + shown.replace("\0", "\\0") + "'" : shown;
     }
 }

@@ -1,16 +1,17 @@
 package dev.gyre.jdbc;
 
-import dev.gyre.stream.api.PermanentFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 
 /**
- * The table that records the last snapshot whose rows each writer has inserted. It is updated in the transaction that
- * inserts the rows, so a repeated commit is detected.
+ * The table that holds the {@linkplain dev.gyre.stream.writeahead.Destination mark} of each writer of appends, in the
+ * column {@code snapshot}. A mark is moved in the transaction that inserts the rows, and only from its expected value, so
+ * of several writers that try the same rows only one succeeds.
  *
- * <p>Each opening of a writer has a unique name, and its snapshots are inserted in order. The connector never deletes
- * entries, so even a process that was paused in the middle of a commit finds that others have completed it. The table
- * grows by one row per worker for each start, recovery or rescale.
+ * <p>The connector never deletes entries, so even a process that was paused in the middle of a commit, or a job that
+ * starts from an old savepoint, finds that the rows have been written. The table grows by at most one row per worker for
+ * each start, recovery or rescale.
  */
 record CommitTable(TableName name) {
     private static final String NAME = "gyre_commits";
@@ -19,85 +20,59 @@ record CommitTable(TableName name) {
         return new CommitTable(table.beside(NAME));
     }
 
-    /**
-     * Creates the table if it does not exist.
-     *
-     * @throws PermanentFailure if it cannot be created; the message contains the statement to run
-     */
-    void create(Connection connection) throws SQLException {
-        if (exists(connection)) {
-            return;
-        }
-        var create = "CREATE TABLE " + name.quoted(connection)
-                + " (writer VARCHAR(36) NOT NULL PRIMARY KEY, snapshot BIGINT NOT NULL, committed_at TIMESTAMP)";
-        try (var statement = connection.createStatement()) {
-            statement.execute(create);
-            connection.commit();
-        } catch (SQLException e) {
-            connection.rollback();
-            if (DatabaseException.isTransient(e)) {
-                throw e;
-            }
-            if (!exists(connection)) { // unless another worker has created it
-                throw new PermanentFailure(
-                        name.toString(),
-                        "is needed for exactly-once appends, but cannot be created (" + e.getMessage()
-                                + "). Run this as a user with the permission: " + create,
-                        e);
-            }
-        }
-    }
-
-    private boolean exists(Connection connection) throws SQLException {
-        try (var statement = connection.createStatement()) {
-            statement
-                    .executeQuery("SELECT snapshot FROM " + name.quoted(connection) + " WHERE 1 = 0")
-                    .close();
-            return true;
-        } catch (SQLException e) {
-            connection.rollback();
-            if (DatabaseException.isTransient(e)) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    /**
-     * Records a snapshot in the current transaction. Returns false if it was already recorded, in which case its rows
-     * must not be inserted.
-     */
-    boolean begin(Connection connection, String writer, long snapshot) throws SQLException {
+    /** Creates the table if it does not exist, as {@link AuxiliaryTable#require} does. */
+    void require(Connection connection) throws SQLException {
         var table = name.quoted(connection);
-        try (var update = connection.prepareStatement("UPDATE " + table
-                + " SET snapshot = ?, committed_at = CURRENT_TIMESTAMP WHERE writer = ? AND snapshot < ?")) {
-            update.setLong(1, snapshot);
-            update.setString(2, writer);
-            update.setLong(3, snapshot);
-            if (update.executeUpdate() > 0) {
-                return true;
-            }
-        }
-        try (var select = connection.prepareStatement("SELECT snapshot FROM " + table + " WHERE writer = ?")) {
+        var columns = "writer, snapshot, committed_at";
+        new AuxiliaryTable(
+                        name,
+                        "exactly-once appends",
+                        "(writer VARCHAR(36) NOT NULL PRIMARY KEY, snapshot BIGINT NOT NULL, committed_at TIMESTAMP)",
+                        "SELECT, INSERT, UPDATE",
+                        List.of(
+                                "UPDATE " + table + " SET snapshot = snapshot WHERE 1 = 0",
+                                "INSERT INTO " + table + " (" + columns + ") SELECT " + columns + " FROM " + table
+                                        + " WHERE 1 = 0"))
+                .require(connection);
+    }
+
+    /** Returns the mark of a writer, or 0 if it has none. */
+    long mark(Connection connection, String writer) throws SQLException {
+        try (var select =
+                connection.prepareStatement("SELECT snapshot FROM " + name.quoted(connection) + " WHERE writer = ?")) {
             select.setString(1, writer);
             try (var row = select.executeQuery()) {
-                if (row.next()) {
-                    return false;
-                }
+                return row.next() ? row.getLong(1) : 0;
             }
         }
-        try (var insert = connection.prepareStatement(
-                "INSERT INTO " + table + " (writer, snapshot, committed_at) VALUES (?, ?, CURRENT_TIMESTAMP)")) {
-            insert.setString(1, writer);
-            insert.setLong(2, snapshot);
-            insert.executeUpdate();
-            return true;
-        } catch (SQLException e) {
-            if (DatabaseException.isConstraintViolation(e)) { // another worker was faster
-                connection.rollback();
-                return false;
+    }
+
+    /**
+     * Moves a mark, as the first statement of a transaction. Returns false if the mark is not {@code expected}, in which
+     * case the transaction must not write anything.
+     *
+     * <p>A first mark is inserted without trying an update. In MySQL, updating a missing row locks the gap for it, and
+     * writers that then insert into the same gap deadlock.
+     */
+    boolean move(Connection connection, String writer, long expected, long mark) throws SQLException {
+        var table = name.quoted(connection);
+        var sql = expected == 0
+                ? "INSERT INTO " + table + " (snapshot, writer, committed_at) VALUES (?, ?, CURRENT_TIMESTAMP)"
+                : "UPDATE " + table + " SET snapshot = ?, committed_at = CURRENT_TIMESTAMP"
+                        + " WHERE writer = ? AND snapshot = ?";
+        try (var statement = connection.prepareStatement(sql)) {
+            statement.setLong(1, mark);
+            statement.setString(2, writer);
+            if (expected != 0) {
+                statement.setLong(3, expected);
             }
-            throw e;
+            return statement.executeUpdate() > 0;
+        } catch (SQLException e) {
+            if (!DatabaseException.isConstraintViolation(e)) {
+                throw e;
+            }
+            connection.rollback(); // another writer was faster
+            return false;
         }
     }
 }

@@ -1,15 +1,19 @@
 package dev.gyre.jdbc;
 
-import dev.gyre.jdbc.TableRowWriter.Column;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
-import java.util.List;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.writeahead.RefusedRecord;
+import dev.gyre.stream.writeahead.WriteAheadOptions;
+import dev.gyre.stream.writeahead.WriteAheadWriter;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -26,14 +30,19 @@ import org.jspecify.annotations.Nullable;
  * Appends} add every row exactly once, when its snapshot is committed.
  *
  * <p><b>Values</b> may be numbers, strings, characters, booleans, {@code Instant}, {@code OffsetDateTime},
- * {@code ZonedDateTime}, {@code LocalDateTime}, {@code LocalDate}, {@code LocalTime}, {@code UUID}, {@code byte[]},
- * enums (written as their names), null, or an {@code Optional} of these. They are bound as parameters. <b>Names</b> of
- * tables and columns are quoted, so their case must match the database's.
+ * {@code ZonedDateTime}, {@code LocalDateTime}, {@code LocalDate}, {@code LocalTime}, the dates and times of
+ * {@code java.sql} and {@code java.util}, {@code Duration}, {@code Period}, {@code UUID}, {@code byte[]}, enums (written
+ * as their names), null, or an {@code Optional}, an array or a collection of these. They are bound as parameters.
+ * <b>Names</b> of tables and columns are quoted, so their case must match the database's.
+ *
+ * <p><b>Refused rows.</b> If the database refuses a row, for example because of a constraint, the job fails with an
+ * exception that shows the row. To continue instead, use {@link #deadLetters} or {@link #onRefusal}, or call
+ * {@link dev.gyre.stream.Stream#onError()} directly before the sink to skip such rows. All three also work for a job that
+ * has already failed at a row. A value of an unsupported type or a null key throws when its record is written, so
+ * {@code onError} can skip or divert that record.
  *
  * <p><b>Failures.</b> If the database is unavailable, the job restarts from its last snapshot, up to ten times as often
- * as its {@code restarts} setting allows for other failures. If the database rejects a row, the job fails with an
- * exception that shows the row. A value of an unsupported type or a null key throws when its record is written, so
- * {@link dev.gyre.stream.Stream#onError()} can skip that record.
+ * as its {@code restarts} setting allows for other failures.
  *
  * <p>Instances are immutable: each configuration method returns a new sink. The column functions are called
  * concurrently by all workers.
@@ -42,18 +51,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JdbcSink<T> implements Sink<T> {
     private final DataSource database;
-    private final TableRowWriter<T> table;
+    private final RowMapper<T> mapper;
+    private final WriteAheadOptions<Row> options;
+    private final Optional<String> deadLetters;
     /** The batches that closed upsert writers still had in flight. New writers wait for them. */
     private final Queue<Future<?>> orphanedBatches = new ConcurrentLinkedQueue<>();
 
-    private JdbcSink(DataSource database, TableRowWriter<T> table) {
+    private JdbcSink(
+            DataSource database, RowMapper<T> mapper, WriteAheadOptions<Row> options, Optional<String> deadLetters) {
         this.database = database;
-        this.table = table;
+        this.mapper = mapper;
+        this.options = options;
+        this.deadLetters = deadLetters;
     }
 
-    private static <T> JdbcSink<T> of(DataSource database, String table, List<Column<T>> keys, List<Column<T>> others) {
-        var name = new TableName(Optional.empty(), table);
-        return new JdbcSink<>(database, new TableRowWriter<>(name, keys, others, Optional.empty()));
+    private static <T> JdbcSink<T> withoutColumns(DataSource database, String table) {
+        var mapper = RowMapper.<T>of(new TableName(Optional.empty(), table));
+        return new JdbcSink<>(database, mapper, WriteAheadOptions.defaults(), Optional.empty());
     }
 
     /**
@@ -72,13 +86,15 @@ public final class JdbcSink<T> implements Sink<T> {
      */
     public static <T> JdbcSink<T> upserts(
             DataSource database, String table, String key, Function<? super T, ? extends @Nullable Object> value) {
-        return of(database, table, List.of(new Column<T>(key, value)), List.of());
+        var sink = JdbcSink.<T>withoutColumns(database, table);
+        return sink.with(sink.mapper.withColumn(key, value, true));
     }
 
     /**
      * Returns a sink that inserts a row for each record, exactly once. The rows of one worker and one snapshot are
-     * inserted in one transaction when that snapshot is committed. Until then they are kept in memory and in the
-     * snapshot, up to 256 MiB per worker, so the job must take snapshots regularly.
+     * inserted when that snapshot is committed, in one transaction unless some are refused. Until then they are kept in
+     * memory and in the snapshot, with the names of their table and columns. The job takes additional snapshots, and
+     * slows down, to stay within {@link #bufferBytes}.
      *
      * <p>The sink records its transactions in the table {@code gyre_commits}, which it creates in the same schema.
      *
@@ -89,7 +105,7 @@ public final class JdbcSink<T> implements Sink<T> {
      */
     public static <T> JdbcSink<T> appends(
             DataSource database, String table, String column, Function<? super T, ? extends @Nullable Object> value) {
-        return of(database, table, List.of(), List.of(new Column<T>(column, value)));
+        return JdbcSink.<T>withoutColumns(database, table).column(column, value);
     }
 
     /**
@@ -98,12 +114,11 @@ public final class JdbcSink<T> implements Sink<T> {
      * @throws IllegalArgumentException if this sink appends, or already has a column of that name
      */
     public JdbcSink<T> key(String name, Function<? super T, ? extends @Nullable Object> value) {
-        if (table.keys().isEmpty()) {
-            throw new IllegalArgumentException("a sink that appends to " + table.table() + " has no key: add \"" + name
+        if (isAppending()) {
+            throw new IllegalArgumentException("a sink that appends to " + table() + " has no key: add \"" + name
                     + "\" with column(…), or use upserts(…)");
         }
-        return with(new TableRowWriter<>(
-                table.table(), more(table.keys(), name, value), table.others(), table.statement()));
+        return with(mapper.withColumn(name, value, true));
     }
 
     /**
@@ -112,60 +127,138 @@ public final class JdbcSink<T> implements Sink<T> {
      * @throws IllegalArgumentException if this sink already has a column of that name
      */
     public JdbcSink<T> column(String name, Function<? super T, ? extends @Nullable Object> value) {
-        return with(new TableRowWriter<>(
-                table.table(), table.keys(), more(table.others(), name, value), table.statement()));
-    }
-
-    private static <T> List<Column<T>> more(
-            List<Column<T>> columns, String name, Function<? super T, ? extends @Nullable Object> value) {
-        return Stream.concat(columns.stream(), Stream.of(new Column<T>(name, value)))
-                .toList();
+        return with(mapper.withColumn(name, value, false));
     }
 
     /** Returns a sink that writes to the table in the given schema, instead of the connection's default schema. */
     public JdbcSink<T> schema(String name) {
-        var inSchema = new TableName(Optional.of(name), table.table().name());
-        return with(new TableRowWriter<>(inSchema, table.keys(), table.others(), table.statement()));
+        return with(mapper.withTable(new TableName(Optional.of(name), table().name())));
     }
 
     /**
-     * Returns a sink that writes each row with the given statement instead of a generated one.
+     * Returns a sink that writes each row with the given statement instead of a generated one. The statement is executed
+     * for every record, in order: exactly once for appends, and at least once for upserts. A statement that must not be
+     * repeated, such as one that adds to a total, therefore belongs in a sink of appends, which stores it in snapshots.
      *
-     * @param sql a statement with one {@code ?} per column: first the key columns and then the others, each in the
-     *     order in which they were added
+     * @param sql an {@code INSERT}, {@code UPDATE}, {@code DELETE} or other statement without a result, with one
+     *     {@code ?} per column: first the key columns and then the others, each in the order in which they were added
      */
     public JdbcSink<T> statement(String sql) {
-        return with(new TableRowWriter<>(table.table(), table.keys(), table.others(), Optional.of(sql)));
-    }
-
-    private JdbcSink<T> with(TableRowWriter<T> other) {
-        return new JdbcSink<>(database, other);
+        return with(mapper.withStatement(sql));
     }
 
     /**
-     * Returns the kind of connector, the mode, the table and the columns in order, because the rows that wait in a
-     * snapshot are lists of values for those columns. Only appends keep rows there. The database's address and
-     * credentials may change, and so may a custom statement, which is left out because it can contain secrets.
+     * Returns a sink of upserts that deletes the row with a record's key if the record matches {@code isDeletion}. Only
+     * the functions of the key columns are called for such a record. Deletions and upserts take effect in the order of
+     * their records, and deleting a row that does not exist does nothing.
+     *
+     * <pre>{@code
+     * var stock = JdbcSink.upserts(database, "stock", "item", Stock::item)
+     *         .column("count", Stock::count)
+     *         .deleteWhen(update -> update.count() == 0);
+     * }</pre>
+     *
+     * @throws IllegalArgumentException if this sink appends
+     */
+    public JdbcSink<T> deleteWhen(Predicate<? super T> isDeletion) {
+        if (isAppending()) {
+            throw new IllegalArgumentException("a sink that appends to " + table()
+                    + " has no key to delete by: use upserts(…), or a DELETE in statement(…)");
+        }
+        return with(mapper.withDeletions(isDeletion));
+    }
+
+    /**
+     * Returns a sink that stores the rows which the database refuses in another table, and continues.
+     *
+     * <p>For appends, each record ends up in exactly one of the two tables, exactly once, through any failure. For
+     * upserts, a dead letter is stored at least once, because records are replayed after a failure.
+     *
+     * <p>The sink creates the table if it does not exist, with the columns {@code id}, {@code sink}, {@code target},
+     * {@code record} (the row as JSON text), {@code reason} and {@code refused_at}. Several sinks may share it.
+     *
+     * @param table the name of a table in the schema of the sink's table
+     */
+    public JdbcSink<T> deadLetters(String table) {
+        var name = table().beside(table).name();
+        return new JdbcSink<>(database, mapper, options.withDeadLetters(), Optional.of(name));
+    }
+
+    /**
+     * Returns a sink that passes each row which the database refuses to {@code handler}, and continues. The handler sees
+     * a row at least once: after a failure it may see it again, for appends with the same {@link RefusedRecord#id}. If
+     * the handler throws, the job restarts.
+     *
+     * @param handler receives the row's values by the names of their columns. It is called on background threads of all
+     *     workers, so it must be thread-safe, and may block
+     */
+    public JdbcSink<T> onRefusal(Consumer<? super RefusedRecord<Map<String, @Nullable Object>>> handler) {
+        return with(options.withRefusalHandler(row -> handler.accept(new RefusedRecord<Map<String, @Nullable Object>>(
+                row.id(), row.target(), row.record().toMap(), row.cause()))));
+    }
+
+    /**
+     * Returns a sink whose writers each hold about {@code bytes} of unwritten rows before they slow the job down. For
+     * appends, the job takes a snapshot when half of that is used. The default is a thirty-second of the maximum heap,
+     * but at most 64 MiB.
+     *
+     * @throws IllegalArgumentException if {@code bytes} is less than 1 or more than 512 MiB
+     */
+    public JdbcSink<T> bufferBytes(long bytes) {
+        return with(options.withBufferBytes(bytes));
+    }
+
+    private JdbcSink<T> with(RowMapper<T> other) {
+        return new JdbcSink<>(database, other, options, deadLetters);
+    }
+
+    private JdbcSink<T> with(WriteAheadOptions<Row> other) {
+        return new JdbcSink<>(database, mapper, other, deadLetters);
+    }
+
+    private TableName table() {
+        return mapper.layout().table();
+    }
+
+    private boolean isAppending() {
+        return mapper.layout().keys() == 0;
+    }
+
+    /**
+     * Returns the kind of connector and the mode, because only a sink of appends can write the rows that wait in a
+     * snapshot. Those rows name their table and columns, so everything else may change.
      */
     @Override
     public Map<String, String> snapshotIdentity() {
-        return Map.ofEntries(
-                Map.entry("connector", "jdbc"),
-                Map.entry("mode", table.keys().isEmpty() ? "appends" : "upserts"),
-                Map.entry("table", table.table().qualified()),
-                Map.entry("columns", String.join(", ", table.columnNames())));
+        return Map.of("connector", "jdbc", "mode", isAppending() ? "appends" : "upserts");
     }
 
     @Override
     public Writer<T> open(Context context) {
-        return table.keys().isEmpty()
-                ? new AppendWriter<>(database, table, context)
-                : new UpsertWriter<>(database, table, orphanedBatches);
+        return open(context, SinkEnvironment.UNKNOWN);
+    }
+
+    @Override
+    public Writer<T> open(Context context, SinkEnvironment environment) {
+        var sink = environment.name();
+        var output =
+                new TableOutput(mapper.layout(), deadLetters.map(name -> new DeadLetterTable(table().beside(name), sink)));
+        if (isAppending()) {
+            var destination = new AppendDestination(sink, database, output);
+            return WriteAheadWriter.open(context, environment, options, new SerializedRows<>(mapper), destination);
+        }
+        if (!context.prepared().isEmpty()) {
+            throw new PermanentFailure(
+                    sink,
+                    "upserts, but the snapshot holds output that another kind of sink has prepared. Resume with the"
+                            + " original sink, or give this one a new name and call flow.dropState(\"" + sink + "\")");
+        }
+        return new UpsertWriter<>(database, mapper, output, environment, options, orphanedBatches);
     }
 
     /** Returns a description of this sink for messages. */
     @Override
     public String toString() {
-        return (table.keys().isEmpty() ? "appends to " : "upserts of ") + table.table();
+        return (isAppending() ? "appends to " : "upserts of ") + table();
     }
 }

@@ -5,28 +5,33 @@ import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.writeahead.RecordBuffer;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A buffer of rows in the encoding of snapshots, which takes a tenth of the memory of objects. Not thread-safe. */
-final class SerializedRows {
-    /** The size at which a piece is completed. A larger buffer would be copied too often as it grows. */
-    private static final int PIECE = 1 << 20;
+final class SerializedRows<T> implements RecordBuffer<T> {
+    /** The size at which a piece is completed. A piece is decoded as a whole, and is then many times as large. */
+    private static final int PIECE_BYTES = 1 << 17;
 
     private static final String WHAT = "rows that wait for their snapshot";
 
+    private final RowMapper<T> mapper;
     private final BytesOut out = new BytesOut();
     private final ValueWriter values = new ValueWriter(Types.builtIn(), out, WHAT);
     private List<byte[]> full = new ArrayList<>();
     private long fullBytes;
 
-    void add(List<@Nullable Object> row) {
-        values.write(row);
-        if (out.size() >= PIECE) {
+    SerializedRows(RowMapper<T> mapper) {
+        this.mapper = mapper;
+    }
+
+    @Override
+    public void add(T value, long time) {
+        values.write(mapper.row(value).values());
+        if (out.size() >= PIECE_BYTES) {
             cut();
         }
     }
@@ -38,12 +43,13 @@ final class SerializedRows {
         values.restart(out);
     }
 
-    long bytes() {
+    @Override
+    public long bytes() {
         return fullBytes + out.size();
     }
 
-    /** Returns the buffered rows, and empties the buffer. */
-    List<byte[]> take() {
+    @Override
+    public List<byte[]> take() {
         if (out.size() > 0) {
             cut();
         }
@@ -53,30 +59,20 @@ final class SerializedRows {
         return all;
     }
 
-    /** Decodes the result of {@link #take}. The rows can be iterated more than once. */
-    static Iterable<List<@Nullable Object>> rows(List<byte[]> pieces) {
-        return () -> new Iterator<>() {
-            private final Iterator<byte[]> more = pieces.iterator();
-            private BytesIn in = new BytesIn(new byte[0], WHAT);
-            private ValueReader reader = new ValueReader(Types.builtIn(), in);
+    @Override
+    public List<String> layout() {
+        return mapper.layout().toStored();
+    }
 
-            @Override
-            public boolean hasNext() {
-                while (in.remaining() == 0 && more.hasNext()) {
-                    in = new BytesIn(more.next(), WHAT);
-                    reader = new ValueReader(Types.builtIn(), in);
-                }
-                return in.remaining() > 0;
-            }
-
-            @Override
-            @SuppressWarnings("unchecked") // only rows are written
-            public List<@Nullable Object> next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
-                return (List<@Nullable Object>) Objects.requireNonNull(reader.read());
-            }
-        };
+    /** Returns the values of each row in one of the pieces that {@link #take} has returned. */
+    @SuppressWarnings("unchecked") // only rows are written
+    static List<List<@Nullable Object>> decode(byte[] piece) {
+        var in = new BytesIn(piece, WHAT);
+        var reader = new ValueReader(Types.builtIn(), in);
+        var rows = new ArrayList<List<@Nullable Object>>();
+        while (in.remaining() > 0) {
+            rows.add((List<@Nullable Object>) Objects.requireNonNull(reader.read()));
+        }
+        return rows;
     }
 }

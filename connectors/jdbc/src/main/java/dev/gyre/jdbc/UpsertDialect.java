@@ -4,7 +4,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -54,23 +53,11 @@ enum UpsertDialect {
     }
 
     static UpsertDialect of(Connection connection) throws SQLException {
-        return switch (product(connection)) {
-            case "postgresql", "sqlite" -> ON_CONFLICT;
-            case "mysql", "mariadb" -> ON_DUPLICATE_KEY;
-            default -> MERGE;
+        return switch (Dialect.of(connection)) {
+            case POSTGRESQL, SQLITE -> ON_CONFLICT;
+            case MYSQL -> ON_DUPLICATE_KEY;
+            case OTHER -> MERGE;
         };
-    }
-
-    /** Returns whether the database has a UUID type. If not, UUIDs are written as text. */
-    static boolean hasUuids(Connection connection) throws SQLException {
-        return switch (product(connection)) {
-            case "postgresql", "h2" -> true;
-            default -> false;
-        };
-    }
-
-    private static String product(Connection connection) throws SQLException {
-        return connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
     }
 
     private static String list(List<String> names, UnaryOperator<String> each) {

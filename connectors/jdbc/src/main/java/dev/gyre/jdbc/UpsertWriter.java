@@ -1,18 +1,25 @@
 package dev.gyre.jdbc;
 
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.writeahead.RefusalHandler;
+import dev.gyre.stream.writeahead.RefusedRecord;
+import dev.gyre.stream.writeahead.WriteAheadOptions;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.Future;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A writer that upserts the latest row of each key. It collects the next batch while one is in flight.
+ * A writer that upserts and deletes rows by their keys. It collects the next batch while one is in flight.
  *
  * <p>A snapshot is committed only after all rows that precede it have been written, so none is lost.
  */
@@ -22,10 +29,22 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     /** The number of collected rows at which the writer applies backpressure. More would not be faster. */
     private static final int MAX_ROWS = 10_000;
 
-    private final TableRowWriter<T> table;
+    private final RowMapper<T> mapper;
+    private final TableOutput output;
+    private final RefusalHandler<Row> refusals;
     private final ConnectionThread connectionThread;
     private final Queue<Future<?>> orphanedBatches;
-    private LinkedHashMap<List<Object>, List<@Nullable Object>> next = new LinkedHashMap<>();
+    private final String name = UUID.randomUUID().toString();
+    /** The limit on the collected bytes, which is half the buffer because as much may be in flight. */
+    private final long maxBytes;
+    /**
+     * Whether a row replaces an unsent one of the same key. That changes the result if a custom statement compares or
+     * adds rows, or if the later row may be refused and left out.
+     */
+    private final boolean keepsLastOnly;
+
+    private LinkedHashMap<Object, Row> next = new LinkedHashMap<>();
+    private long nextBytes;
     /** The last batch that was sent. Its number is {@link #sent}. */
     private Future<?> sending;
 
@@ -33,17 +52,27 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     /** The number of the last batch that belongs to a snapshot. */
     private long prepared;
 
-    /** Creates a writer that first waits for {@code leftBehind}, the batches that closed writers had in flight. */
-    UpsertWriter(DataSource database, TableRowWriter<T> table, Queue<Future<?>> orphanedBatches) {
-        this.table = table;
-        this.connectionThread = new ConnectionThread(database, table.table(), false);
+    /** Creates a writer that first waits for {@code orphanedBatches}, which closed writers had in flight. */
+    UpsertWriter(
+            DataSource database,
+            RowMapper<T> mapper,
+            TableOutput output,
+            SinkEnvironment environment,
+            WriteAheadOptions<Row> options,
+            Queue<Future<?>> orphanedBatches) {
+        this.mapper = mapper;
+        this.output = output;
+        this.refusals = new RefusalHandler<>(environment, options, Row::toString);
+        this.maxBytes = Math.ceilDiv(options.bufferBytes(), 2);
+        this.keepsLastOnly = mapper.layout().statement().isEmpty() && refusals.failsJob();
+        this.connectionThread = new ConnectionThread(database, mapper.layout().table(), false);
         this.orphanedBatches = orphanedBatches;
         var before = List.copyOf(orphanedBatches);
         this.sending = connectionThread.run(connection -> {
             before.forEach(UpsertWriter::await);
             orphanedBatches.removeIf(Future::isDone);
-            table.check(connection);
-            return table;
+            output.open(connection);
+            return output;
         });
     }
 
@@ -58,30 +87,73 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
 
     @Override
     public void write(T value, long time) {
-        var row = table.row(value);
-        next.putLast(table.key(row), row);
+        var row = mapper.row(value);
+        var replaced = next.putLast(keepsLastOnly ? row.key() : next.size(), row);
+        nextBytes += row.bytes() - (replaced == null ? 0 : replaced.bytes());
     }
 
     /** Sends the next batch unless one is in flight. */
     @Override
     public void flush() {
         if (ConnectionThread.hasSucceeded(sending) && !next.isEmpty()) {
-            var rows = next.values();
+            var batch = new Batch(name + "/" + ++sent, List.copyOf(next.values()));
             next = new LinkedHashMap<>();
-            sent++;
-            sending = connectionThread.run(connection -> {
-                table.write(connection, rows);
-                return table;
-            });
+            nextBytes = 0;
+            sending = connectionThread.run(batch);
+        }
+    }
+
+    /** The rows of one transaction, or of several if some are refused. A retry continues after the committed ones. */
+    private final class Batch implements ConnectionThread.Work<Boolean> {
+        private final String id;
+        private final List<Row> rows;
+        private int done;
+        private Optional<SQLException> failure = Optional.empty();
+
+        Batch(String id, List<Row> rows) {
+            this.id = id;
+            this.rows = rows;
+        }
+
+        @Override
+        public Boolean in(Connection connection) throws SQLException {
+            var target = mapper.layout().table().toString();
+            if (!refusals.write(id, target, rows, done, (part, letters, end) -> commit(connection, part, letters, end))) {
+                throw failure.orElseThrow();
+            }
+            return true;
+        }
+
+        private boolean commit(Connection connection, List<Row> part, List<RefusedRecord<Row>> letters, int end) {
+            try {
+                var refusal = output.commit(connection, part, letters);
+                if (refusal.isPresent()) {
+                    throw refusal.get();
+                }
+                done = end;
+                return true;
+            } catch (SQLException e) {
+                failure = Optional.of(e);
+                return false;
+            }
         }
     }
 
     @Override
     public boolean isReady() {
-        if (next.size() >= MAX_ROWS) {
+        if (isFull()) {
             flush();
         }
-        return next.size() < MAX_ROWS;
+        return !isFull();
+    }
+
+    private boolean isFull() {
+        return next.size() >= MAX_ROWS || nextBytes >= maxBytes;
+    }
+
+    @Override
+    public Optional<SinkNotice> statusNotice() {
+        return refusals.notice();
     }
 
     @Override

@@ -135,16 +135,24 @@ public final class RefusalHandler<R> {
      */
     public void handle(RefusedRecord<R> refused) {
         var what = describe.apply(refused.record()) + ": " + refused.reason();
-        boolean isDiverted = options.hasDeadLetters() || options.handler().isPresent();
-        if (!isDiverted && environment.onError() != OnError.SKIP) {
+        if (failsJob()) {
             throw new PermanentFailure(
                     environment.name(),
                     "cannot write to " + refused.target() + ", which refuses " + what + ". " + advice(),
                     refused.cause());
         }
         options.handler().ifPresent(handler -> handler.accept(refused));
-        var outcome = isDiverted ? "diverted" : "skipped";
+        var outcome = diverts() ? "diverted" : "skipped";
         notice = Optional.of(new SinkNotice(++count, "were refused and " + outcome + ", most recently " + what));
+    }
+
+    /** Returns whether a refused record fails the job. */
+    public boolean failsJob() {
+        return !diverts() && environment.onError() != OnError.SKIP;
+    }
+
+    private boolean diverts() {
+        return options.hasDeadLetters() || options.handler().isPresent();
     }
 
     private String advice() {

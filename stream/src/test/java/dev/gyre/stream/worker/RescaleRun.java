@@ -8,6 +8,7 @@ import dev.gyre.stream.api.KeyedFunction;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.codec.Types;
@@ -108,7 +109,7 @@ final class RescaleRun {
                 graph.stateless("entries", Operators.of(Stateless.Entry.class), graph.stateful("count", count, timers));
         Sink<Keyed<Long, Long>> sink =
                 context -> (entry, time) -> RUN.get().totals.put(entry.key(), entry.value());
-        graph.sink("totals", sink, entries);
+        graph.sink("totals", sink, OnError.FAIL, entries);
         return graph.finish(64, Types.builtIn());
     }
 

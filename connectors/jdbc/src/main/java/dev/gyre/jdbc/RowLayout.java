@@ -1,0 +1,89 @@
+package dev.gyre.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The table and the columns that the values of a {@link Row} are meant for, and the statements that write them.
+ *
+ * @param columns the names of the columns in the order of a row's values, the key columns first
+ * @param keys the number of key columns, which is 0 for appends
+ * @param statement the user's statement with one parameter per column, or empty to generate one
+ */
+record RowLayout(TableName table, List<String> columns, int keys, Optional<String> statement) {
+    RowLayout {
+        columns = List.copyOf(columns);
+        var seen = new HashSet<String>();
+        for (var column : columns) {
+            if (!seen.add(column)) {
+                throw new IllegalArgumentException("column \"" + column + "\" of " + table + " was added twice");
+            }
+        }
+    }
+
+    /** Returns the form in which a batch of appends stores its layout: schema, table, statement and columns. */
+    List<String> toStored() {
+        var stored = new ArrayList<>(List.of(table.schema().orElse(""), table.name(), statement.orElse("")));
+        stored.addAll(columns);
+        return stored;
+    }
+
+    static RowLayout ofStored(List<String> stored) {
+        var table = new TableName(unlessEmpty(stored.get(0)), stored.get(1));
+        return new RowLayout(table, stored.subList(3, stored.size()), 0, unlessEmpty(stored.get(2)));
+    }
+
+    private static Optional<String> unlessEmpty(String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(text);
+    }
+
+    /** Returns whether both layouts have the same table and the same columns, in any order. */
+    boolean hasColumnsOf(RowLayout other) {
+        return table.equals(other.table) && columns.size() == other.columns.size() && columns.containsAll(other.columns);
+    }
+
+    /** Returns the statement that writes a row. */
+    String writeSql(Connection connection) throws SQLException {
+        if (statement.isPresent()) {
+            return statement.get();
+        }
+        var names = quotedColumns(connection);
+        var insert = insertInto(connection) + " VALUES (" + repeat("?") + ")";
+        return keys == 0
+                ? insert
+                : UpsertDialect.of(connection)
+                        .upsert(table.quoted(connection), names.subList(0, keys), names.subList(keys, names.size()), insert);
+    }
+
+    /** Returns a statement for MySQL that inserts nothing, but needs the table, its columns and the privilege. */
+    String probeSql(Connection connection) throws SQLException {
+        return insertInto(connection) + " SELECT " + repeat("NULL") + " FROM DUAL WHERE 1 = 0";
+    }
+
+    /** Returns the statement that deletes a row, with one parameter per key column. */
+    String deleteSql(Connection connection) throws SQLException {
+        return "DELETE FROM " + table.quoted(connection) + " WHERE "
+                + String.join(" = ? AND ", quotedColumns(connection).subList(0, keys)) + " = ?";
+    }
+
+    private String insertInto(Connection connection) throws SQLException {
+        return "INSERT INTO " + table.quoted(connection) + " (" + String.join(", ", quotedColumns(connection)) + ")";
+    }
+
+    private String repeat(String value) {
+        return String.join(", ", Collections.nCopies(columns.size(), value));
+    }
+
+    private List<String> quotedColumns(Connection connection) throws SQLException {
+        var quoted = new ArrayList<String>();
+        for (var column : columns) {
+            quoted.add(TableName.quoted(connection, column));
+        }
+        return quoted;
+    }
+}

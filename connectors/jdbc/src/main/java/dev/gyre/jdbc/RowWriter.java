@@ -1,0 +1,127 @@
+package dev.gyre.jdbc;
+
+import dev.gyre.stream.api.PermanentFailure;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Executes the statements for rows, in the current transaction of a connection. */
+final class RowWriter {
+    /** The rows in a JDBC batch. Larger ones are no faster. */
+    private static final int BATCH_ROWS = 1_000;
+
+    /** The bytes in a JDBC batch, which are bounded because the driver holds a second copy of each row. */
+    private static final long BATCH_BYTES = 1 << 20;
+
+    /** PostgreSQL's SQLSTATE for a value whose type does not fit its column. */
+    private static final String DATATYPE_MISMATCH = "42804";
+
+    /** The SQLSTATEs of a missing table or column in PostgreSQL, and in MySQL. */
+    private static final Set<String> MISSING_STATES = Set.of("42P01", "42703", "42S02", "42S22");
+
+    private RowWriter() {}
+
+    /** Checks that the table and the columns exist, as far as that shows without writing a row. */
+    static void check(Connection connection, RowLayout layout) throws SQLException {
+        if (layout.statement().isEmpty() && Dialect.of(connection) == Dialect.MYSQL) {
+            try (var statement = connection.createStatement()) { // its drivers do not send what they prepare
+                statement.executeUpdate(layout.probeSql(connection));
+            }
+        }
+        try (var prepared = connection.prepareStatement(layout.writeSql(connection))) {
+            int parameters = prepared.getParameterMetaData().getParameterCount();
+            if (parameters != layout.columns().size()) {
+                throw new PermanentFailure(
+                        layout.table().toString(),
+                        "has " + layout.columns().size() + " columns to write, but the statement has " + parameters
+                                + " parameters. It needs one ? per column, in order");
+            }
+        }
+    }
+
+    /** Refuses a table of MySQL whose storage engine, such as MyISAM, cannot roll a transaction back. */
+    static void requireTransactions(Connection connection, TableName table) throws SQLException {
+        if (Dialect.of(connection) != Dialect.MYSQL) {
+            return;
+        }
+        try (var select = connection.prepareStatement("SELECT t.engine FROM information_schema.tables t"
+                + " JOIN information_schema.engines e ON e.engine = t.engine"
+                + " WHERE e.transactions = 'NO' AND t.table_schema = COALESCE(?, DATABASE()) AND t.table_name = ?")) {
+            select.setString(1, table.schema().orElse(null));
+            select.setString(2, table.name());
+            try (var engine = select.executeQuery()) {
+                if (engine.next()) {
+                    throw new PermanentFailure(
+                            table.toString(),
+                            "has the storage engine " + engine.getString(1) + ", which has no transactions, so rows"
+                                    + " could be repeated. Run: ALTER TABLE " + table.quoted(connection)
+                                    + " ENGINE = InnoDB");
+                }
+            }
+        }
+    }
+
+    /** Writes and deletes rows of one layout, in order. */
+    static void write(Connection connection, List<Row> rows) throws SQLException {
+        var binder = ValueBinder.of(connection);
+        for (int next = 0; next < rows.size(); ) {
+            next = writeRun(connection, binder, rows, next);
+        }
+    }
+
+    /** Executes one statement for consecutive rows, and returns the index of the first row that needs the other. */
+    private static int writeRun(Connection connection, ValueBinder binder, List<Row> rows, int from)
+            throws SQLException {
+        var first = rows.get(from);
+        var sql = first.isDeletion()
+                ? first.layout().deleteSql(connection)
+                : first.layout().writeSql(connection);
+        try (var prepared = connection.prepareStatement(sql)) {
+            int next = from;
+            int batched = 0;
+            long bytes = 0;
+            for (; next < rows.size() && rows.get(next).isDeletion() == first.isDeletion(); next++) {
+                if (batched == BATCH_ROWS || bytes >= BATCH_BYTES) {
+                    prepared.executeBatch();
+                    batched = 0;
+                    bytes = 0;
+                }
+                var row = rows.get(next);
+                binder.bind(prepared, row.values());
+                prepared.addBatch();
+                batched++;
+                bytes += row.bytes();
+            }
+            prepared.executeBatch();
+            return next;
+        }
+    }
+
+    /**
+     * Rolls back a transaction that has failed because of one of its rows, and returns the database's error.
+     *
+     * @throws SQLException {@code failure}, if it has another cause
+     */
+    static SQLException refusal(Connection connection, SQLException failure) throws SQLException {
+        if (!DatabaseException.isCausedByRow(failure) && !DATATYPE_MISMATCH.equals(failure.getSQLState())) {
+            throw failure;
+        }
+        connection.rollback();
+        return error(failure);
+    }
+
+    /** Returns the database's own error, without the wrapper in which a driver quotes the statement of a batch. */
+    static SQLException error(SQLException failure) {
+        return Objects.requireNonNullElse(failure.getNextException(), failure);
+    }
+
+    /** Returns whether a statement has failed because its table or one of its columns does not exist. */
+    static boolean isMissing(SQLException failure) {
+        var message = String.valueOf(failure.getMessage()); // SQLite has one code for all errors in a statement
+        return MISSING_STATES.contains(String.valueOf(failure.getSQLState()))
+                || message.contains("no such table")
+                || message.contains("has no column named");
+    }
+}
