@@ -200,7 +200,7 @@ public final class JdbcSink<T> implements Sink<T> {
     /**
      * Returns a sink whose writers each hold about {@code bytes} of unwritten rows before they slow the job down. For
      * appends, the job takes a snapshot when half of that is used. The default is a thirty-second of the maximum heap,
-     * but at most 64 MiB.
+     * but at most 32 MiB.
      *
      * @throws IllegalArgumentException if {@code bytes} is less than 1 or more than 512 MiB
      */

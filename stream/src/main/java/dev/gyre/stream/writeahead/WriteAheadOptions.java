@@ -13,8 +13,8 @@ public final class WriteAheadOptions<R> {
     /** The default buffer is this fraction of the heap: there may be many writers, and a snapshot copies each buffer. */
     private static final int HEAP_SHARE = 32;
 
-    /** The largest default buffer. Larger transactions are no faster. */
-    private static final long MAX_DEFAULT_BYTES = 64L << 20;
+    /** The largest default buffer. Larger transactions are no faster, and the snapshots of a cluster have limited room. */
+    private static final long MAX_DEFAULT_BYTES = 32L << 20;
 
     /** The largest buffer, which keeps a batch well below the size limit of a snapshot's section. */
     private static final long MAX_BYTES = 512L << 20;
@@ -31,7 +31,7 @@ public final class WriteAheadOptions<R> {
     }
 
     /**
-     * Returns the defaults: a buffer of a thirty-second of the maximum heap but at most 64 MiB, no handler and no dead
+     * Returns the defaults: a buffer of a thirty-second of the maximum heap but at most 32 MiB, no handler and no dead
      * letters. A refused record then fails the job, unless {@code onError()} precedes the sink.
      */
     public static <R> WriteAheadOptions<R> defaults() {
