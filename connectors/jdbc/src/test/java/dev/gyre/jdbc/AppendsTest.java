@@ -2,12 +2,22 @@ package dev.gyre.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.testing.SinkKit;
 import java.sql.SQLException;
+import java.sql.Time;
+import java.sql.Timestamp;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.Period;
+import java.util.Arrays;
+import java.util.Date;
 import java.util.List;
+import java.util.Set;
+import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,7 +124,7 @@ class AppendsTest {
     }
 
     @Test
-    void missingTableOfCommitsThatCannotBeMadeHasItsStatementInTheMessage() throws SQLException {
+    void adviceForATableOfCommitsThatCannotBeCreatedIsEnough() throws SQLException {
         tables.run(
                 "CREATE SCHEMA narrow",
                 "CREATE TABLE narrow.rows (n bigint)",
@@ -123,11 +133,97 @@ class AppendsTest {
                 "GRANT INSERT ON narrow.rows TO narrow_writer");
         var sink = JdbcSink.<Long>appends(tables.as("narrow_writer"), "rows", "n", n -> n)
                 .schema("narrow");
-        try (var writer = sink.open(new Sink.Context(0, 1, List.of()))) {
-            assertThatThrownBy(() -> settle(writer))
-                    .isInstanceOf(PermanentFailure.class)
-                    .hasMessageContaining("permission denied for schema narrow")
-                    .hasMessageContaining("CREATE TABLE \"narrow\".\"gyre_commits\" (writer VARCHAR(36)");
+        var message = String.valueOf(catchThrowable(() -> append(sink, 1L)).getMessage());
+        assertThat(message).contains("permission denied for schema narrow");
+        var advice = message.substring(message.indexOf("CREATE TABLE")).split("; ", -1);
+
+        tables.run(advice[0]);
+        assertThatThrownBy(() -> append(sink, 1L))
+                .isInstanceOf(PermanentFailure.class)
+                .hasMessageContaining("permission denied for table gyre_commits")
+                .hasMessageEndingWith(advice[1]);
+        tables.run(advice[1]);
+        append(sink, 1L);
+        assertThat(tables.rows("SELECT n FROM narrow.rows")).containsExactly("1");
+    }
+
+    @SafeVarargs
+    private static <T> void append(JdbcSink<T> sink, T... records) {
+        try (var kit = SinkKit.of(sink)) {
+            for (var record : records) {
+                kit.write(record);
+            }
+            kit.snapshot();
+        }
+    }
+
+    @Test
+    void rowThatADeferredConstraintRefusesIsFound() throws SQLException {
+        tables.run("ALTER TABLE rows ADD UNIQUE (n) DEFERRABLE INITIALLY DEFERRED");
+        var sink = JdbcSink.<Long>appends(tables.database(), "rows", "n", n -> n);
+        append(sink.deadLetters("refused"), 1L, 2L, 1L, 3L);
+        assertThat(rows()).containsExactly("1", "2", "3");
+        assertThat(tables.rows("SELECT record FROM refused")).containsExactly("{\"n\":1}");
+    }
+
+    @Test
+    void deadLetterHoldsCharactersThatTheDatabaseHasRefused() throws SQLException {
+        var name = Tables.freshName();
+        tables.run("CREATE DATABASE " + name + " ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0");
+        var latin = new Tables(name, Tables.source(Tables.server().url(name, "gyre")));
+        latin.run("CREATE TABLE notes (note text)");
+        var sink = JdbcSink.<String>appends(latin.database(), "notes", "note", note -> note);
+        append(sink.deadLetters("refused"), "5 €", "a\0b", "fine");
+        assertThat(latin.rows("SELECT record FROM refused ORDER BY id"))
+                .containsExactly("{\"note\":\"5 \\u20AC\"}", "{\"note\":\"a\\u0000b\"}");
+    }
+
+    @Test
+    void statementIsExecutedOnceForEachRecord() throws SQLException {
+        tables.run("INSERT INTO rows VALUES (100)");
+        var sink = JdbcSink.<Long>appends(tables.database(), "rows", "n", n -> n)
+                .statement("UPDATE rows SET n = n + ?");
+        try (var kit = SinkKit.of(sink)) {
+            kit.write(1L);
+            kit.write(2L);
+            kit.snapshot();
+            kit.crash();
+        }
+        assertThat(rows()).containsExactly("103");
+    }
+
+    @Test
+    @SuppressWarnings("JavaUtilDate") // it is a supported type
+    void arraysIntervalsAndTheTimesOfJdbcPassThroughASnapshot() throws SQLException {
+        var instant = Instant.parse("2026-01-02T03:04:05.123456Z");
+        var id = UUID.fromString("0a1b2c3d-0000-4000-8000-00000000000f");
+        record Case(String type, Object value, String literal) {}
+        var cases = List.of(
+                new Case("timestamptz", Timestamp.from(instant), "'" + instant + "'"),
+                new Case("timestamp", Timestamp.valueOf("2026-01-02 03:04:05.5"), "'2026-01-02 03:04:05.5'"),
+                new Case("timestamptz", Date.from(instant), "'2026-01-02T03:04:05.123Z'"),
+                new Case("date", java.sql.Date.valueOf("2026-01-02"), "'2026-01-02'"),
+                new Case("time", new Time(Time.valueOf("03:04:05").getTime() + 250), "'03:04:05.25'"),
+                new Case("interval", Duration.ofMillis(-90_500), "'-90.5 seconds'"),
+                new Case("interval", Period.of(1, 2, 3), "'1 year 2 months 3 days'"),
+                new Case("int[]", new int[][] {{1, 2}, {3, 4}}, "'{{1,2},{3,4}}'"),
+                new Case("bigint[]", List.of(), "'{}'"),
+                new Case("uuid[]", Set.of(id), "'{" + id + "}'"),
+                new Case("timestamptz[]", List.of(instant), "ARRAY['" + instant + "'::timestamptz]"),
+                new Case("bytea[]", List.of(new byte[] {0, -1}), "ARRAY['\\x00ff'::bytea]"),
+                new Case(
+                        "text[]", Arrays.asList("a\"b\\", "NULL", null, "{,}"), "ARRAY['a\"b\\', 'NULL', NULL, '{,}']"));
+        var sink = JdbcSink.<Long>appends(tables.database(), "rows", "n", n -> n);
+        for (int i = 0; i < cases.size(); i++) {
+            var value = cases.get(i).value();
+            tables.run("ALTER TABLE rows ADD c" + i + " " + cases.get(i).type());
+            sink = sink.column("c" + i, n -> value);
+        }
+        append(sink, 1L);
+        for (int i = 0; i < cases.size(); i++) {
+            assertThat(tables.rows("SELECT c" + i + " = " + cases.get(i).literal() + " FROM rows"))
+                    .as(cases.get(i).toString())
+                    .containsExactly("t");
         }
     }
 }

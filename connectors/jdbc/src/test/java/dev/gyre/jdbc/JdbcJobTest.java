@@ -178,7 +178,7 @@ class JdbcJobTest {
         try (var running = LocalJob.start(job, SETTINGS)) {
             assertThatThrownBy(running::await)
                     .isInstanceOf(JobException.class)
-                    .hasMessageContaining("\"table steps\" refuses the row word = 'a', n = null")
+                    .hasMessageContaining("table steps, which refuses the row word = 'a', n = null")
                     .hasMessageContaining("violates not-null constraint");
         }
     }

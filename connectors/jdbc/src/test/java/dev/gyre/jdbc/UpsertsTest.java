@@ -115,6 +115,30 @@ class UpsertsTest {
     }
 
     @Test
+    void statementOfTheUserSeesEveryRowOfAKey() throws SQLException {
+        tables.run("CREATE TABLE t (k text PRIMARY KEY, n int)");
+        var least = "INSERT INTO t VALUES (?, ?) ON CONFLICT (k) DO UPDATE SET n = LEAST(t.n, EXCLUDED.n)";
+        write(counts("t", "k", "n").statement(least), Map.entry("a", 4), Map.entry("a", 2), Map.entry("a", 3));
+        assertThat(tables.rows("SELECT * FROM t")).containsExactly("a 2");
+    }
+
+    @Test
+    void largeRowsApplyBackpressureLongBeforeThereAreMany() throws SQLException {
+        tables.run("CREATE TABLE t (k text PRIMARY KEY, n int)");
+        try (var connection = tables.database().getConnection();
+                var statement = connection.createStatement()) {
+            connection.setAutoCommit(false);
+            statement.execute("LOCK TABLE t");
+            try (var writer = open(counts("t", "k", "n").bufferBytes(1_000))) {
+                writer.write(Map.entry("a", 1), 0);
+                assertThat(writer.isReady()).isTrue();
+                writer.write(Map.entry("b".repeat(500), 1), 0);
+                assertThat(writer.isReady()).isFalse();
+            }
+        }
+    }
+
+    @Test
     void allTypesComeBackAsTheyWere() throws SQLException {
         var id = UUID.fromString("0a1b2c3d-0000-4000-8000-00000000000f");
         var time = Instant.parse("2026-03-29T01:30:00.123456Z"); // does not exist as a local time in half of Europe
@@ -208,12 +232,12 @@ class UpsertsTest {
         assertThatThrownBy(
                         () -> write(counts("t", "k", "n"), Map.entry("a", 1), Map.entry("b", 11), Map.entry("c", 12)))
                 .isInstanceOf(PermanentFailure.class)
-                .hasMessageContaining("\"table t\" refuses the row k = 'b', n = 11")
+                .hasMessageContaining("table t, which refuses the row k = 'b', n = 11")
                 .hasMessageContaining("violates check constraint");
         assertThatThrownBy(() -> write(counts("t", "k", "n"), Map.entry("long", 1)))
                 .hasMessageContaining("refuses the row k = 'long', n = 1")
                 .hasMessageContaining("too long");
-        assertThat(tables.rows("SELECT * FROM t")).isEmpty();
+        assertThat(tables.rows("SELECT * FROM t")).containsExactly("a 1");
     }
 
     @Test
@@ -231,9 +255,9 @@ class UpsertsTest {
     void valueThatNoColumnCanHaveFailsAtItsRecord() {
         var sink = JdbcSink.<Object>upserts(tables.database(), "t", "k", value -> value);
         var writer = open(sink);
-        assertThatThrownBy(() -> writer.write(Duration.ZERO, 0))
+        assertThatThrownBy(() -> writer.write(ZoneOffset.UTC, 0))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("column \"k\" was given a java.time.Duration, which is not supported");
+                .hasMessageContaining("column \"k\" was given a java.time.ZoneOffset, which is not supported");
         assertThatThrownBy(() -> writer.write(Optional.empty(), 0))
                 .hasMessageContaining("column \"k\" of table t is part of the key, but its value is null");
         writer.close();

@@ -49,6 +49,11 @@ import java.util.Optional;
  *     }
  *
  *     @Override
+ *     public PendingOutput pendingOutput() {
+ *         return rows.isEmpty() && staged.isEmpty() ? PendingOutput.NONE : PendingOutput.SOME;
+ *     }
+ *
+ *     @Override
  *     public Optional<Object> prepare(long snapshot) {
  *         if (!rows.isEmpty()) {
  *             var transaction = context.generation() + "-" + context.worker() + "-" + snapshot;
@@ -80,7 +85,7 @@ import java.util.Optional;
  * <p>If the destination cannot stage output, but can store a number atomically with it, a
  * {@link dev.gyre.stream.writeahead.WriteAheadWriter} delivers exactly once by keeping the records in snapshots.
  *
- * <p>Test a sink with {@link dev.gyre.stream.testing.SinkKit}. The page {@code docs/connectors/custom.md} explains the
+ * <p>Test a sink with {@link dev.gyre.stream.testing.SinkKit}. The page {@code docs/connectors/custom-sinks.md} explains the
  * example.
  *
  * @param <T> the type of the records

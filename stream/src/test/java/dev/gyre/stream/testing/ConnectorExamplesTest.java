@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
@@ -80,6 +81,11 @@ class ConnectorExamplesTest {
         @Override
         public void write(String row, long time) {
             rows.add(row);
+        }
+
+        @Override
+        public PendingOutput pendingOutput() {
+            return rows.isEmpty() && staged.isEmpty() ? PendingOutput.NONE : PendingOutput.SOME;
         }
 
         @Override
@@ -200,6 +206,11 @@ class ConnectorExamplesTest {
             kit.crash(1);
             assertThat(ledger.visible()).containsExactly("a", "b");
         }
+    }
+
+    @Test
+    void sinkPassesTheCheckOfTheKit() {
+        SinkKit.<String>checkExactlyOnce(context -> new LedgerWriter(ledger, context), n -> "row " + n, ledger::visible);
     }
 
     @Test

@@ -1,0 +1,116 @@
+package dev.gyre.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.testing.SinkKit;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests rows that are in a committed snapshot but not in their table when a changed program resumes. */
+@Timeout(60)
+class WaitingRowsTest {
+    private Tables tables;
+    private SinkKit<Integer> kit;
+
+    private JdbcSink<Integer> from(String table) {
+        return JdbcSink.<Integer>appends(tables.database(), table, "origin", n -> "from " + n);
+    }
+
+    @BeforeEach
+    void commitASnapshotWithoutWritingIt() throws SQLException {
+        tables = Tables.fresh();
+        tables.run("CREATE TABLE trips (origin text, goal text, n int)");
+        kit = SinkKit.of(from("trips").column("goal", n -> "to " + n));
+        kit.write(1);
+        kit.prepare();
+        kit.commit();
+    }
+
+    @AfterEach
+    void close() {
+        kit.close();
+    }
+
+    private List<String> trips() throws SQLException {
+        return tables.rows("SELECT origin, goal, n FROM trips ORDER BY origin");
+    }
+
+    @Test
+    void reorderedColumnsGetTheirValuesThroughTheCurrentStatement() throws SQLException {
+        kit.restart(JdbcSink.<Integer>appends(tables.database(), "trips", "goal", n -> "to " + n)
+                .column("origin", n -> "from " + n)
+                .statement("INSERT INTO trips (goal, origin, n) VALUES (?, ?, 7)"));
+        assertThat(trips()).containsExactly("from 1 to 1 7");
+    }
+
+    @Test
+    void addedColumnIsWrittenForNewRowsOnly() throws SQLException {
+        kit.restart(from("trips").column("n", n -> n).column("goal", n -> "to " + n));
+        kit.write(2);
+        kit.snapshot();
+        assertThat(trips()).containsExactly("from 1 to 1 null", "from 2 to 2 2");
+    }
+
+    @Test
+    void rowsGoToTheTableThatTheyWerePreparedForButNotFromATrialCopy() throws SQLException {
+        tables.run("CREATE TABLE others (origin text)");
+        try (var trial = kit.copyFromSavepoint(from("others"))) {
+            trial.settle();
+        }
+        assertThat(trips()).isEmpty();
+        kit.restart(from("others"));
+        assertThat(trips()).containsExactly("from 1 to 1 null");
+        assertThat(tables.rows("SELECT * FROM others")).isEmpty();
+    }
+
+    @Test
+    void rowsForADroppedColumnAreRefusedAndCanBeDiverted() throws SQLException {
+        tables.run("ALTER TABLE trips DROP COLUMN goal");
+        assertThatThrownBy(() -> kit.restart(from("trips")))
+                .isInstanceOf(PermanentFailure.class)
+                .hasMessageContaining("refuses the row origin = 'from 1', goal = 'to 1'")
+                .hasMessageContaining("column \"goal\" of relation \"trips\" does not exist");
+        var refused = new CopyOnWriteArrayList<String>();
+        kit.restart(from("trips").onRefusal(row -> refused.add(row.record().toString())));
+        assertThat(refused).containsExactly("{origin=from 1, goal=to 1}");
+    }
+
+    /** Earlier releases stored the writer's name, the id of the snapshot, and rows without the names of their columns. */
+    @Test
+    void rowsWithoutColumnNamesNeedAsManyColumnsAndCanBeDiverted() throws SQLException {
+        var pieces = List.of(List.of("a", 1), List.of("b", "not a number"), List.of("c", 3)).stream()
+                .map(row -> Types.builtIn().toBytes(row, "a row"))
+                .toList();
+        Sink<Integer> released = context -> new Sink.Writer<>() {
+            @Override
+            public void write(Integer value, long time) {}
+
+            @Override
+            public Optional<Object> prepare(long snapshot) {
+                return Optional.of(List.of(List.of("a writer", 7L, pieces)));
+            }
+        };
+        try (var old = SinkKit.of(released)) {
+            old.snapshot();
+            assertThatThrownBy(() -> old.restart(from("trips")))
+                    .isInstanceOf(PermanentFailure.class)
+                    .hasMessageContaining("rows of 2 values")
+                    .hasMessageContaining("the program writes [origin]");
+            old.restart(from("trips").column("n", n -> n).deadLetters("refused"));
+            old.crash();
+        }
+        assertThat(trips()).containsExactly("a null 1", "c null 3");
+        assertThat(tables.rows("SELECT count(*) FROM refused")).containsExactly("1");
+        assertThat(tables.rows("SELECT writer, snapshot FROM gyre_commits")).containsExactly("a writer 7");
+    }
+}
