@@ -11,8 +11,10 @@ import java.util.List;
  * <p>A source stage can always stop, because barriers and markers enter the graph there. In an exchange stage they queue
  * behind records, and the sink would wait for a snapshot that waits for the sink. Such a stage therefore runs from the
  * beginning of a snapshot until its barrier has passed, which overfills the sink by no more than the records in flight.
+ * It also runs throughout a rescale, during which no snapshot can begin.
  *
- * <p>It also runs throughout a rescale, during which no snapshot can begin. The worker stops its sources instead.
+ * <p>A worker with a full sink therefore stops its sources as well. Otherwise a long rescale, or one failed snapshot
+ * after another, would let ever more records through.
  */
 final class SinkBackpressure {
     private final Stages stages;
@@ -72,6 +74,6 @@ final class SinkBackpressure {
 
     /** Returns whether the worker must not read its sources. */
     boolean holdsSources() {
-        return isRescaling && stages.pendingOutput() == PendingOutput.FULL;
+        return stages.pendingOutput() == PendingOutput.FULL;
     }
 }
