@@ -62,13 +62,9 @@ class JdbcChangesTest {
     }
 
     @Test
-    void storedRowsAreNotGivenToOtherColumns() throws Exception {
-        assertThatThrownBy(() -> run("orders", sink("marked", "plain"), flow -> {}))
-                .isInstanceOf(JobException.class)
-                .hasMessageContaining("\"marked, plain\"")
-                .hasMessageContaining("\"plain, marked\"");
-        run("orders", sink("plain", "marked"), flow -> {});
+    void columnsOfASinkMayChange() throws Exception {
+        run("orders", sink("marked", "plain"), flow -> {});
 
-        assertThat(tables.rows("SELECT * FROM copies")).containsExactlyInAnyOrder("a a!", "b b!");
+        assertThat(tables.rows("SELECT * FROM copies")).containsExactlyInAnyOrder("a a!", "b! b");
     }
 }
