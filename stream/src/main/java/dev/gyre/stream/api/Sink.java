@@ -228,6 +228,13 @@ public interface Sink<T> {
         default void flush() {}
 
         /**
+         * Signals that the input has ended. This method is called after the last {@link #write}, and before
+         * {@link #prepare} for the job's final snapshot. A writer that holds output back across snapshots must release it
+         * with that snapshot. The default implementation does nothing.
+         */
+        default void finish() {}
+
+        /**
          * Makes all records written so far durable, as the first phase of a commit. This method is called when the
          * barrier of a snapshot reaches the sink, and one last time before a rescale removes this worker. A
          * transactional writer must not make the records visible yet, because they are replayed if the job fails before

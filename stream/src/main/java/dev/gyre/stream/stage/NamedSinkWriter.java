@@ -50,6 +50,11 @@ record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.
     }
 
     @Override
+    public void finish() {
+        ConnectorCalls.run(sink, writer::finish);
+    }
+
+    @Override
     public Optional<Object> prepare(long snapshot) {
         return ConnectorCalls.get(sink, () -> writer.prepare(snapshot));
     }

@@ -186,6 +186,12 @@ public final class SinkKit<T> implements AutoCloseable {
         writers.forEach(Sink.Writer::flush);
     }
 
+    /** Signals the end of the input to all writers. The next snapshot is the final one. */
+    public void finish() {
+        flush();
+        writers.forEach(Sink.Writer::finish);
+    }
+
     /**
      * Waits until all writers have finished their background work, as {@link Sink.Writer#hasArrived} and
      * {@link Sink.Writer#hasShown} report it. An exception of a writer is thrown as it is.
