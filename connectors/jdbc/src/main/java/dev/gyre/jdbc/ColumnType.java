@@ -1,78 +1,106 @@
 package dev.gyre.jdbc;
 
-import dev.gyre.stream.api.PermanentFailure;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
-import java.sql.SQLException;
-import java.sql.Timestamp;
-import java.sql.Types;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import java.util.Calendar;
-import java.util.GregorianCalendar;
-import java.util.TimeZone;
 import java.util.concurrent.TimeUnit;
 
-/** The supported types of incrementing column, whose values are mapped to longs in the same order. */
+/**
+ * The supported types of incrementing column, whose values are mapped to longs in the same order.
+ *
+ * <p>Times are microseconds since 1970 in the ISO calendar. Those without a zone count as UTC, so daylight saving time
+ * cannot repeat or skip any. The least and the greatest long stand for PostgreSQL's infinities.
+ */
 enum ColumnType {
     /** Integers, such as the values of a sequence. */
-    NUMBER(10_000) {
-        @Override
-        long read(ResultSet row, int index) throws SQLException {
-            return row.getLong(index);
-        }
+    NUMBER,
 
-        @Override
-        void bind(PreparedStatement statement, int index, long value) throws SQLException {
-            statement.setLong(index, value);
-        }
-    },
+    /** Timestamps with a zone. */
+    INSTANT,
+
+    /** Timestamps without a zone. */
+    LOCAL_TIME,
+
+    DATE;
+
+    private static final long SECOND = TimeUnit.SECONDS.toMicros(1);
+    private static final long MILLISECOND = TimeUnit.MILLISECONDS.toMicros(1);
+    private static final long DAY = TimeUnit.DAYS.toMicros(1);
+
+    /** How far local time is ahead of UTC in the easternmost zone. */
+    private static final long MAX_ZONE_AHEAD = TimeUnit.HOURS.toMicros(14);
+
+    /** How far local time is behind UTC in the westernmost zone. */
+    private static final long MAX_ZONE_BEHIND = TimeUnit.HOURS.toMicros(12);
+
+    /** The meaning of a value. A position remains valid while a column's type changes within one unit. */
+    enum Unit {
+        NUMBERS,
+        TIMES
+    }
+
+    Unit unit() {
+        return this == NUMBER ? Unit.NUMBERS : Unit.TIMES;
+    }
+
+    /** Returns the greatest value that a new row can have if the writer's clock is right. */
+    long greatestPlausible(Instant now) {
+        return switch (this) {
+            case NUMBER -> Long.MAX_VALUE - 1;
+            case INSTANT -> micros(now);
+            case LOCAL_TIME, DATE -> micros(now) + MAX_ZONE_AHEAD;
+        };
+    }
 
     /**
-     * Timestamps, as microseconds since 1970, because databases would round finer ones. Timestamps without a zone are
-     * read and bound as UTC, so daylight saving time cannot repeat or skip any.
+     * Returns for how long new rows may still receive a value that has just appeared. The resolution of a timestamp is
+     * taken from the value, because a writer or a view may be coarser than the column's declaration.
      */
-    TIME(TimeUnit.HOURS.toMicros(1)) {
-        @Override
-        long read(ResultSet row, int index) throws SQLException {
-            var time = row.getTimestamp(index, utc()).toInstant();
-            return ChronoUnit.MICROS.between(Instant.EPOCH, time.truncatedTo(ChronoUnit.MICROS));
-        }
-
-        @Override
-        void bind(PreparedStatement statement, int index, long value) throws SQLException {
-            statement.setTimestamp(index, Timestamp.from(Instant.EPOCH.plus(value, ChronoUnit.MICROS)), utc());
-        }
-    };
-
-    /** The width of the ranges that are assigned to partitions in turn: a few batches of rows in a busy table. */
-    final long stride;
-
-    ColumnType(long stride) {
-        this.stride = stride;
+    long reusedForNanos(long value, Instant now) {
+        long micros =
+                switch (this) {
+                    case NUMBER -> 0;
+                    case INSTANT, LOCAL_TIME -> value % SECOND == 0 ? SECOND : value % MILLISECOND == 0 ? MILLISECOND : 0;
+                    case DATE -> {
+                        long firstOpenDay = micros(now) - MAX_ZONE_BEHIND - DAY;
+                        yield value <= firstOpenDay ? 0 : Math.min(value, firstOpenDay + DAY) - firstOpenDay;
+                    }
+                };
+        return TimeUnit.MICROSECONDS.toNanos(micros);
     }
 
-    abstract long read(ResultSet row, int index) throws SQLException;
-
-    abstract void bind(PreparedStatement statement, int index, long value) throws SQLException;
-
-    private static Calendar utc() {
-        return new GregorianCalendar(TimeZone.getTimeZone(ZoneOffset.UTC));
-    }
-
-    /** Returns the type of a column of a result set. */
-    static ColumnType of(ResultSetMetaData columns, int index, TableName table, String name) throws SQLException {
-        return switch (columns.getColumnType(index)) {
-            case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT -> NUMBER;
-            case Types.TIMESTAMP, Types.TIMESTAMP_WITH_TIMEZONE -> TIME;
-            default ->
-                throw new PermanentFailure(
-                        table.toString(),
-                        "cannot be read in the order of column \"" + name + "\", whose type is "
-                                + columns.getColumnTypeName(index)
-                                + ". Use an integer or timestamp column, or a view that has one");
+    /** Returns a value as messages show it. */
+    String format(long value) {
+        if (this != NUMBER && (value == Long.MIN_VALUE || value == Long.MAX_VALUE)) {
+            return value < 0 ? "-infinity" : "infinity";
+        }
+        return switch (this) {
+            case NUMBER -> Long.toString(value);
+            case INSTANT -> instant(value).toString();
+            case LOCAL_TIME -> localTime(value).toString();
+            case DATE -> localTime(value).toLocalDate().toString();
         };
+    }
+
+    /** Returns the value of a time, rounded down and limited to the range of a long. */
+    static long micros(Instant time) {
+        long seconds = time.getEpochSecond();
+        if (Math.abs(seconds) >= Long.MAX_VALUE / SECOND) {
+            return seconds < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
+        }
+        return seconds * SECOND + time.getNano() / 1_000;
+    }
+
+    static long micros(LocalDateTime time) {
+        return micros(time.toInstant(ZoneOffset.UTC));
+    }
+
+    static Instant instant(long micros) {
+        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+    }
+
+    static LocalDateTime localTime(long micros) {
+        return LocalDateTime.ofInstant(instant(micros), ZoneOffset.UTC);
     }
 }

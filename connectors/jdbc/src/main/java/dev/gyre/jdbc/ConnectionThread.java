@@ -7,6 +7,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,7 +30,7 @@ final class ConnectionThread implements AutoCloseable {
     private static final int MAX_WORK = 1 << 10;
 
     private final ConnectionLease lease;
-    private final TableName table;
+    private final Relation table;
     private final ThreadPoolExecutor thread;
     private @Nullable RuntimeException failure;
 
@@ -40,7 +41,7 @@ final class ConnectionThread implements AutoCloseable {
     }
 
     /** Creates the thread. If {@code isAwaited} is true, the JVM does not exit until its tasks are done. */
-    ConnectionThread(DataSource database, TableName table, boolean isAwaited) {
+    ConnectionThread(DataSource database, Relation table, boolean isAwaited) {
         this.lease = new ConnectionLease(database);
         this.table = table;
         this.thread = new ThreadPoolExecutor(
@@ -56,6 +57,11 @@ final class ConnectionThread implements AutoCloseable {
     /** Queues a task. */
     <R> Future<R> run(Work<R> work) {
         return thread.submit(() -> runWithRetry(work));
+    }
+
+    /** Queues a task, and passes its result to {@code committed} on the same thread, once, after the commit. */
+    <R> Future<?> run(Work<R> work, Consumer<? super R> committed) {
+        return thread.submit(() -> committed.accept(runWithRetry(work)));
     }
 
     /** Returns whether a task has completed, and throws its exception if it has failed. */

@@ -62,7 +62,7 @@ final class DatabaseException extends RuntimeException {
     /**
      * Returns the exception to throw on the worker's thread, whose type tells the job whether and how often to retry.
      */
-    static RuntimeException of(TableName table, SQLException e) {
+    static RuntimeException of(Relation table, SQLException e) {
         if (isTransient(e)) {
             return new DatabaseException(
                     table + ": " + e.getMessage(), new SQLTransientException(e.getMessage(), e.getSQLState(), e));

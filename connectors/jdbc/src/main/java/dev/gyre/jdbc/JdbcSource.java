@@ -1,17 +1,23 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.jdbc.ColumnType.Unit;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.connector.ReadAhead;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 
 /**
- * A source that reads a table or view in the order of an incrementing column, such as a sequence number or a timestamp.
+ * A source that reads a table, a view or a query in the order of an incrementing column, such as a sequence number or a
+ * timestamp.
  *
  * <pre>{@code
  * var source = JdbcSource.of(database, "orders", "id", row -> row.getString("customer"))
@@ -27,6 +33,10 @@ import javax.sql.DataSource;
  * become visible first. The source therefore reads only up to the value that was the highest one {@linkplain #lag lag}
  * ago. Rows of a transaction that takes longer than the lag <em>may be missed</em>.
  *
+ * <p><b>Values that do not increase.</b> Rows that are added below the position are never read. The job's status has a
+ * warning if the column's greatest value is below the position, as after the table has been refilled, and if a row is
+ * {@linkplain #maxAhead ahead of the clock}.
+ *
  * <p><b>End of input.</b> By default the source ends with the rows that existed when it was opened. A durable job that
  * is started again continues after them. With {@link #following} the source never ends.
  *
@@ -35,10 +45,11 @@ import javax.sql.DataSource;
  * @param <T> the type of the records
  */
 public final class JdbcSource<T> implements Source<T> {
-    private static final Duration LAG = Duration.ofSeconds(1);
+    private static final Duration ALL_TIMES = ChronoUnit.MILLENNIA.getDuration().multipliedBy(1_000);
 
     private final DataSource database;
     private final ScanSettings<T> scan;
+    private final ReadAhead readAhead;
 
     /**
      * A function that converts a row into a record. It is called concurrently if the source has several partitions.
@@ -48,10 +59,16 @@ public final class JdbcSource<T> implements Source<T> {
     @FunctionalInterface
     public interface RowReader<T> {
         /**
-         * Converts the current row. This method is called on a background thread of the source.
+         * Converts the current row. This method is called on a background thread of the source, possibly more than once
+         * for the same row.
          *
-         * @param row a result set with all columns of the table, whose cursor must not be moved
-         * @throws SQLException if a column cannot be read, which fails the job unless the cause is transient
+         * <p>If it throws an unchecked exception, or the driver cannot convert a value, the row is {@linkplain
+         * dev.gyre.stream.api.Output#reject rejected}: the job fails, unless {@code flow.onError} precedes the source. The
+         * rejected record's original is a {@code Map} from the names of the columns to their text.
+         *
+         * @param row a result set that begins with the {@linkplain JdbcSource#columns selected columns}, and whose cursor
+         *     must not be moved
+         * @throws SQLException if a column cannot be read. A missing column fails the job.
          */
         T read(ResultSet row) throws SQLException;
     }
@@ -59,6 +76,7 @@ public final class JdbcSource<T> implements Source<T> {
     private JdbcSource(DataSource database, ScanSettings<T> scan) {
         this.database = database;
         this.scan = scan;
+        this.readAhead = ReadAhead.ofBytes(scan.readAheadBytes);
     }
 
     /**
@@ -66,24 +84,120 @@ public final class JdbcSource<T> implements Source<T> {
      *
      * @param database a thread-safe source of connections
      * @param table the name of the table or view, in the case in which the database stores it
-     * @param column the name of an integer or timestamp column whose value increases with each new row
+     * @param column the name of an integer, timestamp or date column whose value increases with each new row
      * @param reader converts rows into records
      */
     public static <T> JdbcSource<T> of(DataSource database, String table, String column, RowReader<T> reader) {
-        var name = new TableName(Optional.empty(), table);
-        return new JdbcSource<>(database, new ScanSettings<>(name, column, 1, LAG, Optional.empty(), reader));
-    }
-
-    /** Returns a source that reads the table in the given schema, instead of the connection's default schema. */
-    public JdbcSource<T> schema(String name) {
-        var table = new TableName(Optional.of(name), scan.table().name());
-        return with(new ScanSettings<>(
-                table, scan.column(), scan.partitions(), scan.lag(), scan.following(), scan.reader()));
+        return new JdbcSource<>(database, new ScanSettings<>(new TableName(Optional.empty(), table), column, reader));
     }
 
     /**
-     * Returns a source with {@code count} partitions, which are read in parallel. Ranges of 10,000 numbers, or of one
-     * hour, are assigned to the partitions in turn. The count cannot change for a job that resumes from a snapshot.
+     * Returns a source of the rows of a query, which may filter, join and compute columns.
+     *
+     * <pre>{@code
+     * var source = JdbcSource.ofQuery(
+     *         database,
+     *         "SELECT o.id, c.country FROM orders o JOIN customers c ON c.name = o.customer",
+     *         "id",
+     *         row -> row.getString("country"));
+     * }</pre>
+     *
+     * <p>The query is run as a subquery for each page of rows, with a condition on {@code column} and an order. It
+     * should be simple enough for the database to apply these through an index. A row is missed if it enters the result
+     * after the source has passed its value, for example when its partner in a join arrives later.
+     *
+     * <p>The text is part of the {@linkplain #snapshotIdentity identity} of the source, and is stored in snapshots.
+     *
+     * @param database a thread-safe source of connections
+     * @param query a {@code SELECT} statement without parameters, whose columns have distinct names
+     * @param column the name of an integer, timestamp or date column of the result whose value increases with each new
+     *     row
+     * @param reader converts rows into records
+     * @throws IllegalArgumentException if {@code query} is blank
+     */
+    public static <T> JdbcSource<T> ofQuery(DataSource database, String query, String column, RowReader<T> reader) {
+        return new JdbcSource<>(database, new ScanSettings<>(new Subquery(query), column, reader));
+    }
+
+    /**
+     * Returns a source that reads the table in the given schema, instead of the connection's default schema.
+     *
+     * @throws IllegalStateException if this source reads a query
+     */
+    public JdbcSource<T> schema(String name) {
+        if (!(scan.relation instanceof TableName table)) {
+            throw new IllegalStateException("schema: " + scan.relation + " must name the schema " + name + " itself");
+        }
+        return with(next -> next.relation = new TableName(Optional.of(name), table.name()));
+    }
+
+    /**
+     * Returns a source that selects only the given columns, in this order. By default it selects all, including those
+     * that are added while it runs. The database's user needs privileges only for these columns, the incrementing column
+     * and the {@linkplain #thenBy key}.
+     *
+     * @throws IllegalArgumentException if no column is given
+     */
+    public JdbcSource<T> columns(String... names) {
+        var columns = atLeastOne("columns", names);
+        return with(next -> next.columns = columns);
+    }
+
+    /**
+     * Returns a source that orders rows with the same value in the incrementing column by the given key. The default is
+     * the table's primary key, so this is needed only for views, queries and tables without one.
+     *
+     * <p>The key is used only if one value has more rows than a page holds, as after a bulk update. Without a key, such
+     * rows are held in memory together, and the job fails if they exceed both the {@linkplain #readAhead read-ahead} and
+     * the partition's part of a quarter of the heap.
+     *
+     * @param key integer, decimal, varchar or uuid columns that are never null, and together are unique among the rows
+     *     of one value
+     * @throws IllegalArgumentException if no column is given
+     */
+    public JdbcSource<T> thenBy(String... key) {
+        var columns = atLeastOne("thenBy", key);
+        return with(next -> next.key = columns);
+    }
+
+    private static List<String> atLeastOne(String method, String... names) {
+        if (names.length == 0) {
+            throw new IllegalArgumentException(method + ": at least one column is needed");
+        }
+        return List.of(names);
+    }
+
+    /**
+     * Returns a source that skips the rows whose integer column is less than {@code first}. This has no effect on a job
+     * that resumes from a snapshot.
+     */
+    public JdbcSource<T> startingAt(long first) {
+        return startingAt(first, Unit.NUMBERS);
+    }
+
+    /**
+     * Returns a source that skips the rows whose timestamp or date column is before {@code first}, to the microsecond.
+     * Values without a time zone count as UTC. This has no effect on a job that resumes from a snapshot.
+     */
+    public JdbcSource<T> startingAt(Instant first) {
+        return startingAt(ColumnType.micros(first), Unit.TIMES);
+    }
+
+    private JdbcSource<T> startingAt(long first, Unit unit) {
+        return with(next -> {
+            next.start = Cursor.before(first);
+            next.startUnit = Optional.of(unit);
+        });
+    }
+
+    /**
+     * Returns a source with {@code count} partitions, which are read in parallel. The count cannot change for a job that
+     * resumes from a snapshot.
+     *
+     * <p>A source that ends assigns ranges of 10,000 numbers, or of one hour, to its partitions in turn. A {@linkplain
+     * #following following} source assigns single numbers or seconds by their hash, so that new rows reach all
+     * partitions and the watermark advances; the database then scans each row once per partition. A job keeps the rule
+     * that it has started with.
      *
      * @throws IllegalArgumentException if {@code count} is less than 1
      */
@@ -91,15 +205,18 @@ public final class JdbcSource<T> implements Source<T> {
         if (count < 1) {
             throw new IllegalArgumentException("partitions: the count must be at least 1, but was " + count);
         }
-        return with(
-                new ScanSettings<>(scan.table(), scan.column(), count, scan.lag(), scan.following(), scan.reader()));
+        return with(next -> next.partitions = count);
     }
 
     /**
      * Returns a source that waits the given time for uncommitted rows, and so emits rows that much later. The default
      * is one second.
      *
-     * @param longest the longest time between a row receiving its value and its transaction committing; zero if the
+     * <p>PostgreSQL's {@code now()} and {@code CURRENT_TIMESTAMP} are the time at which a transaction began, so with
+     * them the lag must cover whole transactions. The source itself adds the resolution of times in whole milliseconds
+     * or seconds, and of dates. Add any other, such as that of whole minutes, or of seconds in an integer column.
+     *
+     * @param longest the longest time between a row's value being determined and its transaction committing; zero if the
      *     table is not written concurrently
      * @throws IllegalArgumentException if {@code longest} is negative
      */
@@ -107,8 +224,27 @@ public final class JdbcSource<T> implements Source<T> {
         if (longest.isNegative()) {
             throw new IllegalArgumentException("lag: the duration must not be negative, but was " + longest);
         }
-        return with(new ScanSettings<>(
-                scan.table(), scan.column(), scan.partitions(), longest, scan.following(), scan.reader()));
+        return with(next -> next.lag = longest);
+    }
+
+    /**
+     * Returns a source that does not read a row while its time is more than {@code bound} ahead of this machine's clock.
+     * Reading such a row would move the position past all rows that are added until then. This has no effect on an
+     * integer column.
+     *
+     * <p>For a following source, the default is zero if the column has a time zone. Otherwise its values count as UTC,
+     * and the default is 14 hours, which admits local times of any zone; set zero if they are UTC. By default, a source
+     * that ends reads all rows, and warns if one is ahead.
+     *
+     * @throws IllegalArgumentException if {@code bound} is negative
+     */
+    public JdbcSource<T> maxAhead(Duration bound) {
+        if (bound.isNegative()) {
+            throw new IllegalArgumentException("maxAhead: the duration must not be negative, but was " + bound);
+        }
+        // No database has later times, and the sum with the clock cannot overflow.
+        var limited = bound.compareTo(ALL_TIMES) < 0 ? bound : ALL_TIMES;
+        return with(next -> next.maxAhead = Optional.of(limited));
     }
 
     /**
@@ -120,32 +256,48 @@ public final class JdbcSource<T> implements Source<T> {
         if (every.isNegative() || every.isZero()) {
             throw new IllegalArgumentException("following: the interval must be positive, but was " + every);
         }
-        return with(new ScanSettings<>(
-                scan.table(), scan.column(), scan.partitions(), scan.lag(), Optional.of(every), scan.reader()));
+        return with(next -> next.following = Optional.of(every));
     }
 
-    private JdbcSource<T> with(ScanSettings<T> other) {
-        return new JdbcSource<>(database, other);
+    /**
+     * Returns a source whose partitions in one process together hold about {@code bytes} of fetched rows. The size of
+     * rows is estimated from a sample. The default is {@link ReadAhead#defaultBytes}.
+     *
+     * @throws IllegalArgumentException if {@code bytes} is not positive
+     */
+    public JdbcSource<T> readAhead(long bytes) {
+        return with(next -> next.readAheadBytes = bytes);
+    }
+
+    private JdbcSource<T> with(Consumer<ScanSettings<T>> change) {
+        var next = scan.copy();
+        change.accept(next);
+        return new JdbcSource<>(database, next);
+    }
+
+    /** Returns the bytes that the open partitions have fetched and not yet released. */
+    long heldBytes() {
+        return readAhead.heldBytes();
     }
 
     /** Returns the names {@code "0"}, {@code "1"} and so on, without querying the database. */
     @Override
     public List<String> partitions() {
-        return IntStream.range(0, scan.partitions()).mapToObj(Integer::toString).toList();
+        return IntStream.range(0, scan.partitions).mapToObj(Integer::toString).toList();
     }
 
     /**
-     * Returns the kind of connector, the table, the incrementing column and the number of partitions, which together
-     * determine the rows that follow a position. The database's address and credentials, the lag, the polling interval
-     * and the row reader may change.
+     * Returns the kind of connector, the table or query, the incrementing column and the number of partitions, which
+     * together determine the rows that follow a position. All other settings may change, as may the database's address
+     * and credentials.
      */
     @Override
     public Map<String, String> snapshotIdentity() {
         return Map.ofEntries(
                 Map.entry("connector", "jdbc"),
-                Map.entry("table", scan.table().qualified()),
-                Map.entry("column", scan.column()),
-                Map.entry("partitions", Integer.toString(scan.partitions())));
+                Map.entry("table", scan.relation.qualified()),
+                Map.entry("column", scan.column),
+                Map.entry("partitions", Integer.toString(scan.partitions)));
     }
 
     /**
@@ -156,7 +308,7 @@ public final class JdbcSource<T> implements Source<T> {
      */
     @Override
     public Partition<T> open(String name, Optional<Object> position) {
-        long read = position.map(scan::valueAt).orElse(RowFetcher.NOTHING);
-        return new TablePartitionReader<>(database, scan, Integer.parseInt(name), read);
+        var start = position.map(stored -> ScanPosition.restore(stored, scan)).orElseGet(() -> ScanPosition.first(scan));
+        return new TablePartitionReader<>(database, scan, readAhead, Integer.parseInt(name), start);
     }
 }

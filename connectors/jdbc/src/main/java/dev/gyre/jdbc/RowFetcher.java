@@ -1,184 +1,259 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.jdbc.Page.Row;
+import dev.gyre.jdbc.Select.Condition;
 import dev.gyre.stream.api.PermanentFailure;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Optional;
 
 /**
- * Queries the rows of one partition in the order of the incrementing column, on a {@link ConnectionThread}.
+ * Queries the rows of one partition page by page, in the order of the incrementing column, on a {@link
+ * ConnectionThread}. It reads only up to the limit of its {@link ColumnWatch}.
  *
- * <p>The column's values are divided into strides, which are assigned to the partitions in turn. Each value thus
- * belongs to one partition however the table grows, and all partitions advance evenly.
+ * <p><b>Equal values.</b> A page ends between two values, because the database may return the rows of one value in any
+ * order. Only if a single value fills a page are its rows read in the order of a key. Without a key they are read as one
+ * page of bounded size.
  *
- * <p>Rows are read only up to the value that was the maximum one lag ago. Every row with a lower value has been
- * committed by then, unless its transaction took longer than the lag.
+ * <p><b>Gaps.</b> Where a partition's {@linkplain Share.Rule#RANGES ranges} have many rows, each query stays within one
+ * of them. Where they have few, a query spans many ranges, and the rows of other partitions are skipped.
  */
 final class RowFetcher<T> {
-    /** The position before all rows. */
-    static final long NOTHING = Long.MIN_VALUE;
+    /** The most rows of an ordinary page. Larger pages are no faster. */
+    private static final int MAX_ROWS = 5_000;
 
-    /** The number of rows per query result. It is exceeded to include all rows that have the last row's value. */
-    private static final int ROWS = 5_000;
+    /** The rows of the first page, from which the size of a row is learnt. */
+    private static final int FIRST_ROWS = 16;
 
-    /** The number of samples of the maximum per lag. More would reduce the delay by less than a tenth. */
-    private static final int SAMPLES = 16;
+    /** The least rows of a query: the last one only shows where the page ends. */
+    private static final int MIN_ROWS = 2;
+
+    /** One row in so many is measured, which costs about as much as converting it. */
+    private static final int MEASURE_EVERY = 32;
+
+    /** The rows per range from which a query for each range is cheaper than skipping those of other partitions. */
+    private static final int DENSE_ROWS = 100;
+
+    /** The rows of one value without a key may occupy this part of the heap, in all partitions together. */
+    private static final int HEAP_PARTS = 4;
+
+    private static final Page.Next MORE = new Page.More();
 
     private final ScanSettings<T> scan;
-    private final int partition;
-    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
-    private @Nullable ColumnType column;
-    private long limit = NOTHING;
-    private boolean hasLimit;
-
-    /** The column's maximum at a point in time. */
-    private record Sample(long nanos, long greatest) {}
-
-    /** A record with its row's value of the incrementing column. */
-    record Placed<T>(long at, T value) {}
+    private final Share share;
+    private final ColumnWatch watch;
+    private boolean isDense;
+    /** The average size of a row in the last result that had any, or 0. */
+    private long rowBytes;
 
     /**
-     * The result of one fetch.
+     * The result of one query.
      *
-     * @param upTo the value up to which the partition has no further rows
-     * @param waitNanos how long to wait before the next fetch
-     * @param isEnd whether the partition has ended
+     * @param rows the rows of this partition
+     * @param scanned the number of rows, including those of other partitions
+     * @param first the value of the first row that was scanned
+     * @param last the value of the last one
+     * @param isCut whether further rows may satisfy the query
      */
-    record Piece<T>(List<Placed<T>> rows, long upTo, long waitNanos, boolean isEnd) {}
+    private record Result<T>(List<Row<T>> rows, int scanned, long first, long last, boolean isCut) {}
 
-    RowFetcher(ScanSettings<T> scan, int partition) {
+    RowFetcher(ScanSettings<T> scan, Share share, ColumnWatch watch) {
         this.scan = scan;
-        this.partition = partition;
+        this.share = share;
+        this.watch = watch;
     }
 
-    /** Fetches the rows whose value is greater than {@code from}. */
-    Piece<T> next(Connection connection, long from) throws SQLException {
-        if (!hasLimit || from >= limit) {
-            if (hasLimit && scan.following().isEmpty()) {
-                return new Piece<>(List.of(), from, 0, true);
+    /** Fetches about {@code roomBytes} of the rows that follow {@code from}. */
+    Page<T> fetch(Connection connection, Cursor from, long roomBytes) throws SQLException {
+        var sample = watch.refresh(connection, from);
+        var limit = watch.limit();
+        if (sample.column().isEmpty() || limit.isEmpty() || !from.precedes(limit.getAsLong())) {
+            return Page.empty(from, atLimit(sample, from));
+        }
+        var column = sample.column().get();
+        var page = from.key().isPresent()
+                ? byKey(connection, column, from.next(), from.key().get().columns(), from.key(), roomBytes)
+                : byValue(connection, column, from, limit.getAsLong(), roomBytes);
+        return page.end().precedes(limit.getAsLong()) ? page : page.followedBy(atLimit(sample, page.end()));
+    }
+
+    private Page.Next atLimit(ColumnWatch.Sample sample, Cursor reached) {
+        var wait = watch.nanosUntilAdvance();
+        if (wait.isEmpty()) {
+            return new Page.End();
+        }
+        boolean isCaughtUp = true;
+        if (sample.column().isPresent() && sample.greatest().isPresent()) {
+            long greatest = sample.greatest().getAsLong();
+            isCaughtUp = !reached.precedes(greatest)
+                    || share.firstFrom(sample.column().get(), reached.next()).stream()
+                            .allMatch(first -> first > greatest);
+        }
+        return new Page.Pause(wait.getAsLong(), isCaughtUp);
+    }
+
+    private Page<T> byValue(Connection connection, OrderColumn column, Cursor from, long limit, long roomBytes)
+            throws SQLException {
+        var own = share.firstFrom(column, from.next());
+        if (own.isEmpty() || own.getAsLong() > limit) {
+            return Page.empty(Cursor.after(limit), MORE);
+        }
+        // From the start, the query needs no lower bound, which might be outside the range of the column's type.
+        long first = from.equals(Cursor.START) && !isDense ? Long.MIN_VALUE : own.getAsLong();
+        long last = isDense ? Math.min(share.endOfRange(column, first), limit) : limit;
+        boolean isFirstPage = rowBytes == 0;
+        var condition = column.between(first, last).and(share.condition(column));
+        var result = query(connection, column, condition, List.of(), rowsIn(roomBytes, MAX_ROWS), roomBytes);
+
+        double span = (double) (result.isCut() ? result.last() : last) - (isDense ? first : result.first()) + 1;
+        isDense = result.scanned() > 0 && result.scanned() / span * Share.rangeWidth(column) >= DENSE_ROWS;
+        if (!result.isCut()) {
+            return page(result.rows(), Cursor.after(last));
+        } else if (result.first() != result.last() || isFirstPage) {
+            var rows = result.rows();
+            while (!rows.isEmpty() && rows.getLast().value() == result.last()) {
+                rows.removeLast();
             }
-            long wait = advanceLimit(connection);
-            if (!hasLimit || from >= limit) {
-                return new Piece<>(
-                        List.of(), from, wait, hasLimit && scan.following().isEmpty());
+            return page(rows, Cursor.before(result.last()));
+        } else if (result.rows().isEmpty()) {
+            return Page.empty(Cursor.after(result.last()), MORE);
+        }
+        result.rows().clear();
+        var key = keyColumns(connection, column, result.last());
+        return key.isEmpty()
+                ? allOfValue(connection, column, result.last())
+                : byKey(connection, column, result.last(), key, Optional.empty(), roomBytes);
+    }
+
+    /** Returns the columns by which the rows of a value can be ordered, or none. */
+    private List<String> keyColumns(Connection connection, OrderColumn column, long value) throws SQLException {
+        var key = scan.key.isEmpty()
+                ? RowKey.primaryKey(connection, scan.relation).stream()
+                        .filter(name -> !name.equals(scan.column))
+                        .toList()
+                : scan.key;
+        if (key.isEmpty()) {
+            return key;
+        } else if (!RowKey.supports(connection, scan.relation, key)) {
+            if (scan.key.isEmpty()) {
+                return List.of();
+            }
+            throw unusableKey(key, "it must consist of integer, decimal, varchar or uuid columns");
+        }
+        var anyNull = String.join(" IS NULL OR ", Select.columns(connection, key)) + " IS NULL";
+        if (new Select(connection, List.of("1"), scan.relation)
+                .where(column.between(value, value))
+                .where(Condition.of("(" + anyNull + ")"))
+                .run(1, ResultSet::next)) {
+            throw unusableKey(key, "it is null in a row with " + column.show(value));
+        }
+        return key;
+    }
+
+    private Page<T> byKey(
+            Connection connection,
+            OrderColumn column,
+            long value,
+            List<String> key,
+            Optional<RowKey> after,
+            long roomBytes)
+            throws SQLException {
+        var condition = column.between(value, value)
+                .and(after.isPresent() ? after.get().following(connection) : Condition.ALWAYS);
+        var result = query(connection, column, condition, key, rowsIn(roomBytes, MAX_ROWS), roomBytes);
+        var rows = result.rows();
+        for (int i = 1; i < rows.size(); i++) {
+            var present = Objects.requireNonNull(rows.get(i).key());
+            if (present.equals(rows.get(i - 1).key())) {
+                throw unusableKey(key, "several rows with " + column.show(value) + " have the key " + present.values());
             }
         }
-        long begin =
-                ownFrom(from == NOTHING ? aggregate(connection, "MIN", NOTHING).orElse(limit) : from + 1);
-        if (begin > limit) {
-            return new Piece<>(List.of(), limit, 0, false);
+        if (!result.isCut()) {
+            return page(rows, Cursor.after(value));
         }
-        long end = Math.min(ownUntil(begin), limit);
-        var rows = rows(connection, begin, end);
-        if (rows.size() >= ROWS) {
-            return new Piece<>(rows, rows.getLast().at(), 0, false);
-        }
-        long upTo = end;
-        if (rows.isEmpty() && end < limit) { // skip a gap in one step
-            upTo = aggregate(connection, "MIN", end + 1).orElse(limit + 1) - 1;
-        }
-        return new Piece<>(rows, upTo, 0, false);
+        rows.removeLast(); // it has shown that the key before it is unique
+        return page(rows, Cursor.within(value, Objects.requireNonNull(rows.getLast().key())));
     }
 
-    /** Advances the limit up to which rows may be read, and returns the nanoseconds until it can advance again. */
-    private long advanceLimit(Connection connection) throws SQLException {
-        long now = System.nanoTime();
-        long lag = scan.lag().toNanos();
-        long every = Math.max(scan.following().map(Duration::toNanos).orElse(lag), lag / SAMPLES);
-        if (samples.isEmpty() || now - samples.getLast().nanos() >= every) {
-            samples.add(new Sample(now, aggregate(connection, "MAX", NOTHING).orElse(NOTHING)));
-        }
-        while (!samples.isEmpty() && now - samples.element().nanos() >= lag) {
-            limit = samples.remove().greatest();
-            hasLimit = true;
-        }
-        long ripe = samples.isEmpty() ? every : samples.element().nanos() + lag - now;
-        return Math.min(every, ripe);
+    private PermanentFailure unusableKey(List<String> key, String reason) {
+        return new PermanentFailure(
+                scan.relation.toString(),
+                "has many rows with the same value in column \"" + scan.column + "\", and cannot order them by the key "
+                        + key + ": " + reason + ". Name a unique key with thenBy");
     }
 
-    /** Returns the lowest value of this partition that is not less than {@code value}. */
-    private long ownFrom(long value) {
-        long stride = columnType().stride;
-        long ahead = Math.floorMod(partition - Math.floorDiv(value, stride), (long) scan.partitions());
-        return ahead == 0 ? value : (Math.floorDiv(value, stride) + ahead) * stride;
-    }
-
-    /** Returns the last value of the stride that contains {@code value}. */
-    private long ownUntil(long value) {
-        long stride = columnType().stride;
-        return scan.partitions() == 1 ? Long.MAX_VALUE : (Math.floorDiv(value, stride) + 1) * stride - 1;
-    }
-
-    private ColumnType columnType() {
-        if (column == null) {
-            throw new IllegalStateException("the column's type has not been queried yet");
-        }
-        return column;
-    }
-
-    /** Queries the {@code MIN} or {@code MAX} of the values that are not less than {@code from}. */
-    private OptionalLong aggregate(Connection connection, String which, long from) throws SQLException {
-        var name = TableName.quoted(connection, scan.column());
-        var sql = "SELECT " + which + "(" + name + ") FROM " + scan.table().quoted(connection)
-                + (from == NOTHING ? "" : " WHERE " + name + " >= ?");
-        try (var statement = connection.prepareStatement(sql)) {
-            if (from != NOTHING) {
-                columnType().bind(statement, 1, from);
-            }
-            try (var row = statement.executeQuery()) {
-                row.next();
-                column = ColumnType.of(row.getMetaData(), 1, scan.table(), scan.column());
-                return row.getObject(1) == null ? OptionalLong.empty() : OptionalLong.of(column.read(row, 1));
-            }
-        }
-    }
-
-    private List<Placed<T>> rows(Connection connection, long begin, long end) throws SQLException {
-        var name = TableName.quoted(connection, scan.column());
-        var sql = "SELECT t.*, t." + name + " FROM " + scan.table().quoted(connection) + " t WHERE t." + name
-                + " >= ? AND t." + name + " < ? ORDER BY t." + name;
-        var rows = new ArrayList<Placed<T>>();
-        try (var statement = connection.prepareStatement(sql)) {
-            statement.setFetchSize(ROWS / 5);
-            columnType().bind(statement, 1, begin);
-            columnType().bind(statement, 2, end + 1); // includes fractions of a microsecond
-            try (var row = statement.executeQuery()) {
-                int last = row.getMetaData().getColumnCount();
-                while (row.next()) {
-                    long at = columnType().read(row, last);
-                    if (rows.size() >= ROWS && at != rows.getLast().at()) {
-                        return rows;
-                    }
-                    rows.add(new Placed<>(at, read(row, last)));
-                }
-            }
-        }
-        return rows;
-    }
-
-    private T read(ResultSet row, int last) throws SQLException {
-        try {
-            return scan.reader().read(row);
-        } catch (RuntimeException e) {
-            throw new DatabaseException(
-                    scan.table() + ": the row with " + scan.column() + " = " + row.getString(last) + " cannot be read: "
-                            + e,
-                    e);
-        } catch (SQLException e) {
-            if (DatabaseException.isTransient(e)) {
-                throw e;
-            }
+    private Page<T> allOfValue(Connection connection, OrderColumn column, long value) throws SQLException {
+        long maxBytes = Math.max(scan.readAheadBytes, Runtime.getRuntime().maxMemory() / HEAP_PARTS / scan.partitions);
+        int maxRows = rowsIn(maxBytes, Integer.MAX_VALUE);
+        var result = query(connection, column, column.between(value, value), List.of(), maxRows, maxBytes);
+        if (result.isCut()) {
             throw new PermanentFailure(
-                    scan.table().toString(),
-                    "has a row that cannot be read, with " + scan.column() + " = " + row.getString(last) + ": "
-                            + e.getMessage(),
-                    e);
+                    scan.relation.toString(),
+                    "has at least " + result.scanned() + " rows with " + column.show(value) + ", and no primary key by"
+                            + " which they could be read in parts. They exceed the limit of " + (maxBytes >> 20)
+                            + " MiB. Name a unique key with thenBy, use another column, or raise readAhead and the heap");
         }
+        return page(result.rows(), Cursor.after(value));
+    }
+
+    private int rowsIn(long bytes, int most) {
+        return rowBytes == 0 ? FIRST_ROWS : Math.clamp(bytes / rowBytes, MIN_ROWS, most);
+    }
+
+    private Page<T> page(List<Row<T>> rows, Cursor end) {
+        return new Page<>(rows, end, rows.size() * rowBytes, MORE);
+    }
+
+    /** Runs a query in the order of {@code key}, or if that is empty, of the column. */
+    private Result<T> query(
+            Connection connection,
+            OrderColumn column,
+            Condition condition,
+            List<String> key,
+            int maxRows,
+            long maxBytes)
+            throws SQLException {
+        var keyColumns = Select.columns(connection, key);
+        var selected =
+                new ArrayList<>(scan.columns.isEmpty() ? List.of("t.*") : Select.columns(connection, scan.columns));
+        selected.add(column.readable());
+        selected.addAll(keyColumns);
+        return new Select(connection, selected, scan.relation)
+                .where(condition)
+                .orderBy(key.isEmpty() ? List.of(column.sql()) : keyColumns)
+                .run(maxRows, rows -> collect(rows, column, key, maxRows, maxBytes));
+    }
+
+    private Result<T> collect(ResultSet row, OrderColumn column, List<String> key, int maxRows, long maxBytes)
+            throws SQLException {
+        int valueIndex = row.getMetaData().getColumnCount() - key.size();
+        var converter = new RowConverter<>(column, scan.reader, row, valueIndex - 1);
+        var rows = new ArrayList<Row<T>>();
+        int scanned = 0;
+        long first = 0;
+        long last = 0;
+        long measured = 0;
+        long bytes = 0;
+        boolean isCut = false;
+        while (!isCut && row.next()) {
+            last = column.read(row, valueIndex);
+            first = scanned == 0 ? last : first;
+            if (share.owns(column, last)) {
+                rows.add(converter.convert(last, key.isEmpty() ? null : RowKey.read(row, valueIndex + 1, key)));
+            }
+            if (scanned++ % MEASURE_EVERY == 0) {
+                measured = converter.estimateBytes();
+            }
+            bytes += measured;
+            isCut = scanned == maxRows || (bytes >= maxBytes && scanned >= MIN_ROWS);
+        }
+        if (scanned > 0) {
+            rowBytes = bytes / scanned;
+        }
+        return new Result<>(rows, scanned, first, last, isCut);
     }
 }

@@ -1,54 +1,49 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.jdbc.ColumnType.Unit;
 import dev.gyre.jdbc.JdbcSource.RowReader;
-import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.connector.ReadAhead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The settings of a {@link JdbcSource}.
- *
- * @param column the name of the incrementing column
- * @param partitions the number of partitions
- * @param lag how long to wait for uncommitted rows
- * @param following the polling interval, or empty if the source ends
- */
-record ScanSettings<T>(
-        TableName table,
-        String column,
-        int partitions,
-        Duration lag,
-        Optional<Duration> following,
-        RowReader<T> reader) {
-    /**
-     * Returns the position that a snapshot stores. It includes the column and the number of partitions, because it
-     * would refer to other rows if either changed.
-     *
-     * @param read the value up to which all rows have been emitted, or {@link RowFetcher#NOTHING}
-     */
-    Object position(long read) {
-        return List.of(column, partitions, read);
+/** The settings of a {@link JdbcSource}, whose methods describe them. They do not change once a source has them. */
+final class ScanSettings<T> {
+    final String column;
+    final RowReader<T> reader;
+    Relation relation;
+    /** The columns that the reader gets, or none for all. */
+    List<String> columns = List.of();
+    /** The columns that order rows with equal values, or none for the primary key. */
+    List<String> key = List.of();
+
+    int partitions = 1;
+    Duration lag = Duration.ofSeconds(1);
+    /** The polling interval, or empty if the source ends. */
+    Optional<Duration> following = Optional.empty();
+
+    Cursor start = Cursor.START;
+    Optional<Unit> startUnit = Optional.empty();
+    Optional<Duration> maxAhead = Optional.empty();
+    long readAheadBytes = ReadAhead.defaultBytes();
+
+    ScanSettings(Relation relation, String column, RowReader<T> reader) {
+        this.relation = relation;
+        this.column = column;
+        this.reader = reader;
     }
 
-    /**
-     * Returns the column's value in a stored {@link #position}.
-     *
-     * @throws PermanentFailure if the position was stored with other settings
-     */
-    long valueAt(Object position) {
-        if (position instanceof List<?> parts
-                && parts.size() == 3
-                && parts.get(0).equals(column)
-                && parts.get(1).equals(partitions)
-                && parts.get(2) instanceof Long value) {
-            return value;
-        }
-        throw new PermanentFailure(
-                table.toString(),
-                "is read by column \"" + column + "\" in " + partitions
-                        + " partitions, but the snapshot has the position "
-                        + position + ". Restore the original column and number of partitions, or rename the source"
-                        + " to read all rows again");
+    ScanSettings<T> copy() {
+        var copy = new ScanSettings<>(relation, column, reader);
+        copy.columns = columns;
+        copy.key = key;
+        copy.partitions = partitions;
+        copy.lag = lag;
+        copy.following = following;
+        copy.start = start;
+        copy.startUnit = startUnit;
+        copy.maxAhead = maxAhead;
+        copy.readAheadBytes = readAheadBytes;
+        return copy;
     }
 }

@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param schema the schema, or empty for the connection's default
  */
-record TableName(Optional<String> schema, String name) {
+record TableName(Optional<String> schema, String name) implements Relation {
     TableName {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("the name of a table must not be empty");
@@ -21,7 +21,8 @@ record TableName(Optional<String> schema, String name) {
         return new TableName(schema, other);
     }
 
-    String quoted(Connection connection) throws SQLException {
+    @Override
+    public String quoted(Connection connection) throws SQLException {
         var table = quoted(connection, name);
         return schema.isPresent() ? quoted(connection, schema.get()) + "." + table : table;
     }
@@ -37,7 +38,8 @@ record TableName(Optional<String> schema, String name) {
     }
 
     /** Returns the name, preceded by the schema if there is one. */
-    String qualified() {
+    @Override
+    public String qualified() {
         return schema.map(one -> one + ".").orElse("") + name;
     }
 

@@ -1,96 +1,204 @@
 package dev.gyre.jdbc;
 
-import dev.gyre.jdbc.RowFetcher.Piece;
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.connector.ReadAhead;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** A worker's reader of one partition. It emits one piece while its {@link RowFetcher} fetches the next. */
+/** A worker's reader of one partition. It emits one page while its {@link RowFetcher} fetches the next. */
 final class TablePartitionReader<T> implements Source.Partition<T> {
     /** The delay before a running query is checked again, which is about the duration of a fast one. */
     private static final Polled SOON = Polled.later(Duration.ofMillis(1));
 
-    private final ConnectionThread connectionThread;
-    private final RowFetcher<T> fetcher;
+    /** The time after which a query without an answer is reported. With an index, one takes milliseconds. */
+    private static final Duration OVERDUE = Duration.ofSeconds(5);
+
     private final ScanSettings<T> scan;
-    /** The value up to which all rows have been emitted. */
-    private long read;
+    private final ScanPosition opened;
+    private final ConnectionThread connectionThread;
+    private final ColumnWatch watch;
+    private final RowFetcher<T> fetcher;
+    private final ReadAhead.Queue<Page<T>> pages;
 
-    private Piece<T> piece;
-    private int next;
-    private @Nullable Future<Piece<T>> reading;
+    private Page<T> page;
+    /** The place before the page. */
+    private Cursor pageStart;
+    /** The number of the page's rows that have been emitted. */
+    private int emitted;
+    /** The number of this partition's rows per value, as last observed. It converts a distance into a lag. */
+    private double rowsPerValue;
 
-    TablePartitionReader(DataSource database, ScanSettings<T> scan, int partition, long read) {
-        this.connectionThread = new ConnectionThread(database, scan.table(), false);
-        this.fetcher = new RowFetcher<>(scan, partition);
+    private @Nullable Future<?> fetching;
+    private long fetchingSinceNanos;
+    private @Nullable Future<?> sampling;
+
+    TablePartitionReader(
+            DataSource database, ScanSettings<T> scan, ReadAhead readAhead, int partition, ScanPosition position) {
         this.scan = scan;
-        this.read = read;
-        this.piece = new Piece<>(List.of(), read, 0, false);
+        this.opened = position;
+        this.connectionThread = new ConnectionThread(database, scan.relation, false);
+        this.watch = new ColumnWatch(scan, position.unit());
+        this.fetcher = new RowFetcher<>(scan, new Share(position.rule(), partition, scan.partitions), watch);
+        this.pages = readAhead.newQueue(() -> {}); // only the worker's thread asks for room
+        this.page = Page.empty(position.cursor(), new Page.More());
+        this.pageStart = position.cursor();
+        this.rowsPerValue = 1.0 / scan.partitions;
     }
 
     @Override
     public Polled poll(Output<T> out, int max) {
-        var rows = piece.rows();
-        if (next == rows.size()) {
-            return take();
-        }
-        // Rows with equal values are emitted together, because a position cannot lie between them.
-        for (int done = 0; next < rows.size() && (done < max || rows.get(next).at() == read); done++) {
-            var row = rows.get(next++);
-            read = row.at();
-            out.emit(row.value());
-        }
-        if (next == rows.size()) {
-            read = piece.upTo();
-        }
-        return Polled.MORE;
-    }
-
-    /** Advances to the next piece if it has arrived. */
-    private Polled take() {
-        var asked = reading;
-        if (asked == null) {
-            fetchAfter(piece);
+        if (emitted == page.rows().size() && !takePage()) {
             return SOON;
         }
-        if (!asked.isDone()) {
-            return SOON;
+        var rows = page.rows();
+        for (int done = 0; emitted < rows.size() && (done < max || isWithinValue()); done++) {
+            switch (rows.get(emitted++)) {
+                case Page.Converted<T> row -> out.emit(row.record());
+                case Page.Unreadable<T> row -> out.reject(row.input(), row.cause());
+            }
         }
-        reading = null;
-        piece = ConnectionThread.result(asked);
-        next = 0;
-        if (!piece.rows().isEmpty()) {
-            fetchAfter(piece);
+        if (emitted < rows.size()) {
             return Polled.MORE;
         }
-        read = piece.upTo();
-        if (piece.isEnd()) {
-            return Polled.FINISHED;
-        }
-        return piece.waitNanos() > 0 ? Polled.later(Duration.ofNanos(piece.waitNanos())) : Polled.MORE;
+        return switch (page.next()) {
+            case Page.More more -> Polled.MORE;
+            case Page.Pause pause -> pause.nanos() > 0 ? Polled.later(Duration.ofNanos(pause.nanos())) : Polled.MORE;
+            case Page.End end -> Polled.FINISHED;
+        };
     }
 
-    private void fetchAfter(Piece<T> last) {
-        reading = connectionThread.run(connection -> fetcher.next(connection, last.upTo()));
+    /** Returns whether the next row must be emitted with the last one, because no position lies between them. */
+    private boolean isWithinValue() {
+        var row = page.rows().get(emitted);
+        return emitted > 0
+                && row.key() == null
+                && row.value() == page.rows().get(emitted - 1).value();
+    }
+
+    /** Replaces the emitted page with the next one, and returns false if that has not arrived yet. */
+    private boolean takePage() {
+        pageStart = page.end();
+        page = Page.empty(pageStart, page.next());
+        emitted = 0;
+        if (fetching != null && !ConnectionThread.hasSucceeded(fetching)) {
+            return false;
+        }
+        fetching = null;
+        var arrived = pages.take();
+        if (arrived.isPresent()) {
+            page = arrived.get();
+            var rows = page.rows();
+            if (rows.size() > 1) {
+                double span = (double) rows.getLast().value() - rows.getFirst().value();
+                rowsPerValue = (rows.size() - 1) / Math.max(1, span);
+            }
+        }
+        if (arrived.isEmpty() || page.next() instanceof Page.More) {
+            fetchAfterPage();
+        }
+        return arrived.isPresent();
+    }
+
+    private void fetchAfterPage() {
+        long room = pages.room();
+        if (room > 0) {
+            var from = page.end();
+            fetchingSinceNanos = System.nanoTime();
+            fetching = connectionThread.run(
+                    connection -> fetcher.fetch(connection, from, room), fetched -> pages.add(fetched, fetched.bytes()));
+        }
     }
 
     @Override
     public boolean isReady() {
-        return reading != null && reading.isDone() && next == piece.rows().size();
+        return fetching != null && fetching.isDone();
+    }
+
+    @Override
+    public ReadStatus status() {
+        if (emitted < page.rows().size()) {
+            return ReadStatus.BEHIND;
+        } else if (isOverdue()) {
+            return ReadStatus.UNREACHABLE;
+        }
+        boolean isCaughtUp =
+                page.next() instanceof Page.End || (page.next() instanceof Page.Pause pause && pause.isCaughtUp());
+        return isCaughtUp ? ReadStatus.CAUGHT_UP : ReadStatus.BEHIND;
+    }
+
+    private boolean isOverdue() {
+        return fetching != null && !fetching.isDone() && System.nanoTime() - fetchingSinceNanos > OVERDUE.toNanos();
+    }
+
+    /** Also has the column sampled, so that the lag grows while backpressure keeps the partition from being polled. */
+    @Override
+    public Lag lag() {
+        var reached = cursor();
+        if (sampling == null || sampling.isDone()) {
+            // A failure is not lost: the next fetch throws it.
+            sampling = connectionThread.run(connection -> watch.refresh(connection, reached));
+        }
+        return watch.latest().map(sample -> lag(sample, reached)).orElse(Lag.UNKNOWN);
+    }
+
+    private Lag lag(ColumnWatch.Sample sample, Cursor reached) {
+        double distance = 0;
+        if (sample.greatest().isPresent() && reached.precedes(sample.greatest().getAsLong())) {
+            if (reached.through().isEmpty()) {
+                return Lag.UNKNOWN;
+            }
+            long difference = sample.greatest().getAsLong() - reached.through().getAsLong();
+            distance = difference > 0 ? difference : Long.MAX_VALUE;
+        }
+        return sample.column().filter(column -> column.type() != ColumnType.NUMBER).isPresent()
+                ? Lag.ofTime(Duration.of((long) distance, ChronoUnit.MICROS))
+                : Lag.ofRecords((long) Math.ceil(distance * rowsPerValue));
+    }
+
+    @Override
+    public List<String> warnings() {
+        var warnings = new ArrayList<String>();
+        watch.latest().ifPresent(sample -> warnings.addAll(sample.warnings()));
+        if (isOverdue()) {
+            warnings.add(scan.relation + " has not answered a query for "
+                    + Duration.ofNanos(System.nanoTime() - fetchingSinceNanos).toSeconds() + " s. Check the connection,"
+                    + " the locks on the table, and that column \"" + scan.column + "\" has an index");
+        }
+        return warnings;
     }
 
     @Override
     public Object position() {
-        return scan.position(read);
+        var unit = watch.latest()
+                .flatMap(ColumnWatch.Sample::column)
+                .map(column -> column.type().unit());
+        return opened.at(cursor(), unit).stored();
+    }
+
+    /** Returns the place after the last row that has been emitted. */
+    private Cursor cursor() {
+        if (emitted == page.rows().size()) {
+            return page.end();
+        } else if (emitted == 0) {
+            return pageStart;
+        }
+        var row = page.rows().get(emitted - 1);
+        var key = row.key();
+        return key == null ? Cursor.after(row.value()) : Cursor.within(row.value(), key);
     }
 
     @Override
     public void close() {
+        pages.close();
         connectionThread.close();
     }
 }
