@@ -7,26 +7,23 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Samples the type and the maximum of the incrementing column for one partition, feeds its {@link Horizon}, and notices
- * when the column does not behave like an incrementing one. A source that ends takes a single sample. Except for
- * {@link #latest}, this class is used on a {@link ConnectionThread}.
+ * Samples the type and the maximum of the incrementing column for one partition, and feeds its {@link Horizon} and
+ * its {@link ColumnWarnings}. A source that ends takes a single sample. Except for {@link #latest}, this class is used
+ * on a {@link ConnectionThread}.
  */
 final class ColumnWatch {
     /** The most samples per lag. More would reduce the delay by less than a tenth. */
     private static final int SAMPLES_PER_LAG = 16;
 
-    /** A difference between clocks that is too common for a warning. */
-    private static final Duration USUAL_SKEW = Duration.ofMinutes(1);
-
     private final ScanSettings<?> scan;
     private final Horizon horizon;
+    private final ColumnWarnings warnings;
     private final long intervalNanos;
     private Optional<Unit> unit;
     private long sampledNanos;
@@ -38,12 +35,12 @@ final class ColumnWatch {
      * @param column empty while the type is unknown
      * @param greatest the greatest value that the source is going to read, if there is one
      */
-    record Sample(Optional<OrderColumn> column, OptionalLong greatest, List<String> warnings) {}
+    record Sample(Optional<OrderColumn> column, OptionalLong tableId, OptionalLong greatest, List<String> warnings) {}
 
-    /** Creates a watch for a partition whose position has the given unit. */
-    ColumnWatch(ScanSettings<?> scan, Optional<Unit> unit) {
+    ColumnWatch(ScanSettings<?> scan, ScanPosition opened) {
         this.scan = scan;
-        this.unit = unit;
+        this.unit = opened.unit();
+        this.warnings = new ColumnWarnings(scan, opened.tableId());
         this.horizon = new Horizon(scan.lag.toNanos());
         this.intervalNanos = Math.max(scan.following.orElse(scan.lag).toNanos(), scan.lag.toNanos() / SAMPLES_PER_LAG);
     }
@@ -82,7 +79,7 @@ final class ColumnWatch {
         var column = OrderColumn.describe(connection, scan.relation, scan.column);
         var sample = column.isPresent()
                 ? sample(connection, column.get(), reached)
-                : new Sample(column, OptionalLong.empty(), List.of());
+                : new Sample(column, OptionalLong.empty(), OptionalLong.empty(), List.of());
         sampledNanos = System.nanoTime();
         if (column.isPresent() && sample.greatest().isPresent()) {
             long greatest = sample.greatest().getAsLong();
@@ -96,19 +93,16 @@ final class ColumnWatch {
 
     private Sample sample(Connection connection, OrderColumn column, Cursor reached) throws SQLException {
         checkUnit(column.type().unit());
+        var tableId = TableId.of(connection, scan.relation);
         var maximum = column.greatest(connection, Condition.ALWAYS);
-        if (maximum.isEmpty()) {
-            return new Sample(Optional.of(column), maximum, List.of());
-        }
-        var now = Instant.now();
-        long plausible = greatestPlausible(column.type(), now);
+        long plausible = scan.greatestPlausible(column.type(), Instant.now());
         boolean holdsBack =
                 column.type() != ColumnType.NUMBER && (scan.following.isPresent() || scan.maxAhead.isPresent());
-        var greatest = holdsBack && maximum.getAsLong() > plausible
+        var greatest = holdsBack && maximum.orElse(plausible) > plausible
                 ? column.greatest(connection, column.between(Long.MIN_VALUE, plausible))
                 : maximum;
-        var warnings = warnings(column, maximum.getAsLong(), greatest.orElse(Long.MIN_VALUE), reached, now);
-        return new Sample(Optional.of(column), greatest, warnings);
+        return new Sample(
+                Optional.of(column), tableId, greatest, warnings.after(column, tableId, maximum, greatest, reached));
     }
 
     private void checkUnit(Unit present) {
@@ -123,40 +117,9 @@ final class ColumnWatch {
         unit = Optional.of(present);
     }
 
-    private long greatestPlausible(ColumnType type, Instant now) {
-        return scan.maxAhead.isPresent() && type != ColumnType.NUMBER
-                ? ColumnType.micros(now.plus(scan.maxAhead.get()))
-                : type.greatestPlausible(now);
-    }
-
     /** A source that ends does not wait for the end of a day, nor for writers that its lag says do not exist. */
     private long reusedForNanos(ColumnType type, long value) {
         boolean waits = scan.following.isPresent() || (type != ColumnType.DATE && !scan.lag.equals(Duration.ZERO));
         return waits ? type.reusedForNanos(value, Instant.now()) : 0;
-    }
-
-    private List<String> warnings(OrderColumn column, long maximum, long greatest, Cursor reached, Instant now) {
-        var type = column.type();
-        long position = reached.equals(scan.start) ? Long.MIN_VALUE : reached.through().orElse(Long.MIN_VALUE);
-        long farthest = Math.max(position, greatest);
-        long usual = greatestPlausible(type, now.plus(USUAL_SKEW));
-        var restart = "rename the source, drop its state, and give it a start value with startingAt";
-        var warnings = new ArrayList<String>();
-        if (position > maximum) {
-            warnings.add(scan.relation + " has been read up to " + column.show(position) + ", but its greatest value is "
-                    + type.format(maximum) + ". New rows up to that position are skipped. That is harmless if only the"
-                    + " newest rows were deleted. If the table was refilled or a value corrected, " + restart);
-        } else if (farthest > usual) {
-            warnings.add(scan.relation + " is read up to " + column.show(farthest) + ", so rows that are added with"
-                    + " lower values are skipped, also by a later run. To read them, correct that row, " + restart);
-        } else if (maximum > usual) {
-            warnings.add(scan.relation + " has a row with " + column.show(maximum) + ", which is ahead of the clock."
-                    + " Such rows are not read before their time. Correct the row, or raise maxAhead");
-        } else if (type == ColumnType.DATE && scan.following.isEmpty() && type.reusedForNanos(greatest, now) > 0) {
-            warnings.add(scan.relation + " is read up to " + column.show(greatest) + ", and a later run skips rows that"
-                    + " are still added with this date. Use a finer column, or select only past days with"
-                    + " JdbcSource.ofQuery");
-        }
-        return List.copyOf(warnings);
     }
 }

@@ -18,8 +18,9 @@ import java.util.TreeMap;
  *
  * @param rule the rule that the job has started with, which it keeps if the source's settings change
  * @param unit the unit of the cursor, if that is known
+ * @param tableId the {@link TableId}, if that is known
  */
-record ScanPosition(String column, int partitions, Share.Rule rule, Optional<Unit> unit, Cursor cursor) {
+record ScanPosition(String column, int partitions, Share.Rule rule, Optional<Unit> unit, OptionalLong tableId, Cursor cursor) {
     /** Returns the position of a partition that has not been read yet. */
     static ScanPosition first(ScanSettings<?> scan) {
         return new ScanPosition(
@@ -27,6 +28,7 @@ record ScanPosition(String column, int partitions, Share.Rule rule, Optional<Uni
                 scan.partitions,
                 scan.following.isPresent() ? Share.Rule.HASH : Share.Rule.RANGES,
                 scan.startUnit,
+                OptionalLong.empty(),
                 scan.start);
     }
 
@@ -59,7 +61,7 @@ record ScanPosition(String column, int partitions, Share.Rule rule, Optional<Uni
                 && parts.get(1) instanceof Integer partitions
                 && parts.get(2) instanceof Long value) {
             var cursor = value == Long.MIN_VALUE ? Cursor.START : Cursor.after(value);
-            return Optional.of(new ScanPosition(column, partitions, Share.Rule.RANGES, Optional.empty(), cursor));
+            return Optional.of(new ScanPosition(column, partitions, Share.Rule.RANGES, Optional.empty(), OptionalLong.empty(), cursor));
         }
         if (stored instanceof Map<?, ?> parts
                 && parts.get("column") instanceof String column
@@ -67,13 +69,17 @@ record ScanPosition(String column, int partitions, Share.Rule rule, Optional<Uni
                 && parts.get("rule") instanceof String rule) {
             Optional<Unit> unit =
                     parts.get("unit") instanceof String name ? Optional.of(Unit.valueOf(name)) : Optional.empty();
-            return Optional.of(new ScanPosition(column, partitions, Share.Rule.valueOf(rule), unit, cursor(parts)));
+            return Optional.of(new ScanPosition(column, partitions, Share.Rule.valueOf(rule), unit, number(parts, "tableId"), cursor(parts)));
         }
         return Optional.empty();
     }
 
+    private static OptionalLong number(Map<?, ?> parts, String name) {
+        return parts.get(name) instanceof Long value ? OptionalLong.of(value) : OptionalLong.empty();
+    }
+
     private static Cursor cursor(Map<?, ?> parts) {
-        var through = parts.get("through") instanceof Long value ? OptionalLong.of(value) : OptionalLong.empty();
+        var through = number(parts, "through");
         if (parts.get("keyColumns") instanceof List<?> columns && parts.get("key") instanceof List<?> values) {
             var names = columns.stream().map(String::valueOf).toList();
             return new Cursor(through, Optional.of(new RowKey(names, new ArrayList<Object>(values))));
@@ -81,9 +87,13 @@ record ScanPosition(String column, int partitions, Share.Rule rule, Optional<Uni
         return new Cursor(through, Optional.empty());
     }
 
-    /** Returns this position after its partition has advanced. */
-    ScanPosition at(Cursor reached, Optional<Unit> columnUnit) {
-        return new ScanPosition(column, partitions, rule, unit.or(() -> columnUnit), reached);
+    ScanPosition at(Cursor reached) {
+        return new ScanPosition(column, partitions, rule, unit, tableId, reached);
+    }
+
+    /** Returns this position with what a sample has shown of its table. */
+    ScanPosition in(Optional<Unit> presentUnit, OptionalLong presentId) {
+        return new ScanPosition(column, partitions, rule, unit.or(() -> presentUnit), presentId, cursor);
     }
 
     /** Returns the form that a snapshot stores. */
@@ -94,6 +104,7 @@ record ScanPosition(String column, int partitions, Share.Rule rule, Optional<Uni
         parts.put("rule", rule.name());
         if (!cursor.equals(Cursor.START)) {
             unit.ifPresent(known -> parts.put("unit", known.name()));
+            tableId.ifPresent(id -> parts.put("tableId", id));
         }
         cursor.through().ifPresent(value -> parts.put("through", value));
         cursor.key().ifPresent(key -> {

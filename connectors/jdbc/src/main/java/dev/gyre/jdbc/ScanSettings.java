@@ -4,6 +4,7 @@ import dev.gyre.jdbc.ColumnType.Unit;
 import dev.gyre.jdbc.JdbcSource.RowReader;
 import dev.gyre.stream.connector.ReadAhead;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +32,13 @@ final class ScanSettings<T> {
         this.relation = relation;
         this.column = column;
         this.reader = reader;
+    }
+
+    /** Returns the greatest value that does not count as ahead of the clock. */
+    long greatestPlausible(ColumnType type, Instant now) {
+        return maxAhead.isPresent() && type != ColumnType.NUMBER
+                ? ColumnType.micros(now.plus(maxAhead.get()))
+                : type.greatestPlausible(now);
     }
 
     ScanSettings<T> copy() {

@@ -46,7 +46,7 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
         this.scan = scan;
         this.opened = position;
         this.connectionThread = new ConnectionThread(database, scan.relation, false);
-        this.watch = new ColumnWatch(scan, position.unit());
+        this.watch = new ColumnWatch(scan, position);
         this.fetcher = new RowFetcher<>(scan, new Share(position.rule(), partition, scan.partitions), watch);
         this.pages = readAhead.newQueue(() -> {}); // only the worker's thread asks for room
         this.page = Page.empty(position.cursor(), new Page.More());
@@ -178,10 +178,11 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
 
     @Override
     public Object position() {
-        var unit = watch.latest()
-                .flatMap(ColumnWatch.Sample::column)
-                .map(column -> column.type().unit());
-        return opened.at(cursor(), unit).stored();
+        var position = opened.at(cursor());
+        return watch.latest()
+                .map(sample -> position.in(sample.column().map(column -> column.type().unit()), sample.tableId()))
+                .orElse(position)
+                .stored();
     }
 
     /** Returns the place after the last row that has been emitted. */

@@ -3,29 +3,32 @@ package dev.gyre.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.PermanentFailure;
-import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
-import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.testing.SourceKit;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.DayOfWeek;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
-import org.awaitility.Awaitility;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Tests reading a table from positions that have been serialized and restored. */
+/** Tests a source that ends, on PostgreSQL, from positions that have been serialized and restored. */
 @Timeout(60)
 class JdbcSourceTest {
-    private final TreeMap<String, Object> positions = new TreeMap<>();
     private Tables tables;
 
     @BeforeEach
@@ -34,49 +37,35 @@ class JdbcSourceTest {
     }
 
     private JdbcSource<Long> source(String column) {
-        return JdbcSource.of(tables.database(), "t", column, row -> row.getLong("n"))
-                .lag(Duration.ZERO);
+        return source(tables.database(), column);
     }
 
-    /** Reads all partitions to their ends, reopening each from its saved position at regular intervals. */
-    private List<Long> read(JdbcSource<Long> source) {
-        var values = new ArrayList<Long>();
+    private static JdbcSource<Long> source(DataSource database, String column) {
+        return JdbcSource.of(database, "t", column, row -> row.getLong("n")).lag(Duration.ZERO);
+    }
+
+    /** Reads all partitions to their ends, without reopening them. */
+    private static List<Long> readOnce(Source<Long> source) {
+        return resume(source, Map.of()).values();
+    }
+
+    private record Run(List<Long> values, Map<String, Object> positions, List<String> warnings) {}
+
+    private static Run resume(Source<Long> source, Map<String, Object> positions) {
+        var run = new Run(new ArrayList<>(), new TreeMap<>(), new ArrayList<>());
         for (var name : source.partitions()) {
-            boolean isFinished = false;
-            while (!isFinished && !Thread.currentThread().isInterrupted()) {
-                try (var partition = source.open(name, Optional.ofNullable(positions.get(name)))) {
-                    int before = values.size();
-                    while (!isFinished
-                            && values.size() < before + 4_000
-                            && !Thread.currentThread().isInterrupted()) {
-                        isFinished = step(partition, values);
-                    }
-                    var bytes = Types.builtIn().toBytes(partition.position(), name);
-                    positions.put(name, Types.builtIn().fromBytes(bytes, name));
-                }
+            try (var partition = new OpenPartition<>(source, name, Optional.ofNullable(positions.get(name)))) {
+                partition.pollUntilFinished();
+                run.values().addAll(partition.values);
+                run.positions().put(name, partition.reader.position());
+                run.warnings().addAll(partition.reader.warnings());
             }
         }
-        return values;
+        return run;
     }
 
-    private static boolean step(Source.Partition<Long> partition, List<Long> values) {
-        var polled = partition.poll(
-                new Output<>() {
-                    @Override
-                    public void emit(Long value) {
-                        values.add(value);
-                    }
-
-                    @Override
-                    public void emit(Long value, long time) {
-                        values.add(value);
-                    }
-                },
-                1_000);
-        if (polled instanceof Polled.Later(var nanos)) {
-            LockSupport.parkNanos(nanos);
-        }
-        return polled instanceof Polled.Finished;
+    private static List<Long> range(long first, long last) {
+        return LongStream.rangeClosed(first, last).boxed().toList();
     }
 
     @Test
@@ -86,91 +75,244 @@ class JdbcSourceTest {
                 "INSERT INTO t SELECT i, i FROM generate_series(-15000, 15000) i",
                 "INSERT INTO t SELECT i, i FROM generate_series(4000000000000, 4000000000010) i");
         for (int partitions : new int[] {1, 3}) {
-            positions.clear();
             var source = source("id").partitions(partitions);
-            assertThat(read(source)).hasSize(30_012).doesNotHaveDuplicates();
-            assertThat(read(source)).isEmpty();
+            var first = resume(source, Map.of());
+            assertThat(first.values()).hasSize(30_012).doesNotHaveDuplicates();
+            assertThat(resume(source, first.positions()).values()).isEmpty();
             tables.run("INSERT INTO t SELECT max(id) + 1, max(id) + 1 FROM t");
-            assertThat(read(source)).hasSize(1);
+            assertThat(resume(source, first.positions()).values()).hasSize(1);
             tables.run("DELETE FROM t WHERE id > 4000000000010");
-        }
-    }
-
-    /** A position never falls between rows that have the same timestamp. */
-    @Test
-    void rowsWithOneTimeAreReadTogether() throws SQLException {
-        for (var type : List.of("timestamp", "timestamptz")) {
-            tables.run(
-                    "DROP TABLE IF EXISTS t",
-                    "CREATE TABLE t (at " + type + ", n bigint)",
-                    "INSERT INTO t SELECT timestamp '2026-03-29 00:00' + i / 7000 * interval '30 min', i"
-                            + " FROM generate_series(0, 29999) i",
-                    "INSERT INTO t VALUES (NULL, -1)");
-            positions.clear();
-            assertThat(read(source("at").partitions(2))).hasSize(30_000).doesNotHaveDuplicates();
         }
     }
 
     @Test
     void emptyTableEnds() throws SQLException {
         tables.run("CREATE TABLE t (id int, n bigint)");
-        assertThat(read(source("id").partitions(2))).isEmpty();
+        var source = source("id").partitions(2);
+        var first = resume(source, Map.of());
+        assertThat(first.values()).isEmpty();
         tables.run("INSERT INTO t VALUES (5, 5)");
-        assertThat(read(source("id").partitions(2))).containsExactly(5L);
+        assertThat(resume(source, first.positions()).values()).containsExactly(5L);
     }
 
-    /** Row 1 is committed after row 2, which can happen with any two concurrent writers. */
     @Test
-    void rowThatIsCommittedLateIsReadIfTheLagIsLongEnough() throws SQLException {
-        tables.run("CREATE TABLE t (id bigserial, n bigint)");
-        var source = source("id").lag(Duration.ofMillis(300)).following(Duration.ofMillis(10));
-        var values = new ArrayList<Long>();
-        try (var partition = source.open("0", Optional.empty());
-                var late = tables.database().getConnection();
-                var statement = late.createStatement()) {
-            late.setAutoCommit(false);
-            statement.execute("INSERT INTO t (n) VALUES (1)");
-            tables.run("INSERT INTO t (n) VALUES (2)");
-            for (int i = 0; i < 10; i++) {
-                step(partition, values);
-            }
-            late.commit();
-            Awaitility.await().pollInterval(Duration.ofMillis(1)).until(() -> {
-                step(partition, values);
-                return values.size() == 2;
-            });
+    void leastAndGreatestBigintAreRead() throws SQLException {
+        var ids = List.of(Long.MIN_VALUE, Long.MIN_VALUE + 1, 1L, Long.MAX_VALUE - 1, Long.MAX_VALUE);
+        tables.run("CREATE TABLE t (n bigint PRIMARY KEY)");
+        for (long id : ids) {
+            tables.run("INSERT INTO t VALUES (" + id + ")");
         }
-        assertThat(values).containsExactly(1L, 2L);
+        for (int partitions : new int[] {1, 3}) {
+            try (var kit = SourceKit.of(source("n").partitions(partitions))) {
+                assertThat(kit.run()).containsExactlyInAnyOrderElementsOf(ids);
+                assertThat(kit.warnings()).isNotEmpty().allMatch(text -> text.contains("n = " + Long.MAX_VALUE));
+            }
+        }
+    }
+
+    @Test
+    void timesOfAllAgesAreRead() throws SQLException {
+        for (var type : List.of("timestamp", "timestamptz", "date")) {
+            tables.run(
+                    "DROP TABLE IF EXISTS t",
+                    "CREATE TABLE t (at " + type + ", n serial)",
+                    "INSERT INTO t VALUES ('-infinity'), ('0044-03-15 BC'), ('0001-01-01'), ('1582-10-10'),"
+                            + " ('1969-12-31 23:59:59.5'), ('2026-03-29 02:30'), ('9999-12-31'), ('infinity'), (NULL)");
+            try (var kit = SourceKit.of(source("at"))) {
+                assertThat(kit.run()).as(type).isEqualTo(range(1, 8));
+                assertThat(kit.warnings()).singleElement().asString().contains("is read up to at = infinity");
+            }
+            assertThat(readOnce(source("at").partitions(3))).as(type).containsExactlyInAnyOrderElementsOf(range(1, 8));
+        }
+    }
+
+    @Test
+    void sparseKeysNeedFewQueries() throws SQLException {
+        tables.run(
+                "CREATE TABLE t (id bigint PRIMARY KEY, n bigint)",
+                "INSERT INTO t SELECT i * 123456789, i FROM generate_series(1::bigint, 3000) i");
+        var queries = new AtomicInteger();
+        assertThat(readOnce(source(counting(queries), "id").partitions(4)))
+                .hasSize(3_000)
+                .doesNotHaveDuplicates();
+        assertThat(queries).hasValueLessThan(40);
+    }
+
+    private DataSource counting(AtomicInteger queries) {
+        var loader = JdbcSourceTest.class.getClassLoader();
+        return (DataSource) Proxy.newProxyInstance(loader, new Class<?>[] {DataSource.class}, (pool, get, none) -> {
+            var connection = tables.database().getConnection();
+            return Proxy.newProxyInstance(loader, new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
+                if (method.getName().equals("prepareStatement")) {
+                    queries.incrementAndGet();
+                }
+                try {
+                    return method.invoke(connection, arguments);
+                } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                }
+            });
+        });
+    }
+
+    @Test
+    void rowsOfOneTimeWithoutAKeyAreEmittedTogether() throws SQLException {
+        tables.run(
+                "CREATE TABLE t (at timestamptz, n bigint)",
+                "INSERT INTO t SELECT timestamp '2026-03-29 00:00' + i / 7000 * interval '30 min', i"
+                        + " FROM generate_series(0, 29999) i");
+        try (var kit = SourceKit.of(source("at").partitions(2)).batch(1_000)) {
+            assertThat(kit.run()).hasSize(30_000).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void rowsOfOneValueStayWithinTheReadAhead() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT 0 AS version, gen_random_uuid() AS id, n, repeat('x', 1000) AS notes"
+                + " FROM generate_series(1, 2000) n");
+        var source = source("version").thenBy("id").readAhead(200_000);
+        try (var kit = SourceKit.of(source)) {
+            kit.checkReadAhead(210_000, source::heldBytes);
+            assertThat(kit.values()).hasSize(2_000).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void tooManyRowsOfOneValueWithoutAUsableKeyAreRefused() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT 0 AS version, n, n / 2 AS half, nullif(n, 1999) AS gap, now() AS at,"
+                + " repeat('x', 1000) AS notes FROM generate_series(1, 2000) n");
+        var source = source("version").readAhead(100_000).partitions(100_000); // leaves each little of the heap
+        Map.of(
+                        source, "rows with version = 0, and no primary key",
+                        source.thenBy("half"), "several rows with version = 0 have the key [1]",
+                        source.thenBy("gap"), "it is null in a row with version = 0",
+                        source.thenBy("at"), "it must consist of integer")
+                .forEach((refused, message) -> assertThatThrownBy(() -> readOnce(refused))
+                        .isInstanceOf(PermanentFailure.class)
+                        .hasMessageContaining(message)
+                        .hasMessageContaining("thenBy"));
+    }
+
+    @Test
+    void startValueAppliesOnlyWithoutAPosition() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT n, timestamptz '2026-01-01 00:00Z' + n * interval '1 s' AS at"
+                + " FROM generate_series(1, 5) n");
+        var first = resume(source("n").startingAt(4), Map.of());
+        assertThat(first.values()).containsExactly(4L, 5L);
+        assertThat(resume(source("n").startingAt(1), first.positions()).values())
+                .isEmpty();
+        assertThat(resume(source("n").startingAt(100), Map.of()).warnings()).isEmpty();
+        assertThat(readOnce(source("at").startingAt(Instant.parse("2026-01-01T00:00:03Z"))))
+                .containsExactly(3L, 4L, 5L);
+        assertThatThrownBy(() -> readOnce(source("at").startingAt(3)))
+                .isInstanceOf(PermanentFailure.class)
+                .hasMessageContaining("has times in column \"at\", but the source's start value or position refers to"
+                        + " numbers");
+    }
+
+    @Test
+    void privilegesOnTheSelectedColumnsSuffice() throws SQLException {
+        var user = "reader_of_" + tables.name();
+        tables.run(
+                "CREATE TABLE t AS SELECT 1 AS id, 7 AS n, 'secret' AS password",
+                "CREATE USER " + user,
+                "GRANT SELECT (id, n) ON t TO " + user);
+        var source = source(tables.as(user), "id");
+        assertThatThrownBy(() -> readOnce(source)).hasMessageContaining("permission denied");
+        assertThat(readOnce(source.columns("n"))).containsExactly(7L);
+    }
+
+    @Test
+    void dateOfTodayIsReadWithAWarning() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT current_date AS day, 1 AS n");
+        var run = resume(source("day"), Map.of());
+        assertThat(run.values()).containsExactly(1L);
+        assertThat(run.warnings()).singleElement().asString().contains("rows that are still added with this date");
+    }
+
+    @Test
+    void positionsOfEarlierReleasesKeepTheirRanges() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT generate_series(9998, 10003) AS n");
+        var source = source("n").partitions(2).following(Duration.ofMillis(5));
+        try (var first = new OpenPartition<>(source, "0", Optional.of(List.of("n", 2, 9_998L)));
+                var second = new OpenPartition<>(source, "1", Optional.of(List.of("n", 2, Long.MIN_VALUE)))) {
+            first.pollUntilCaughtUp();
+            second.pollUntilCaughtUp();
+            assertThat(first.values).containsExactly(9_999L);
+            assertThat(second.values).isEqualTo(range(10_000, 10_003));
+
+            tables.run("INSERT INTO t SELECT generate_series(10004, 10020)");
+            var stored = Map.of("0", first.reader.position(), "1", second.reader.position());
+            assertThat(resume(source("n").partitions(2), stored).values()).isEqualTo(range(10_004, 10_020));
+        }
     }
 
     @Test
     void positionOfAnotherColumnOrNumberOfPartitionsIsRefused() throws SQLException {
         tables.run("CREATE TABLE t (id int, n bigint)", "INSERT INTO t VALUES (1, 1)");
-        read(source("id"));
+        var positions = resume(source("id"), Map.of()).positions();
         for (var other : List.of(source("id").partitions(2), source("n"))) {
-            assertThatThrownBy(() -> read(other))
+            assertThatThrownBy(() -> resume(other, positions))
                     .isInstanceOf(PermanentFailure.class)
-                    .hasMessageContaining("the snapshot has the position [id, 1, 1]. Restore the original column");
+                    .hasMessageContaining("has a position in column \"id\" and 1 partitions. Restore the original");
+        }
+    }
+
+    @Test
+    void positionIsNotAppliedToAnotherTableOrQuery() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT 1 AS n", "CREATE TABLE u AS SELECT generate_series(1, 2) AS n");
+        for (var other : List.of(
+                JdbcSource.of(tables.database(), "u", "n", row -> row.getLong("n")),
+                JdbcSource.ofQuery(tables.database(), "SELECT n FROM u", "n", row -> row.getLong("n")))) {
+            try (var kit = SourceKit.of(source("n"))) {
+                kit.checkOtherInput(other);
+            }
+        }
+    }
+
+    @Test
+    void tableThatIsCreatedAgainCausesAWarning() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT 1 AS n");
+        try (var kit = SourceKit.of(source("n"))) {
+            kit.checkReplacement(
+                    () -> tables.runUnchecked("DROP TABLE t", "CREATE TABLE t AS SELECT generate_series(1, 3) AS n"));
+            assertThat(kit.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("table t has been replaced by another table, whose rows up to n = 1 are skipped");
         }
     }
 
     private static Long day(ResultSet row) throws SQLException {
-        return (long) DayOfWeek.valueOf(row.getString("day")).getValue();
+        return row.getLong("n") + DayOfWeek.valueOf(row.getString("day")).getValue();
     }
 
     @Test
-    void rowThatCannotBeReadIsNamed() throws SQLException {
+    void rowThatCannotBeConvertedIsRejected() throws SQLException {
         tables.run(
                 "CREATE TABLE t (id int, day text, n text)",
-                "INSERT INTO t VALUES (1, 'MONDAY', 'x'), (7, 'Noday', 'y')");
-        var days =
-                JdbcSource.of(tables.database(), "t", "id", JdbcSourceTest::day).lag(Duration.ZERO);
-        assertThatThrownBy(() -> read(days)).hasMessageContaining("table t: the row with id = 7 cannot be read");
-        assertThatThrownBy(() -> read(source("id")))
-                .isInstanceOf(PermanentFailure.class)
-                .hasMessageContaining("has a row that cannot be read, with id = 1");
-        assertThatThrownBy(() -> read(source("day")))
-                .hasMessageContaining("in the order of column \"day\", whose type is text");
-        assertThatThrownBy(() -> read(source("nothing"))).hasMessageContaining("column \"nothing\" does not exist");
+                "INSERT INTO t VALUES (1, 'MONDAY', 'x'), (7, 'Noday', '0'), (8, 'FRIDAY', '10')");
+        var days = JdbcSource.of(tables.database(), "t", "id", JdbcSourceTest::day).lag(Duration.ZERO);
+        try (var kit = SourceKit.of(days)) {
+            assertThat(kit.run()).containsExactly(15L);
+            assertThat(kit.rejected())
+                    .extracting(failed -> failed.record().toString())
+                    .containsExactly(
+                            "the row with id = 1 of table t: {id=1, day=MONDAY, n=x}",
+                            "the row with id = 7 of table t: {id=7, day=Noday, n=0}");
+        }
+    }
+
+    @Test
+    void missingOrUnsuitableColumnIsNamed() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT 1 AS id, text 'a' AS word, 1.5::numeric(4, 1) AS price");
+        Map.of(
+                        "id", "has a row that cannot be read, with id = 1",
+                        "word", "in the order of column \"word\", whose type is text",
+                        "price", "in the order of column \"price\", whose type is numeric with decimal places",
+                        "nothing", "column t.nothing does not exist")
+                .forEach((column, message) -> assertThatThrownBy(() -> readOnce(source(column)))
+                        .isInstanceOf(PermanentFailure.class)
+                        .hasMessageContaining(message));
     }
 }

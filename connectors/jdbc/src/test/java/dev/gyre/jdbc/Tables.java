@@ -67,6 +67,15 @@ record Tables(String name, DataSource database) {
         }
     }
 
+    /** Like {@link #run}, for a {@code Runnable}. */
+    void runUnchecked(String... statements) {
+        try {
+            run(statements);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     /** The rows of a query, as text with a space between columns. */
     List<String> rows(String query) throws SQLException {
         var rows = new ArrayList<String>();

@@ -1,0 +1,252 @@
+package dev.gyre.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.testing.SourceKit;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** Tests a source that follows a table of PostgreSQL while the table changes. */
+@Timeout(60)
+class FollowingTest {
+    private Tables tables;
+
+    @BeforeEach
+    void makeDatabase() throws SQLException {
+        tables = Tables.fresh();
+    }
+
+    private JdbcSource<Long> source(String column) {
+        return source(tables.database(), column);
+    }
+
+    private static JdbcSource<Long> source(DataSource database, String column) {
+        return JdbcSource.of(database, "t", column, row -> row.getLong("n"))
+                .lag(Duration.ZERO)
+                .following(Duration.ofMillis(5));
+    }
+
+    /** Row 1 is committed after row 2, which can happen with any two concurrent writers. */
+    @Test
+    void rowThatIsCommittedLateIsReadIfTheLagIsLongEnough() throws SQLException {
+        tables.run("CREATE TABLE t (id bigserial, n bigint)");
+        try (var partition = new OpenPartition<>(source("id").lag(Duration.ofMillis(500)).startingAt(1));
+                var late = tables.database().getConnection();
+                var statement = late.createStatement()) {
+            late.setAutoCommit(false);
+            statement.execute("INSERT INTO t (n) VALUES (1)");
+            tables.run("INSERT INTO t (n) VALUES (2)");
+            partition.pollUntil(() -> partition.reader.lag().isKnown());
+            assertThat(partition.reader.status()).isEqualTo(ReadStatus.BEHIND);
+            late.commit();
+            partition.pollUntilCount(2);
+            assertThat(partition.values).containsExactly(1L, 2L);
+        }
+    }
+
+    @Test
+    void wholeSecondIsNotReadWhileRowsCanStillReceiveIt() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT date_trunc('second', now()) AS at, 1 AS n");
+        long began = System.nanoTime();
+        try (var partition = new OpenPartition<>(source("at"))) {
+            partition.pollUntilCount(1);
+        }
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void dateIsReadWhenALaterOneAppears() throws SQLException {
+        tables.run("CREATE TABLE t (day date, n int)", "INSERT INTO t VALUES ('2000-01-01', 1), (current_date, 2)");
+        try (var partition = new OpenPartition<>(source("day").maxAhead(Duration.ofDays(3)))) {
+            partition.pollUntilCount(1);
+            tables.run("INSERT INTO t SELECT max(day), 3 FROM t", "INSERT INTO t VALUES (current_date + 1, 4)");
+            partition.pollUntilCount(3);
+            assertThat(partition.values).containsExactlyInAnyOrder(1L, 2L, 3L);
+        }
+    }
+
+    @Test
+    void rowAheadOfTheClockDoesNotHideLaterRows() throws SQLException {
+        tables.run(
+                "CREATE TABLE t (at timestamptz DEFAULT clock_timestamp(), n int)",
+                "INSERT INTO t VALUES (DEFAULT, 1), (now() + interval '1 hour', 2), ('infinity', 3)");
+        try (var partition = new OpenPartition<>(source("at"))) {
+            partition.pollUntilWarning("table t has a row with at = infinity, which is ahead of the clock");
+            tables.run("INSERT INTO t (n) VALUES (4)");
+            partition.pollUntilCount(2);
+            tables.run("UPDATE t SET at = DEFAULT WHERE n IN (2, 3)");
+            partition.pollUntilCount(4);
+            assertThat(partition.values).startsWith(1L, 4L).containsExactlyInAnyOrder(1L, 2L, 3L, 4L);
+            assertThat(partition.reader.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void localTimeOfAnEasternZoneIsNotAheadOfTheClock() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT now() AT TIME ZONE 'Asia/Tokyo' AS at, 1 AS n");
+        try (var local = new OpenPartition<>(source("at"));
+                var utc = new OpenPartition<>(source("at").maxAhead(Duration.ZERO))) {
+            local.pollUntilCount(1);
+            utc.pollUntilWarning("ahead of the clock");
+            assertThat(local.reader.warnings()).isEmpty();
+            assertThat(utc.values).isEmpty();
+        }
+    }
+
+    @Test
+    void refilledTableCausesALastingWarning() throws SQLException {
+        tables.run("CREATE TABLE t (n serial)", "INSERT INTO t SELECT FROM generate_series(1, 5)");
+        try (var partition = new OpenPartition<>(source("n"))) {
+            partition.pollUntilCaughtUp();
+            tables.run("TRUNCATE t RESTART IDENTITY; INSERT INTO t DEFAULT VALUES");
+            partition.pollUntilWarning("table t has been read up to n = 5, but its greatest value is 1");
+            tables.run("INSERT INTO t DEFAULT VALUES");
+            partition.pollUntilWarning("its greatest value is 2");
+            tables.run("INSERT INTO t SELECT FROM generate_series(3, 6)");
+            partition.pollUntilCount(6);
+            assertThat(partition.reader.warnings()).singleElement().asString().contains("rows that were skipped");
+        }
+    }
+
+    @Test
+    void changedColumnsDoNotInterruptReading() throws SQLException {
+        tables.run("CREATE TABLE t (old text, n int)");
+        try (var partition = new OpenPartition<>(source("n"))) {
+            int count = 0;
+            for (var change : new String[] {"ADD note text", "DROP old", "ALTER n TYPE bigint", "ALTER n TYPE numeric(10)"}) {
+                // The driver prepares a statement on the server when it has run five times.
+                for (int i = 0; i < 8; i++) {
+                    tables.run("INSERT INTO t (n) VALUES (" + ++count + ")");
+                    partition.pollUntilCount(count);
+                }
+                tables.run("ALTER TABLE t " + change);
+            }
+            tables.run("INSERT INTO t (n) VALUES (" + ++count + ")");
+            partition.pollUntilCount(count);
+            assertThat(partition.values).hasSize(count).isSorted().doesNotHaveDuplicates();
+
+            tables.run("ALTER TABLE t ALTER n TYPE timestamptz USING now()");
+            assertThatThrownBy(() -> partition.pollUntil(() -> false))
+                    .isInstanceOf(PermanentFailure.class)
+                    .hasMessageContaining("has times in column \"n\"");
+        }
+    }
+
+    @Test
+    void partitionsDoNotHoldBackWindows() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT 2 * i AS id, 1767225600000 + i * 60000 AS n FROM generate_series(1, 630) i");
+        var windows = new ConcurrentLinkedQueue<Object>();
+        var job = Job.named("hours", flow -> flow.source("rows", source("id").partitions(4))
+                .assignMillis(time -> time)
+                .inOrder()
+                .keyBy("all", time -> 0L)
+                .window(Windows.tumbling(Duration.ofHours(1)))
+                .count("count")
+                .sink("windows", Sinks.collecting(windows)));
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+            await().atMost(Duration.ofSeconds(30)).until(() -> windows.size() == 10);
+            assertThat(running.failure()).isEmpty();
+        }
+    }
+
+    @Test
+    void partitionsShareAPoolOfOneConnection() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT generate_series(1, 100) AS n");
+        var values = new ConcurrentLinkedQueue<Long>();
+        try (var pool = new HikariDataSource()) {
+            pool.setDataSource(tables.database());
+            pool.setMaximumPoolSize(1);
+            var job = Job.named("read", flow -> flow.source("rows", source(pool, "n").partitions(3))
+                    .sink("values", Sinks.collecting(values)));
+            try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).restarts(0))) {
+                await().atMost(Duration.ofSeconds(20)).until(() -> values.size() == 100);
+                assertThat(running.failure()).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    void lagCountsRowsAndNotTheGapsBetweenThem() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT generate_series(1000, 10000, 1000) AS n");
+        try (var partition = new OpenPartition<>(source("n"))) {
+            partition.pollUntilCaughtUp();
+            tables.run("INSERT INTO t SELECT generate_series(11000, 30000, 1000)");
+            await().pollInterval(Duration.ofMillis(5))
+                    .untilAsserted(() -> assertThat(partition.reader.lag().records()).hasValue(20));
+        }
+    }
+
+    @Test
+    void lagOfTimesIsReported() throws SQLException {
+        tables.run("CREATE TABLE t (at timestamptz, n int)");
+        try (var kit = SourceKit.of(source("at"))) {
+            kit.checkLag(() -> tables.runUnchecked(
+                    "INSERT INTO t SELECT now() - n * interval '1 s', n FROM generate_series(1, 9) n"));
+        }
+    }
+
+    @Test
+    void outageIsNotTakenForIdleness() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT 1 AS n");
+        var admin = new Tables("postgres", Tables.source(Tables.server().url()));
+        var allow = "ALTER DATABASE " + tables.name() + " ALLOW_CONNECTIONS ";
+        var terminate = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '" + tables.name() + "'";
+        try (var kit = SourceKit.of(source("n"))) {
+            kit.checkOutage(() -> admin.runUnchecked(allow + false, terminate), () -> admin.runUnchecked(allow + true));
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "jdbc.slow", matches = "true")
+    void queryThatIsNotAnsweredMakesThePartitionUnreachable() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT 1 AS n");
+        try (var partition = new OpenPartition<>(source("n"));
+                var other = tables.database().getConnection();
+                var statement = other.createStatement()) {
+            partition.pollUntilCaughtUp();
+            other.setAutoCommit(false);
+            statement.execute("LOCK TABLE t");
+            partition.pollUntilWarning("table t has not answered a query for");
+            assertThat(partition.reader.status()).isEqualTo(ReadStatus.UNREACHABLE);
+            other.commit();
+            partition.pollUntilCaughtUp();
+            assertThat(partition.reader.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void errorOnTheBackgroundThreadFailsThePartition() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT 1 AS n");
+        var isBroken = new AtomicBoolean();
+        var source = JdbcSource.of(tables.database(), "t", "n", row -> {
+                    if (isBroken.get()) {
+                        throw new OutOfMemoryError("for the test");
+                    }
+                    return row.getLong("n");
+                })
+                .lag(Duration.ZERO)
+                .following(Duration.ofMillis(5));
+        try (var kit = SourceKit.of(source)) {
+            kit.checkThreadFailure(() -> {
+                isBroken.set(true);
+                tables.runUnchecked("INSERT INTO t VALUES (2)");
+            });
+        }
+    }
+}
