@@ -149,7 +149,7 @@ class FollowingTest {
     }
 
     @Test
-    void partitionsDoNotHoldBackWindows() throws SQLException {
+    void partitionsDoNotHoldBackWindows() throws Exception {
         tables.run("CREATE TABLE t AS SELECT 2 * i AS id, 1767225600000 + i * 60000 AS n FROM generate_series(1, 630) i");
         var windows = new ConcurrentLinkedQueue<Object>();
         var job = Job.named("hours", flow -> flow.source("rows", source("id").partitions(4))
@@ -166,7 +166,7 @@ class FollowingTest {
     }
 
     @Test
-    void partitionsShareAPoolOfOneConnection() throws SQLException {
+    void partitionsShareAPoolOfOneConnection() throws Exception {
         tables.run("CREATE TABLE t AS SELECT generate_series(1, 100) AS n");
         var values = new ConcurrentLinkedQueue<Long>();
         try (var pool = new HikariDataSource()) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class SourceExamplesTest {
     @Test
-    void malformedJsonGoesToTheDeadLetters() throws SQLException {
+    void malformedJsonGoesToTheDeadLetters() throws Exception {
         var tables = Tables.fresh();
         tables.run(
                 "CREATE TABLE outbox (id bigserial PRIMARY KEY, payload text)",
