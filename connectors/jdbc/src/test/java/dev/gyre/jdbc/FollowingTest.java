@@ -205,10 +205,15 @@ class FollowingTest {
     void outageIsNotTakenForIdleness() throws SQLException {
         tables.run("CREATE TABLE t AS SELECT 1 AS n");
         var admin = new Tables("postgres", Tables.source(Tables.server().url()));
-        var allow = "ALTER DATABASE " + tables.name() + " ALLOW_CONNECTIONS ";
-        var terminate = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '" + tables.name() + "'";
-        try (var kit = SourceKit.of(source("n"))) {
-            kit.checkOutage(() -> admin.runUnchecked(allow + false, terminate), () -> admin.runUnchecked(allow + true));
+        try (var running = new OpenPartition<>(source("n"));
+                var reopened = new OpenPartition<>(source("n"))) {
+            running.pollUntilCaughtUp();
+            admin.run(
+                    "ALTER DATABASE " + tables.name() + " ALLOW_CONNECTIONS false",
+                    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '" + tables.name() + "'");
+            assertThatThrownBy(() -> running.pollUntil(() -> false)).isInstanceOf(DatabaseException.class);
+            assertThatThrownBy(() -> reopened.pollUntil(() -> reopened.reader.status() != ReadStatus.BEHIND))
+                    .isInstanceOf(DatabaseException.class);
         }
     }
 
