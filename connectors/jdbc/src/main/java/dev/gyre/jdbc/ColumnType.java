@@ -58,15 +58,14 @@ enum ColumnType {
      * taken from the value, because a writer or a view may be coarser than the column's declaration.
      */
     long reusedForNanos(long value, Instant now) {
-        long micros =
-                switch (this) {
-                    case NUMBER -> 0;
-                    case INSTANT, LOCAL_TIME -> value % SECOND == 0 ? SECOND : value % MILLISECOND == 0 ? MILLISECOND : 0;
-                    case DATE -> {
-                        long firstOpenDay = micros(now) - MAX_ZONE_BEHIND - DAY;
-                        yield value <= firstOpenDay ? 0 : Math.min(value, firstOpenDay + DAY) - firstOpenDay;
-                    }
-                };
+        long micros = switch (this) {
+            case NUMBER -> 0;
+            case INSTANT, LOCAL_TIME -> value % SECOND == 0 ? SECOND : value % MILLISECOND == 0 ? MILLISECOND : 0;
+            case DATE -> {
+                long firstOpenDay = micros(now) - MAX_ZONE_BEHIND - DAY;
+                yield value <= firstOpenDay ? 0 : Math.min(value, firstOpenDay + DAY) - firstOpenDay;
+            }
+        };
         return TimeUnit.MICROSECONDS.toNanos(micros);
     }
 

@@ -71,8 +71,10 @@ final class ColumnWarnings {
         long farthest = Math.max(position, greatest);
         if (position > maximum) {
             return Optional.of(scan.relation + " has been read up to " + column.show(position) + ", but its greatest"
-                    + " value is " + type.format(maximum) + ". New rows up to that position are skipped. That is harmless"
-                    + " if the newest rows were deleted. If the table was refilled or a value corrected, " + START_AGAIN);
+                    + " value is " + type.format(maximum)
+                    + ". New rows up to that position are skipped. That is harmless"
+                    + " if the newest rows were deleted. If the table was refilled or a value corrected, "
+                    + START_AGAIN);
         } else if (farthest > usual) {
             return Optional.of(scan.relation + " is read up to " + column.show(farthest) + ", so rows that are added"
                     + " with lower values are skipped, also by a later run. To read them, correct that row, "
@@ -81,9 +83,10 @@ final class ColumnWarnings {
             return Optional.of(scan.relation + " has a row with " + column.show(maximum) + ", which is ahead of the"
                     + " clock. Such rows are not read before their time. Correct the row, or raise maxAhead");
         } else if (type == ColumnType.DATE && scan.following.isEmpty() && type.reusedForNanos(greatest, now) > 0) {
-            return Optional.of(scan.relation + " is read up to " + column.show(greatest) + ", and a later run skips rows"
-                    + " that are still added with this date. Use a finer column, or select only past days with"
-                    + " JdbcSource.ofQuery");
+            return Optional.of(
+                    scan.relation + " is read up to " + column.show(greatest) + ", and a later run skips rows"
+                            + " that are still added with this date. Use a finer column, or select only past days with"
+                            + " JdbcSource.ofQuery");
         }
         return Optional.empty();
     }

@@ -308,7 +308,8 @@ public final class JdbcSource<T> implements Source<T> {
      */
     @Override
     public Partition<T> open(String name, Optional<Object> position) {
-        var start = position.map(stored -> ScanPosition.restore(stored, scan)).orElseGet(() -> ScanPosition.first(scan));
+        var start =
+                position.map(stored -> ScanPosition.restore(stored, scan)).orElseGet(() -> ScanPosition.first(scan));
         return new TablePartitionReader<>(database, scan, readAhead, Integer.parseInt(name), start);
     }
 }

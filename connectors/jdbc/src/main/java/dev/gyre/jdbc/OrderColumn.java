@@ -102,9 +102,11 @@ record OrderColumn(Relation relation, String name, String sql, Dialect dialect, 
     OptionalLong greatest(Connection connection, Condition condition) throws SQLException {
         return new Select(connection, List.of(readable("MAX(" + sql + ")")), relation)
                 .where(condition)
-                .run(1, row -> row.next() && row.getString(1) != null
-                        ? OptionalLong.of(read(row, 1))
-                        : OptionalLong.empty());
+                .run(
+                        1,
+                        row -> row.next() && row.getString(1) != null
+                                ? OptionalLong.of(read(row, 1))
+                                : OptionalLong.empty());
     }
 
     /** Returns the expression to select for {@link #read}. */

@@ -176,7 +176,8 @@ final class RowFetcher<T> {
             return page(rows, Cursor.after(value));
         }
         rows.removeLast(); // it has shown that the key before it is unique
-        return page(rows, Cursor.within(value, Objects.requireNonNull(rows.getLast().key())));
+        return page(
+                rows, Cursor.within(value, Objects.requireNonNull(rows.getLast().key())));
     }
 
     private PermanentFailure unusableKey(List<String> key, String reason) {

@@ -83,8 +83,8 @@ record RowKey(List<String> columns, List<Object> values) {
         var condition = compare(connection, last, ">");
         for (int i = last - 1; i >= 0; i--) {
             // In this form, the first column bounds the scan of an index.
-            condition = compare(connection, i, ">=")
-                    .and(compare(connection, i, ">").or(condition));
+            condition =
+                    compare(connection, i, ">=").and(compare(connection, i, ">").or(condition));
         }
         return condition;
     }
@@ -92,12 +92,13 @@ record RowKey(List<String> columns, List<Object> values) {
     private Condition compare(Connection connection, int column, String operator) throws SQLException {
         var value = values.get(column);
         boolean isUntyped = value instanceof String && Dialect.of(connection) == Dialect.POSTGRESQL;
-        return Condition.of(Select.column(connection, columns.get(column)) + " " + operator + " ?", (statement, index) -> {
-            if (isUntyped) {
-                statement.setObject(index, value, Types.OTHER); // takes the column's type, such as uuid
-            } else {
-                statement.setObject(index, value);
-            }
-        });
+        return Condition.of(
+                Select.column(connection, columns.get(column)) + " " + operator + " ?", (statement, index) -> {
+                    if (isUntyped) {
+                        statement.setObject(index, value, Types.OTHER); // takes the column's type, such as uuid
+                    } else {
+                        statement.setObject(index, value);
+                    }
+                });
     }
 }

@@ -20,7 +20,8 @@ import java.util.TreeMap;
  * @param unit the unit of the cursor, if that is known
  * @param tableId the {@link TableId}, if that is known
  */
-record ScanPosition(String column, int partitions, Share.Rule rule, Optional<Unit> unit, OptionalLong tableId, Cursor cursor) {
+record ScanPosition(
+        String column, int partitions, Share.Rule rule, Optional<Unit> unit, OptionalLong tableId, Cursor cursor) {
     /** Returns the position of a partition that has not been read yet. */
     static ScanPosition first(ScanSettings<?> scan) {
         return new ScanPosition(
@@ -61,7 +62,8 @@ record ScanPosition(String column, int partitions, Share.Rule rule, Optional<Uni
                 && parts.get(1) instanceof Integer partitions
                 && parts.get(2) instanceof Long value) {
             var cursor = value == Long.MIN_VALUE ? Cursor.START : Cursor.after(value);
-            return Optional.of(new ScanPosition(column, partitions, Share.Rule.RANGES, Optional.empty(), OptionalLong.empty(), cursor));
+            return Optional.of(new ScanPosition(
+                    column, partitions, Share.Rule.RANGES, Optional.empty(), OptionalLong.empty(), cursor));
         }
         if (stored instanceof Map<?, ?> parts
                 && parts.get("column") instanceof String column
@@ -69,7 +71,8 @@ record ScanPosition(String column, int partitions, Share.Rule rule, Optional<Uni
                 && parts.get("rule") instanceof String rule) {
             Optional<Unit> unit =
                     parts.get("unit") instanceof String name ? Optional.of(Unit.valueOf(name)) : Optional.empty();
-            return Optional.of(new ScanPosition(column, partitions, Share.Rule.valueOf(rule), unit, number(parts, "tableId"), cursor(parts)));
+            return Optional.of(new ScanPosition(
+                    column, partitions, Share.Rule.valueOf(rule), unit, number(parts, "tableId"), cursor(parts)));
         }
         return Optional.empty();
     }

@@ -114,7 +114,8 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
             var from = page.end();
             fetchingSinceNanos = System.nanoTime();
             fetching = connectionThread.run(
-                    connection -> fetcher.fetch(connection, from, room), fetched -> pages.add(fetched, fetched.bytes()));
+                    connection -> fetcher.fetch(connection, from, room),
+                    fetched -> pages.add(fetched, fetched.bytes()));
         }
     }
 
@@ -159,7 +160,9 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
             long difference = sample.greatest().getAsLong() - reached.through().getAsLong();
             distance = difference > 0 ? difference : Long.MAX_VALUE;
         }
-        return sample.column().filter(column -> column.type() != ColumnType.NUMBER).isPresent()
+        return sample.column()
+                        .filter(column -> column.type() != ColumnType.NUMBER)
+                        .isPresent()
                 ? Lag.ofTime(Duration.of((long) distance, ChronoUnit.MICROS))
                 : Lag.ofRecords((long) Math.ceil(distance * rowsPerValue));
     }
@@ -180,7 +183,8 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
     public Object position() {
         var position = opened.at(cursor());
         return watch.latest()
-                .map(sample -> position.in(sample.column().map(column -> column.type().unit()), sample.tableId()))
+                .map(sample ->
+                        position.in(sample.column().map(column -> column.type().unit()), sample.tableId()))
                 .orElse(position)
                 .stored();
     }

@@ -26,11 +26,13 @@ enum Database {
                 case POSTGRESQL -> Tables.fresh();
                 case PGBOUNCER -> {
                     var name = Tables.fresh().name();
-                    yield new Tables(name, Tables.source(ScratchServer.pgBouncer().url("postgresql", name)));
+                    yield new Tables(
+                            name, Tables.source(ScratchServer.pgBouncer().url("postgresql", name)));
                 }
                 case MARIADB -> {
                     var name = freshMariaDb();
-                    yield new Tables(name, new MariaDbDataSource(ScratchServer.mariaDb().url("mariadb", name)));
+                    yield new Tables(
+                            name, new MariaDbDataSource(ScratchServer.mariaDb().url("mariadb", name)));
                 }
                 case MARIADB_WITH_MYSQL_DRIVER -> {
                     var name = freshMariaDb();
@@ -54,7 +56,8 @@ enum Database {
 
     private static String freshMariaDb() throws IOException, SQLException {
         var name = Tables.freshName();
-        new Tables("", new MariaDbDataSource(ScratchServer.mariaDb().url("mariadb", ""))).run("CREATE DATABASE " + name);
+        new Tables("", new MariaDbDataSource(ScratchServer.mariaDb().url("mariadb", "")))
+                .run("CREATE DATABASE " + name);
         return name;
     }
 }

@@ -46,7 +46,8 @@ class FollowingTest {
     @Test
     void rowThatIsCommittedLateIsReadIfTheLagIsLongEnough() throws SQLException {
         tables.run("CREATE TABLE t (id bigserial, n bigint)");
-        try (var partition = new OpenPartition<>(source("id").lag(Duration.ofMillis(500)).startingAt(1));
+        try (var partition = new OpenPartition<>(
+                        source("id").lag(Duration.ofMillis(500)).startingAt(1));
                 var late = tables.database().getConnection();
                 var statement = late.createStatement()) {
             late.setAutoCommit(false);
@@ -129,7 +130,8 @@ class FollowingTest {
         tables.run("CREATE TABLE t (old text, n int)");
         try (var partition = new OpenPartition<>(source("n"))) {
             int count = 0;
-            for (var change : new String[] {"ADD note text", "DROP old", "ALTER n TYPE bigint", "ALTER n TYPE numeric(10)"}) {
+            for (var change :
+                    new String[] {"ADD note text", "DROP old", "ALTER n TYPE bigint", "ALTER n TYPE numeric(10)"}) {
                 // The driver prepares a statement on the server when it has run five times.
                 for (int i = 0; i < 8; i++) {
                     tables.run("INSERT INTO t (n) VALUES (" + ++count + ")");
@@ -150,15 +152,18 @@ class FollowingTest {
 
     @Test
     void partitionsDoNotHoldBackWindows() throws Exception {
-        tables.run("CREATE TABLE t AS SELECT 2 * i AS id, 1767225600000 + i * 60000 AS n FROM generate_series(1, 630) i");
+        tables.run(
+                "CREATE TABLE t AS SELECT 2 * i AS id, 1767225600000 + i * 60000 AS n FROM generate_series(1, 630) i");
         var windows = new ConcurrentLinkedQueue<Object>();
-        var job = Job.named("hours", flow -> flow.source("rows", source("id").partitions(4))
-                .assignMillis(time -> time)
-                .inOrder()
-                .keyBy("all", time -> 0L)
-                .window(Windows.tumbling(Duration.ofHours(1)))
-                .count("count")
-                .sink("windows", Sinks.collecting(windows)));
+        var job = Job.named(
+                "hours",
+                flow -> flow.source("rows", source("id").partitions(4))
+                        .assignMillis(time -> time)
+                        .inOrder()
+                        .keyBy("all", time -> 0L)
+                        .window(Windows.tumbling(Duration.ofHours(1)))
+                        .count("count")
+                        .sink("windows", Sinks.collecting(windows)));
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
             await().atMost(Duration.ofSeconds(30)).until(() -> windows.size() == 10);
             assertThat(running.failure()).isEmpty();
@@ -172,8 +177,10 @@ class FollowingTest {
         try (var pool = new HikariDataSource()) {
             pool.setDataSource(tables.database());
             pool.setMaximumPoolSize(1);
-            var job = Job.named("read", flow -> flow.source("rows", source(pool, "n").partitions(3))
-                    .sink("values", Sinks.collecting(values)));
+            var job = Job.named(
+                    "read",
+                    flow -> flow.source("rows", source(pool, "n").partitions(3))
+                            .sink("values", Sinks.collecting(values)));
             try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).restarts(0))) {
                 await().atMost(Duration.ofSeconds(20)).until(() -> values.size() == 100);
                 assertThat(running.failure()).isEmpty();
@@ -188,7 +195,8 @@ class FollowingTest {
             partition.pollUntilCaughtUp();
             tables.run("INSERT INTO t SELECT generate_series(11000, 30000, 1000)");
             await().pollInterval(Duration.ofMillis(5))
-                    .untilAsserted(() -> assertThat(partition.reader.lag().records()).hasValue(20));
+                    .untilAsserted(
+                            () -> assertThat(partition.reader.lag().records()).hasValue(20));
         }
     }
 

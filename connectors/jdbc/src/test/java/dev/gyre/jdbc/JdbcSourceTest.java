@@ -183,10 +183,14 @@ class JdbcSourceTest {
                 + " repeat('x', 1000) AS notes FROM generate_series(1, 2000) n");
         var source = source("version").readAhead(100_000).partitions(100_000); // leaves each little of the heap
         Map.of(
-                        source, "rows with version = 0, and no primary key",
-                        source.thenBy("half"), "several rows with version = 0 have the key [1]",
-                        source.thenBy("gap"), "it is null in a row with version = 0",
-                        source.thenBy("at"), "it must consist of integer")
+                        source,
+                        "rows with version = 0, and no primary key",
+                        source.thenBy("half"),
+                        "several rows with version = 0 have the key [1]",
+                        source.thenBy("gap"),
+                        "it is null in a row with version = 0",
+                        source.thenBy("at"),
+                        "it must consist of integer")
                 .forEach((refused, message) -> assertThatThrownBy(() -> readOnce(refused))
                         .isInstanceOf(PermanentFailure.class)
                         .hasMessageContaining(message)
@@ -206,8 +210,8 @@ class JdbcSourceTest {
                 .containsExactly(3L, 4L, 5L);
         assertThatThrownBy(() -> readOnce(source("at").startingAt(3)))
                 .isInstanceOf(PermanentFailure.class)
-                .hasMessageContaining("has times in column \"at\", but the source's start value or position refers to"
-                        + " numbers");
+                .hasMessageContaining(
+                        "has times in column \"at\", but the source's start value or position refers to" + " numbers");
     }
 
     @Test
@@ -292,7 +296,8 @@ class JdbcSourceTest {
         tables.run(
                 "CREATE TABLE t (id int, day text, n text)",
                 "INSERT INTO t VALUES (1, 'MONDAY', 'x'), (7, 'Noday', '0'), (8, 'FRIDAY', '10')");
-        var days = JdbcSource.of(tables.database(), "t", "id", JdbcSourceTest::day).lag(Duration.ZERO);
+        var days =
+                JdbcSource.of(tables.database(), "t", "id", JdbcSourceTest::day).lag(Duration.ZERO);
         try (var kit = SourceKit.of(days)) {
             assertThat(kit.run()).containsExactly(15L);
             assertThat(kit.rejected())

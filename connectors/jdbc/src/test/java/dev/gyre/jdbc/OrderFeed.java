@@ -31,7 +31,10 @@ final class OrderFeed {
     static Job job(DataSource database, Sink<Order> orders) {
         var outbox = JdbcSource.of(database, "outbox", "id", OrderFeed::order).following(Duration.ofMillis(200));
         var deadLetters = JdbcSink.<FailedRecord<RawRecord>>appends(
-                        database, "dead_letters", "input", failed -> failed.record().toString())
+                        database,
+                        "dead_letters",
+                        "input",
+                        failed -> failed.record().toString())
                 .column("error", failed -> failed.exception().toString());
         return Job.named(
                 "order-feed",

@@ -64,7 +64,8 @@ final class ScratchServer {
             var postgresPort = Tables.server().url().replaceAll(".*:(\\d+)/.*", "$1");
             var server = new ScratchServer("pgbouncer", "pgbouncer");
             // Clients take turns on two sessions, so that any reliance on a session shows.
-            var settings = Files.writeString(server.folder.resolve("pgbouncer.ini"), """
+            var settings =
+                    Files.writeString(server.folder.resolve("pgbouncer.ini"), """
                     [databases]
                     * = host=127.0.0.1 port=%s user=gyre
                     [pgbouncer]

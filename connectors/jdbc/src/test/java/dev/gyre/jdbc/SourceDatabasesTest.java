@@ -169,9 +169,10 @@ class SourceDatabasesTest {
         tables.run("CREATE TABLE t (n int PRIMARY KEY, at timestamp(9), since date)");
         insert(tables, 60, n -> "'2020-01-01 00:00:00.%09d', '2020-01-0%d'".formatted(n * 300, 1 + n / 40));
         for (var column : List.of("n", "at", "since")) {
-            assertThat(read(source(tables, column).readAhead(4_000), 7)).as(column).isEqualTo(upTo(60));
-            assertThat(read(source(tables, column).partitions(2), 7))
-                    .containsExactlyInAnyOrderElementsOf(upTo(60));
+            assertThat(read(source(tables, column).readAhead(4_000), 7))
+                    .as(column)
+                    .isEqualTo(upTo(60));
+            assertThat(read(source(tables, column).partitions(2), 7)).containsExactlyInAnyOrderElementsOf(upTo(60));
         }
         assertThat(read(source(tables, "n").partitions(2).following(OFTEN), 7))
                 .containsExactlyInAnyOrderElementsOf(upTo(60));
