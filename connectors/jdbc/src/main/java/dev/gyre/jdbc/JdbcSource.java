@@ -63,11 +63,11 @@ public final class JdbcSource<T> implements Source<T> {
          * for the same row.
          *
          * <p>If it throws an unchecked exception, or the driver cannot convert a value, the row is {@linkplain
-         * dev.gyre.stream.api.Output#reject rejected}: the job fails, unless {@code flow.onError} precedes the source. The
-         * rejected record's original is a {@code Map} from the names of the columns to their text.
+         * dev.gyre.stream.api.Output#reject rejected}: the job fails, unless {@code flow.onError} precedes the source.
+         * The rejected record's original is a {@code Map} from the names of the columns to their text.
          *
-         * @param row a result set that begins with the {@linkplain JdbcSource#columns selected columns}, and whose cursor
-         *     must not be moved
+         * @param row a result set that begins with the {@linkplain JdbcSource#columns selected columns}, and whose
+         *     cursor must not be moved
          * @throws SQLException if a column cannot be read. A missing column fails the job.
          */
         T read(ResultSet row) throws SQLException;
@@ -133,8 +133,8 @@ public final class JdbcSource<T> implements Source<T> {
 
     /**
      * Returns a source that selects only the given columns, in this order. By default it selects all, including those
-     * that are added while it runs. The database's user needs privileges only for these columns, the incrementing column
-     * and the {@linkplain #thenBy key}.
+     * that are added while it runs. The database's user needs privileges only for these columns, the incrementing
+     * column and the {@linkplain #thenBy key}.
      *
      * @throws IllegalArgumentException if no column is given
      */
@@ -148,8 +148,8 @@ public final class JdbcSource<T> implements Source<T> {
      * the table's primary key, so this is needed only for views, queries and tables without one.
      *
      * <p>The key is used only if one value has more rows than a page holds, as after a bulk update. Without a key, such
-     * rows are held in memory together, and the job fails if they exceed both the {@linkplain #readAhead read-ahead} and
-     * the partition's part of a quarter of the heap.
+     * rows are held in memory together, and the job fails if they exceed both the {@linkplain #readAhead read-ahead}
+     * and the partition's part of a quarter of the heap.
      *
      * @param key integer, decimal, varchar or uuid columns that are never null, and together are unique among the rows
      *     of one value
@@ -191,8 +191,8 @@ public final class JdbcSource<T> implements Source<T> {
     }
 
     /**
-     * Returns a source with {@code count} partitions, which are read in parallel. The count cannot change for a job that
-     * resumes from a snapshot.
+     * Returns a source with {@code count} partitions, which are read in parallel. The count cannot change for a job
+     * that resumes from a snapshot.
      *
      * <p>A source that ends assigns ranges of 10,000 numbers, or of one hour, to its partitions in turn. A {@linkplain
      * #following following} source assigns single numbers or seconds by their hash, so that new rows reach all
@@ -216,8 +216,8 @@ public final class JdbcSource<T> implements Source<T> {
      * them the lag must cover whole transactions. The source itself adds the resolution of times in whole milliseconds
      * or seconds, and of dates. Add any other, such as that of whole minutes, or of seconds in an integer column.
      *
-     * @param longest the longest time between a row's value being determined and its transaction committing; zero if the
-     *     table is not written concurrently
+     * @param longest the longest time between a row's value being determined and its transaction committing; zero if
+     *     the table is not written concurrently
      * @throws IllegalArgumentException if {@code longest} is negative
      */
     public JdbcSource<T> lag(Duration longest) {
@@ -228,9 +228,9 @@ public final class JdbcSource<T> implements Source<T> {
     }
 
     /**
-     * Returns a source that does not read a row while its time is more than {@code bound} ahead of this machine's clock.
-     * Reading such a row would move the position past all rows that are added until then. This has no effect on an
-     * integer column.
+     * Returns a source that does not read a row while its time is more than {@code bound} ahead of this machine's
+     * clock. Reading such a row would move the position past all rows that are added until then. This has no effect on
+     * an integer column.
      *
      * <p>For a following source, the default is zero if the column has a time zone. Otherwise its values count as UTC,
      * and the default is 14 hours, which admits local times of any zone; set zero if they are UTC. By default, a source

@@ -29,7 +29,8 @@ record RowConverter<T>(OrderColumn order, RowReader<T> reader, ResultSet row, in
     /**
      * Converts the current row.
      *
-     * @throws PermanentFailure if the reader has failed for a reason other than this row's data, such as a missing column
+     * @throws PermanentFailure if the reader has failed for a reason other than this row's data, such as a missing
+     *     column
      */
     Page.Row<T> convert(long value, @Nullable RowKey key) throws SQLException {
         try {

@@ -16,8 +16,8 @@ import java.util.Optional;
  * ConnectionThread}. It reads only up to the limit of its {@link ColumnWatch}.
  *
  * <p><b>Equal values.</b> A page ends between two values, because the database may return the rows of one value in any
- * order. Only if a single value fills a page are its rows read in the order of a key. Without a key they are read as one
- * page of bounded size.
+ * order. Only if a single value fills a page are its rows read in the order of a key. Without a key they are read as
+ * one page of bounded size.
  *
  * <p><b>Gaps.</b> Where a partition's {@linkplain Share.Rule#RANGES ranges} have many rows, each query stays within one
  * of them. Where they have few, a query spans many ranges, and the rows of other partitions are skipped.

@@ -13,7 +13,7 @@
  * sink of a worker and each partition of a source uses one connection at a time, on a thread of its own, so workers do
  * not block on the database. See {@code docs/connectors/jdbc.md} and {@code docs/connectors/jdbc-sinks.md}.
  *
- * <p>In the source's code, start with {@code RowFetcher}, which queries pages of rows, and {@code Horizon}, which decides
- * how far it may read.
+ * <p>In the source's code, start with {@code RowFetcher}, which queries pages of rows, and {@code Horizon}, which
+ * decides how far it may read.
  */
 package dev.gyre.jdbc;
