@@ -132,7 +132,10 @@ public interface FileFormat<T> {
             return "line " + line() + " of " + file();
         }
 
-        /** Returns the text and its origin in the form that {@link Output#reject} takes. */
+        /**
+         * Returns the text and its origin in the form that {@link Output#reject} takes. For text that a source has read,
+         * its {@linkplain RawRecord#original original} is a {@link FileRecord} with the file and the line.
+         */
         default RawRecord raw() {
             return RawRecord.of(origin(), content());
         }

@@ -1,224 +1,385 @@
 package dev.gyre.stream.io;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
-import java.nio.charset.Charset;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the lines of one file, starting at a {@link FilePosition}. The file is open only while there is something to
- * read, because a job may follow thousands of files.
+ * Reads the files that have had one name, in order: usually just one, and for a rotated log each in turn. The file that
+ * has the name now is the <i>current</i> one. A {@link FileLocator} finds the others.
  *
- * <p>Each time the file is opened, its fingerprint must match the position. If it does not, the original is searched
- * for under other names in the same folder. For a single-file source, finding it means that the file was rotated: the
- * original is read to its end, and then the file that has taken its name. For a folder source it is an error, because
- * the renamed file is a partition of its own and would be read twice.
+ * <p>The position stays at the end of a rotated file until a line of the next file has been read. An empty file has no
+ * fingerprint, and could not be recognized after further rotations. Content in the next file also shows that the writer
+ * has reopened its log.
+ *
+ * <p>A file of a folder is open only while there is something to read, because a job may follow thousands. A single
+ * followed file stays open, so that it can be read to its end whatever a rotation does with it.
  */
-final class FileSourcePartition implements Source.Partition<String> {
+final class FileSourcePartition<T> implements Source.Partition<T> {
     /** A file that has been unchanged for this long is considered complete. Most programs flush more often. */
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(2);
 
+    /** The same for a followed file, where waiting delays only one line. */
+    private static final Duration FOLLOWED_QUIET_PERIOD = Duration.ofMinutes(1);
+
+    /** The wait for a rotation to finish renaming files. */
+    private static final Duration RETRY = Duration.ofMillis(20);
+
     private static final Logger log = LoggerFactory.getLogger(FileSourcePartition.class);
 
+    private final FileLocator locator;
     private final Path path;
-    private final Options options;
+    private final FileOptions options;
+    private final FileFormat<T> format;
+
+    /** The position in the file that is being read. While the file is open, its scanner has the cursor. */
     private FilePosition mark;
-    private @Nullable FileLineScanner scanner;
-    /** The attributes of the open file, taken before it was read. */
-    private FileStat statAtOpen = new FileStat(0, 0, 0);
+    /** The position before the open file, for as long as that has yielded no line. */
+    private @Nullable FilePosition predecessor;
 
-    private Optional<FileStat> statAtEnd = Optional.empty();
-    private boolean isRotated;
-    private long seen;
+    private @Nullable FileRecordReader<T> reader;
+    /** The attributes of the current file, taken before it was read; empty while another file is being read. */
+    private Optional<FileStat> current = Optional.empty();
+    /** The first bytes of a file that has changed while it was open. */
+    private byte[] head = new byte[0];
 
-    /**
-     * The options of a file source.
-     *
-     * @param isSingleFile whether the source reads one file rather than a whole folder
-     * @param folder the folder that contains the files
-     * @param following the interval at which to check for more data, or empty for a bounded source
-     * @param charset the charset of files without a byte order mark, or empty for UTF-8
-     * @param hasWholeLines whether an unterminated last line is left for a later run
-     */
-    record Options(
-            boolean isSingleFile,
-            InputFolderScanner folder,
-            Optional<Duration> following,
-            Optional<Charset> charset,
-            boolean hasWholeLines) {}
+    /** While there is nothing to read, the files whose change ends that; otherwise empty. */
+    private List<Watch> watched = List.of();
+    /** The file whose unterminated last line is waiting. */
+    private Optional<FoundFile> withheld = Optional.empty();
+    /** The size of the rotated files that follow the open one, when they were last listed. */
+    private long backlogBytes;
 
-    FileSourcePartition(Path path, FilePosition mark, Options options) {
-        this.path = path;
+    private ReadStatus status = ReadStatus.BEHIND;
+
+    private record Watch(Path path, Optional<FileStat> stat) {
+        boolean hasChanged() {
+            return !FileStat.at(path).equals(stat);
+        }
+    }
+
+    FileSourcePartition(FileLocator locator, FilePosition mark, FileOptions options, FileFormat<T> format) {
+        this.locator = locator;
+        this.path = locator.path();
         this.mark = mark;
         this.options = options;
-        this.seen = mark.seen();
+        this.format = format;
     }
 
     @Override
-    public Polled poll(Output<String> out, int max) {
-        if (scanner == null) {
-            var instead = open();
-            if (instead.isPresent()) {
-                return instead.get();
-            }
+    public Polled poll(Output<T> out, int max) {
+        if (!watched.isEmpty() && !wakes()) {
+            return Polled.later(options.following().orElseThrow());
         }
-        var lines = scanner;
-        for (int i = 0; lines != null && i < max; i++) {
-            if (!lines.findLine()) {
-                return atEnd(lines, out);
-            }
-            switch (lines.freshness()) {
-                case NEW -> out.emit(lines.take());
-                case TAKEN -> lines.skip();
-                case CONTINUED -> throw lines.lineContinued();
-            }
-        }
-        return Polled.MORE;
-    }
-
-    /** Opens the file and returns empty, or returns the result of the poll if there is nothing to open. */
-    private Optional<Polled> open() {
-        var now = FileStat.at(path);
-        if (now.isPresent() && now.equals(statAtEnd)) {
-            return options.following().map(Polled::later);
-        }
-        // At offset 0 there is no fingerprint, so only the id shows that the file was replaced.
-        boolean isOther = mark.offset() == 0 && now.isPresent() && now.get().id() != mark.id();
-        boolean isOpen = (isOther && options.isSingleFile() && tryResumeRenamed())
-                || (now.isPresent() && tryResume(path, now.get()))
-                || tryResumeRenamed();
-        if (isOpen) {
-            return Optional.empty();
-        }
-        if (now.isPresent()) {
-            throw replaced();
-        }
-        return Optional.of(missing());
-    }
-
-    private boolean tryResume(Path file, FileStat there) {
-        var opened = new FileLineScanner(file, options.charset());
-        boolean isSame = false;
+        status = ReadStatus.BEHIND;
         try {
-            isSame = opened.seek(mark);
-        } finally {
-            if (!isSame) {
-                opened.close();
+            var instead = reader == null ? open() : Optional.<Polled>empty();
+            var records = reader;
+            if (records == null) {
+                return instead.orElseThrow();
             }
+            if (records.read(out, max)) {
+                return Polled.MORE;
+            }
+            if (records.lines().isChanged()) {
+                head = records.lines().head();
+                close();
+                return Polled.MORE;
+            }
+            if (current.isEmpty()) {
+                return atEndOfRotated(records, out);
+            }
+            return options.following().isPresent() ? atEndOfFollowed(records, out) : atEndOfBounded(records, out);
+        } catch (FoundFile.Moving e) {
+            return Polled.later(RETRY);
         }
-        if (isSame) {
-            scanner = opened;
-            statAtOpen = there;
-        }
-        return isSame;
     }
 
-    /** Tries to resume in the original file under another name, and returns whether that succeeded. */
-    private boolean tryResumeRenamed() {
-        var other = options.folder()
-                .find(mark.id())
-                .filter(found -> !TextFiles.name(found).equals(TextFiles.name(path)));
-        var there = other.flatMap(FileStat::at);
-        if (other.isEmpty() || there.isEmpty() || !tryResume(other.get(), there.get())) {
+    /** Returns whether there may be something to read again, and if so, stops watching. */
+    private boolean wakes() {
+        boolean isLastLineDue = current.isPresent()
+                && withheld.filter(file -> isComplete(file.stat())).isPresent();
+        if (!isLastLineDue && watched.stream().noneMatch(Watch::hasChanged)) {
             return false;
         }
-        if (!options.isSingleFile()) {
-            close();
-            throw corrupt("was read up to offset " + mark.offset() + " and has been renamed to " + other.get()
-                    + ", which would be read a second time; rename it back, or move it out of the folder. To follow a"
-                    + " rotated log, use TextFiles.file(…)");
+        watched = List.of();
+        withheld = Optional.empty();
+        if (reader != null) {
+            current = FileStat.at(path).filter(now -> now.id() == mark.file().id());
+            mark = current.isPresent() ? mark.current() : mark;
         }
-        options.folder().laterThan(other.get(), path).ifPresent(between -> {
-            close();
-            throw corrupt("was read up to offset " + mark.offset() + " and has been rotated more than once since, so "
-                    + between + " would be skipped; append it to " + other.get() + ", where reading resumes");
-        });
-        isRotated = true;
         return true;
     }
 
-    private StorageException replaced() {
-        try (var there = new FileLineScanner(path, options.charset())) {
-            return there.changed(mark.offset());
-        }
-    }
-
-    private StorageException corrupt(String what) {
-        return new StorageException(StorageException.Kind.CORRUPT, path + " " + what);
-    }
-
-    private Polled missing() {
-        boolean wasThere = mark.offset() > 0 || mark.id() != 0;
-        if (options.isSingleFile() && (!wasThere || options.following().isEmpty())) {
-            throw SinkFileSystem.failure(path, "read", new NoSuchFileException(path.toString()));
-        }
-        if (options.following().isEmpty()) {
-            log.info("{} is missing; reading will resume at offset {} if a later run finds it", path, mark.offset());
-        }
-        return options.following().map(Polled::later).orElse(Polled.FINISHED);
-    }
-
-    private Polled atEnd(FileLineScanner lines, Output<String> out) {
-        if (options.following().isPresent() && !isRotated) {
-            var before = statAtOpen; // anything appended since then changes the attributes
-            close();
-            statAtEnd = Optional.of(before);
-            return Polled.later(options.following().get());
-        }
-        boolean mayGrow = lines.isCut() || lines.hasRest() || isRotated;
-        // The writer of a rotated file may still have it open, however long the file has been unchanged.
-        var left = isRotated ? QUIET_PERIOD : QUIET_PERIOD.minus(lines.quiet());
-        if (mayGrow && seen != lines.end() && left.isPositive()) {
-            seen = lines.end();
-            return Polled.later(left);
-        }
-        if (lines.isCut()) {
-            throw corrupt("is a truncated gzip file, which ends at offset " + lines.end()
-                    + " of its content; wait until it is complete, or copy it again");
-        }
-        if (lines.hasRest() && (isRotated || !options.hasWholeLines())) {
-            if (lines.freshness(lines.end()) == FileLineScanner.Freshness.CONTINUED) {
-                throw lines.lineContinued();
+    /** Opens the file to be read and returns empty, or returns the result of the poll if there is none. */
+    private Optional<Polled> open() {
+        var watch = new Watch(path, FileStat.at(path));
+        current = Optional.empty();
+        switch (locator.locate(mark, head)) {
+            case FileLocator.Opened(var file, var lines, var isCurrent) -> {
+                // A file with the same header may be the successor, which shows only when it has more.
+                boolean isInDoubt = mark.cursor().isAmbiguous()
+                        && mark.offset() > 0
+                        && mark.offset() == file.stat().size();
+                mark = isCurrent
+                        ? mark.current().withFile(isInDoubt && mark.hasTime() ? mark.file() : file.stat())
+                        : mark.rotatedTo(file.stat());
+                start(file, lines, isCurrent);
+                return Optional.empty();
             }
-            out.emit(lines.takeRest());
+            case FileLocator.Passed(var position, var later) -> {
+                mark = position;
+                if (later.isEmpty()) {
+                    return Optional.of(await(ReadStatus.CAUGHT_UP, List.of(watch)));
+                }
+                advance(later);
+                return Optional.empty();
+            }
+            case FileLocator.Alias alias -> {
+                return Optional.of(await(ReadStatus.DORMANT, List.of(watch)));
+            }
+            case FileLocator.Missing missing -> {
+                return Optional.of(missing(watch));
+            }
         }
+    }
+
+    private void start(FoundFile file, FileLineScanner lines, boolean isCurrent) {
+        reader = new FileRecordReader<>(lines, format);
+        current = isCurrent ? Optional.of(file.stat()) : Optional.empty();
+        head = new byte[0];
+    }
+
+    /** Leaves the file that has been read for the first of {@code later}. */
+    private void advance(List<FoundFile> later) {
+        var next = later.getFirst();
+        var lines = next.openAt(FileCursor.START, options.charset(), true).orElseThrow();
         close();
-        if (!isRotated) {
+        predecessor = mark;
+        boolean isCurrent = next.path().equals(path);
+        var before = FilePosition.before(next.stat());
+        mark = isCurrent ? before.rotated().current() : before.rotated();
+        backlogBytes = later.stream()
+                .skip(1)
+                .filter(file -> !file.path().equals(path))
+                .mapToLong(file -> file.stat().size())
+                .sum();
+        start(next, lines, isCurrent);
+    }
+
+    private Polled missing(Watch watch) {
+        boolean wasThere = mark.offset() > 0 || mark.file().id() != 0 || mark.hasTime();
+        boolean isFollowed = options.following().isPresent();
+        if (options.isSingleFile() && !mark.isDrained() && (!wasThere || !isFollowed)) {
+            throw FileSource.missing(path);
+        }
+        if (!isFollowed) {
+            log.info("{} is missing; reading will resume at offset {} if a later run finds it", path, mark.offset());
+        } else if (locator.isFolderMissing()) {
+            return unreachable();
+        }
+        return await(ReadStatus.GONE, List.of(watch));
+    }
+
+    private Polled unreachable() {
+        status = ReadStatus.UNREACHABLE;
+        return Polled.later(options.following().orElseThrow());
+    }
+
+    /** Ends a poll that has read all there is: a bounded partition is finished, and a followed one watches files. */
+    private Polled await(ReadStatus reason, List<Watch> files) {
+        status = reason;
+        backlogBytes = 0;
+        if (options.following().isEmpty()) {
+            close();
             return Polled.FINISHED;
         }
-        isRotated = false;
-        seen = 0;
-        mark = new FilePosition(
-                0, 0, 0, FileStat.at(path).map(FileStat::id).orElse(FilePosition.TO_COME), FileLineScanner.UNKNOWN, 0);
-        return Polled.MORE;
+        watched = files;
+        return Polled.later(options.following().get());
+    }
+
+    private Polled atEndOfBounded(FileRecordReader<T> records, Output<T> out) {
+        var lines = records.lines();
+        var stat = refresh(lines);
+        var period = options.lastLineAfter()
+                .filter(quiet -> !quiet.equals(FileOptions.NEVER) && !lines.isCut())
+                .orElse(QUIET_PERIOD);
+        var left = period.minus(stat.quiet());
+        if ((lines.isCut() || lines.hasRest()) && mark.seen() != lines.end() && left.isPositive()) {
+            mark = mark.withEnd(lines.end());
+            status = ReadStatus.CAUGHT_UP;
+            return Polled.later(left);
+        }
+        requireUncut(lines);
+        if (!hasWholeLines() && !records.readRest(out)) {
+            return Polled.MORE;
+        }
+        if (!lines.hasRest()) {
+            records.end();
+        }
+        return await(ReadStatus.CAUGHT_UP, List.of());
+    }
+
+    private Polled atEndOfFollowed(FileRecordReader<T> records, Output<T> out) {
+        var lines = records.lines();
+        var before = current.orElseThrow(); // anything appended since then changes the attributes
+        boolean isUnchanged = refresh(lines).equals(before);
+        mark = mark.withEnd(lines.end());
+        if (lines.hasRest() && !lines.isCut() && isUnchanged && isComplete(before) && !records.readRest(out)) {
+            return Polled.MORE;
+        }
+        withheld = lines.hasRest() || lines.isCut() ? Optional.of(new FoundFile(path, before)) : Optional.empty();
+        if (lines.isCut()) {
+            current = Optional.empty(); // its last line is never due
+        }
+        boolean isOnlyFile = options.isSingleFile() && before.id() != 0 && before.id() == mark.file().id();
+        if (!isOnlyFile || lines.isCompressed() || (predecessor != null && lines.cursor().isAtStart())) {
+            close();
+        }
+        return await(ReadStatus.CAUGHT_UP, List.of(new Watch(path, Optional.of(before))));
+    }
+
+    /** Returns the latest attributes of the current file, and notes its time if all of it has been read. */
+    private FileStat refresh(FileLineScanner lines) {
+        var before = current.orElseThrow();
+        var now = FileStat.at(path).filter(stat -> stat.id() == before.id()).orElse(before);
+        if (now.id() == mark.file().id() && now.size() == lines.end()) {
+            mark = mark.withFile(now);
+        }
+        return now;
+    }
+
+    /** Returns whether a followed file has been unchanged for so long that its last line needs no terminator. */
+    private boolean isComplete(FileStat stat) {
+        boolean mayBeComplete = !options.isSingleFile() && mark.phase() == FilePosition.Phase.ARRIVED;
+        var period = options.lastLineAfter().orElse(mayBeComplete ? FOLLOWED_QUIET_PERIOD : FileOptions.NEVER);
+        return stat.quiet().compareTo(period) >= 0;
+    }
+
+    private boolean hasWholeLines() {
+        return options.lastLineAfter().equals(Optional.of(FileOptions.NEVER));
+    }
+
+    private Polled atEndOfRotated(FileRecordReader<T> records, Output<T> out) {
+        if (options.following().isPresent() && locator.isFolderMissing()) {
+            watched = List.of(new Watch(path, Optional.empty()));
+            return unreachable();
+        }
+        var lines = records.lines();
+        var watch = new Watch(path, FileStat.at(path));
+        var found = locator.successors(mark.withCursor(lines.cursor()), lines.head());
+        if (found.isContinued()) {
+            close();
+            return Polled.MORE;
+        }
+        mark = mark.rotated();
+        if (lines.fill()) {
+            return Polled.MORE; // written before the writer turned to the next file
+        }
+        var later = found.later();
+        boolean isCompressed = !lines.isCut()
+                && found.file().filter(file -> RotatedNames.isCompressed(file.name())).isPresent();
+        boolean hasGrown = mark.seen() != lines.end();
+        mark = mark.withEnd(lines.end());
+        // Some of several writers may still have the file open, unless it has been superseded twice.
+        if (hasGrown && later.size() < (isCompressed ? 1 : 2)) {
+            return Polled.later(QUIET_PERIOD);
+        }
+        requireUncut(lines);
+        if (!later.isEmpty() || isCompressed || (options.following().isEmpty() && !hasWholeLines())) {
+            if (!records.readRest(out)) {
+                return Polled.MORE;
+            }
+            records.end();
+        }
+        if (!later.isEmpty()) {
+            advance(later);
+            return Polled.MORE;
+        }
+        if (found.file().isEmpty()) {
+            return await(watch.stat().isPresent() ? ReadStatus.CAUGHT_UP : ReadStatus.GONE, List.of(watch));
+        }
+        var file = found.file().get();
+        withheld = found.file().filter(any -> lines.hasRest());
+        close();
+        return await(ReadStatus.CAUGHT_UP, List.of(watch, new Watch(file.path(), Optional.of(file.stat()))));
+    }
+
+    private static void requireUncut(FileLineScanner lines) {
+        if (lines.isCut()) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    lines.file() + " is a truncated gzip file, which ends at offset " + lines.end()
+                            + " of its content; wait until it is complete, or copy it again");
+        }
+    }
+
+    @Override
+    public ReadStatus status() {
+        return status;
+    }
+
+    /** Returns the bytes that are left on disk. It is an estimate if files are compressed, or have not been listed. */
+    @Override
+    public Lag lag() {
+        if (status == ReadStatus.GONE || status == ReadStatus.DORMANT) {
+            return Lag.ofBytes(0);
+        }
+        var now = FileStat.at(path);
+        long size = now.map(FileStat::size).orElse(0L);
+        if (!watched.isEmpty()) {
+            var before = watched.getFirst().stat().filter(stat -> now.filter(stat::mayBe).isPresent());
+            return Lag.ofBytes(size - before.map(FileStat::size).orElse(0L));
+        }
+        boolean isCurrent = !mark.isRotated() && now.filter(mark.file()::mayBe).isPresent();
+        if (reader == null) {
+            return Lag.ofBytes(isCurrent ? size - mark.offset() : size);
+        }
+        return Lag.ofBytes(reader.lines().remaining() + (isCurrent ? 0 : backlogBytes + size));
+    }
+
+    @Override
+    public List<String> warnings() {
+        var all = new ArrayList<>(locator.warnings());
+        withheld.filter(file -> file.stat().quiet().compareTo(FOLLOWED_QUIET_PERIOD) > 0 && !hasWholeLines())
+                .ifPresent(file -> all.add(file.path() + " has ended in an incomplete record for more than a minute,"
+                        + " which is not read until the rest is written. If the file is complete and only lacks a line"
+                        + " break, use lastLineAfter(…)"));
+        return all;
     }
 
     @Override
     public Object position() {
-        return currentPosition().position();
+        return currentPosition().stored();
     }
 
     private FilePosition currentPosition() {
-        return scanner == null
-                ? new FilePosition(mark.offset(), mark.begin(), mark.print(), mark.id(), mark.breaks(), seen)
-                : scanner.mark(statAtOpen.id(), seen);
+        if (reader == null) {
+            return mark;
+        }
+        var cursor = reader.lines().cursor();
+        return predecessor != null && cursor.isAtStart() ? predecessor : mark.withCursor(cursor);
     }
 
     @Override
     public void close() {
-        var open = scanner;
+        var open = reader;
         if (open != null) {
             mark = currentPosition();
-            scanner = null;
-            open.close();
+            predecessor = null;
+            reader = null;
+            open.lines().close();
         }
     }
 }

@@ -8,6 +8,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param id a hash of the file key (device and inode), which survives a rename; 0 if the file system has none
  * @param size the length in bytes
  * @param modified the modification time, in nanoseconds since 1970
+ * @param created the creation time in the same unit, or 0 if it is not known. It tells a file from a deleted one whose
+ *     inode it has been given
  */
-record FileStat(long id, long size, long modified) {
+record FileStat(long id, long size, long modified, long created) {
+    /** The attributes of a file that has not been seen yet. */
+    static final FileStat UNKNOWN = new FileStat(0, 0, 0, 0);
+
     /** Returns the attributes of {@code file}, or empty if it does not exist. */
     static Optional<FileStat> at(Path file) {
         return SinkFileSystem.on(file, "read", () -> {
@@ -30,11 +36,21 @@ record FileStat(long id, long size, long modified) {
     }
 
     static FileStat of(BasicFileAttributes attributes) {
-        var modified = attributes.lastModifiedTime().toInstant();
-        return new FileStat(
-                id(attributes.fileKey()),
-                attributes.size(),
-                modified.getEpochSecond() * 1_000_000_000 + modified.getNano());
+        long modified = attributes.lastModifiedTime().to(TimeUnit.NANOSECONDS);
+        long created = attributes.creationTime().to(TimeUnit.NANOSECONDS);
+        // Without support from the JDK and the file system, the creation time is reported as the modification time.
+        return new FileStat(id(attributes.fileKey()), attributes.size(), modified, created == modified ? 0 : created);
+    }
+
+    /** Returns whether {@code later} has the same inode, and is not known to have been created after this file. */
+    boolean mayBe(FileStat later) {
+        if (id != later.id) {
+            return false;
+        }
+        if (later.created == 0) {
+            return true;
+        }
+        return created != 0 ? created == later.created : modified == 0 || later.created <= modified;
     }
 
     /** Returns the time since the last modification, or zero if a file server's clock is ahead of the local one. */

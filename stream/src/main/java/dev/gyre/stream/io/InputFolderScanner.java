@@ -2,6 +2,7 @@ package dev.gyre.stream.io;
 
 import dev.gyre.core.StorageException;
 import java.io.IOException;
+import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -11,17 +12,23 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lists the input files of a folder, and finds files that have been renamed. This class is thread-safe. */
+/**
+ * Lists the input files of a folder, each under one name, and finds files that have been renamed. Which of several names
+ * is listed depends only on the folder, so that all nodes of a cluster agree. This class is thread-safe.
+ */
 final class InputFolderScanner {
     /**
      * The number of listings from which a renamed file is withheld. This gives the reader of its old name time to
@@ -31,155 +38,226 @@ final class InputFolderScanner {
 
     private static final int MAX_WARNINGS = 20;
 
+    /** A file with the name of an upload that has been unchanged for this long may be meant as input. */
+    private static final Duration STALLED_UPLOAD = Duration.ofMinutes(1);
+
+    private static final String GZIP = ".gz";
+
     private static final Logger log = LoggerFactory.getLogger(InputFolderScanner.class);
 
     private final Path path;
+    private final FileNameFilter filter;
     private final TreeSet<Path> warnedAbout = new TreeSet<>();
-    private SortedMap<String, FileStat> lastListing = new TreeMap<>();
-    /** For the id of each renamed file, the number of listings from which it is still withheld. */
-    private final TreeMap<Long, Integer> renamed = new TreeMap<>();
+    private @Nullable Listing latest;
+    /** The files that {@link #newNames} has returned last. */
+    private TreeMap<String, FileStat> announced = new TreeMap<>();
+    /** For the name of each renamed file, the number of listings from which it is still withheld. */
+    private TreeMap<String, Integer> withheld = new TreeMap<>();
 
-    private TreeMap<Long, Path> byId = new TreeMap<>();
-    private long indexed = Long.MIN_VALUE;
-
-    InputFolderScanner(Path path) {
+    InputFolderScanner(Path path, FileNameFilter filter) {
         this.path = path;
+        this.filter = filter;
     }
 
-    Path path() {
-        return path;
-    }
-
-    /** Returns the names of all {@linkplain #isRead input files}. */
-    List<String> names() {
-        return List.copyOf(files(true).keySet());
+    /** Returns the names of all input files. */
+    synchronized List<String> names() {
+        return List.copyOf(list().files.keySet());
     }
 
     /** Returns the names of the input files for periodic discovery, withholding those that were just renamed. */
     synchronized List<String> newNames() {
-        var now = files(true);
-        lastListing.forEach((name, before) -> {
-            var here = now.get(name);
-            if (before.id() != 0 && (here == null || here.id() != before.id())) {
-                renamed.put(before.id(), ROUNDS_TO_NOTICE);
+        var now = list();
+        var rounds = new TreeMap<String, Integer>();
+        withheld.forEach((name, left) -> rounds.put(name, left - 1));
+        announced.forEach((name, before) -> {
+            var here = now.files.get(name);
+            if (here == null || here.id() != before.id()) {
+                rounds.put(now.byId.getOrDefault(before.id(), name + GZIP), ROUNDS_TO_NOTICE);
             }
         });
-        var names = new ArrayList<String>();
-        var left = new TreeSet<Long>();
-        now.forEach((name, stat) -> {
-            if (lastListing.containsKey(name) || !renamed.containsKey(stat.id())) {
-                names.add(name);
-            } else {
-                left.add(stat.id());
-            }
-        });
-        renamed.keySet().retainAll(left);
-        renamed.replaceAll((id, rounds) -> rounds - 1);
-        renamed.values().removeIf(rounds -> rounds == 0);
-        now.keySet().retainAll(names);
-        lastListing = now;
-        return names;
+        rounds.entrySet().removeIf(entry -> entry.getValue() == 0 || announced.containsKey(entry.getKey()));
+        withheld = rounds;
+        announced = new TreeMap<>(now.files);
+        rounds.keySet().forEach(announced::remove);
+        return List.copyOf(announced.keySet());
     }
 
-    /**
-     * Lists the input files.
-     *
-     * @param areAllRead whether the whole folder is input, so that an entry that is skipped must be reported
-     */
-    private SortedMap<String, FileStat> files(boolean areAllRead) {
-        return SinkFileSystem.<SortedMap<String, FileStat>>on(path, "read", () -> {
+    /** Returns the name under which the content of {@code name} is read, if the latest listing has chosen another. */
+    synchronized Optional<String> listedInsteadOf(String name) {
+        return Optional.ofNullable((latest == null ? list() : latest).aliases.get(name));
+    }
+
+    /** Returns the input file that has the id which the file {@code name} had. */
+    synchronized Optional<FoundFile> renamed(String name, long id) {
+        var listing = latest;
+        if (listing == null || name.equals(listing.byId.get(id)) || listing.isOutdatedFor(name)) {
+            listing = list();
+        }
+        return Optional.ofNullable(listing.byId.get(id))
+                .filter(other -> !other.equals(name))
+                .flatMap(other -> FoundFile.at(path.resolve(other)));
+    }
+
+    /** Returns whether a file is one of those that this folder's source reads. */
+    boolean isInput(Path file) {
+        var root = path.toAbsolutePath().normalize();
+        var absolute = file.toAbsolutePath().normalize();
+        return absolute.startsWith(root) && filter.lists(root.relativize(absolute));
+    }
+
+    private Listing list() {
+        var listing = new Listing();
+        SinkFileSystem.change(path, "read", () -> {
             if (!Files.isDirectory(path)) {
                 throw Files.exists(path)
                         ? new NotDirectoryException(path.toString())
                         : new NoSuchFileException(path.toString());
             }
-            var files = new TreeMap<String, FileStat>();
-            Files.walkFileTree(path, EnumSet.of(FileVisitOption.FOLLOW_LINKS), 1, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
-                    var name = TextFiles.name(file);
-                    boolean isInput = attributes.isRegularFile() && isRead(name);
-                    if (isInput && isFoundBy(name, file)) {
-                        files.put(name, FileStat.of(attributes));
-                    } else if (isInput && areAllRead) {
-                        throw unreadableName(file);
-                    } else if (areAllRead && isRead(name)) {
-                        warnAbout(file, attributes);
-                    }
-                    return FileVisitResult.CONTINUE;
-                }
+            int depth = filter.isRecursive() ? Integer.MAX_VALUE : 1;
+            Files.walkFileTree(path, EnumSet.of(FileVisitOption.FOLLOW_LINKS), depth, listing);
+            listing.dropLinks();
+            listing.dropCompressedCopies();
+        });
+        latest = listing;
+        return listing;
+    }
 
-                @Override
-                public FileVisitResult visitFileFailed(Path file, IOException e) throws IOException {
-                    if (e instanceof NoSuchFileException && !file.equals(path)) {
-                        return FileVisitResult.CONTINUE; // deleted during the listing
-                    }
-                    throw e;
+    /** The result of one walk through the folder. */
+    private final class Listing extends SimpleFileVisitor<Path> {
+        final TreeMap<String, FileStat> files = new TreeMap<>();
+        final TreeMap<Long, String> byId = new TreeMap<>();
+        /** For each name that is not listed because another has the same content, that other name. */
+        final TreeMap<String, String> aliases = new TreeMap<>();
+
+        private final TreeMap<Path, FileStat> folders = new TreeMap<>();
+        /** The file keys, because ids are only their hashes. */
+        private final TreeMap<String, Object> keys = new TreeMap<>();
+
+        @Override
+        public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+            if (!folder.equals(path) && !filter.enters(path.relativize(folder))) {
+                return FileVisitResult.SKIP_SUBTREE;
+            }
+            folders.put(folder, FileStat.of(attributes));
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            var relative = path.relativize(file);
+            if (!filter.lists(relative)) {
+                if (FileNameFilter.isUpload(TextFiles.name(file))
+                        && filter.selects(relative)
+                        && FileStat.of(attributes).quiet().compareTo(STALLED_UPLOAD) > 0) {
+                    warnAbout(file, "it has the name of an unfinished upload; rename it, or select it with matching(…)");
+                }
+            } else if (attributes.isRegularFile()) {
+                var name = partitionName(file, relative);
+                files.put(name, FileStat.of(attributes));
+                keys.put(name, attributes.fileKey());
+            } else if (attributes.isDirectory()) {
+                warnAbout(file, "it is a folder; use recursive() to read it");
+            } else {
+                warnAbout(file, attributes.isSymbolicLink() ? "it is a broken symbolic link" : "it is a pipe or a device");
+            }
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException e) {
+            boolean isRoot = file.equals(path);
+            boolean isDeleted = e instanceof NoSuchFileException;
+            // A link to an enclosing folder leads only to files that are listed anyway.
+            boolean isLoop = e instanceof FileSystemLoopException;
+            if (isRoot || (!isDeleted && !isLoop && filter.enters(path.relativize(file)))) {
+                throw SinkFileSystem.failure(file, "read", e);
+            }
+            return FileVisitResult.CONTINUE;
+        }
+
+        /** Keeps one name of each file: the first in order, among those without a symbolic link if there are any. */
+        void dropLinks() {
+            files.forEach((name, stat) -> {
+                var first = stat.id() == 0 ? null : byId.putIfAbsent(stat.id(), name);
+                if (first != null && Objects.equals(keys.get(first), keys.get(name))) {
+                    boolean isPreferred = isLinked(first) && !isLinked(name);
+                    byId.put(stat.id(), isPreferred ? name : first);
+                    aliases.put(isPreferred ? first : name, isPreferred ? name : first);
                 }
             });
-            return files;
-        });
+            keys.clear();
+        }
+
+        /** Drops {@code a.gz} if it begins like {@code a}, as it does while it is being written. */
+        void dropCompressedCopies() {
+            files.forEach((name, stat) -> {
+                var packed = files.get(name + GZIP);
+                if (packed != null
+                        && beginAlike(
+                                new FoundFile(path.resolve(name), stat),
+                                new FoundFile(path.resolve(name + GZIP), packed))) {
+                    aliases.put(name + GZIP, name);
+                }
+            });
+            aliases.keySet().forEach(files::remove);
+        }
+
+        /** Returns whether the folder of the file {@code name} has changed since this listing. */
+        boolean isOutdatedFor(String name) {
+            var folder = name.contains("/") ? path.resolve(name.substring(0, name.lastIndexOf('/'))) : path;
+            return !FileStat.at(folder).equals(Optional.ofNullable(folders.get(folder)));
+        }
+    }
+
+    private boolean isLinked(String name) {
+        var file = path;
+        for (var part : path.getFileSystem().getPath(name)) {
+            file = file.resolve(part);
+            if (Files.isSymbolicLink(file)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean beginAlike(FoundFile plain, FoundFile packed) {
+        try {
+            var unpacked = packed.head();
+            int difference = Arrays.mismatch(unpacked, plain.head());
+            return difference < 0 || difference == unpacked.length;
+        } catch (FoundFile.Moving e) {
+            return true; // the next listing decides
+        }
     }
 
     /** Warns once about an entry that is skipped, because the user may expect it to be read. */
-    private synchronized void warnAbout(Path entry, BasicFileAttributes attributes) {
+    private void warnAbout(Path entry, String why) {
         if (warnedAbout.size() < MAX_WARNINGS && warnedAbout.add(entry)) {
-            var why = attributes.isDirectory()
-                    ? "it is a folder; add a separate source to read it"
-                    : attributes.isSymbolicLink() ? "it is a broken symbolic link" : "it is a pipe or a device";
             log.warn("{} is not read: {}", entry, why);
         }
     }
 
+    /** Returns the path of a file within the folder, with slashes on every system. */
+    private String partitionName(Path file, Path relative) {
+        var parts = new ArrayList<String>();
+        relative.forEach(part -> parts.add(part.toString()));
+        var name = String.join("/", parts);
+        if (!isFoundBy(name, file)) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    file + " has a name that is not valid in the charset of the locale, "
+                            + System.getProperty("native.encoding")
+                            + ": rename the file, or start Java in a matching locale, such as LC_ALL=C.UTF-8");
+        }
+        return name;
+    }
+
     /** Returns false if the file's name cannot be decoded in the JVM's locale, so that it cannot be opened by name. */
-    private static boolean isFoundBy(String name, Path file) {
+    private boolean isFoundBy(String name, Path file) {
         try {
-            return file.resolveSibling(name).equals(file);
+            return path.resolve(name).equals(file);
         } catch (InvalidPathException e) {
             return false;
         }
-    }
-
-    private static StorageException unreadableName(Path file) {
-        return new StorageException(
-                StorageException.Kind.CORRUPT,
-                file + " has a name that is not valid in the charset of the locale, "
-                        + System.getProperty("native.encoding")
-                        + ": rename the file, or start Java in a matching locale, such as LC_ALL=C.UTF-8");
-    }
-
-    /** Returns false for hidden files, and for editors' backup files, whose lines would be duplicates. */
-    private static boolean isRead(String name) {
-        boolean isCopy = name.endsWith("~") || name.startsWith("~$") || (name.startsWith("#") && name.endsWith("#"));
-        return !name.startsWith(".") && !isCopy;
-    }
-
-    /** Returns the current path of the file with the given id, if it is in this folder. */
-    synchronized Optional<Path> find(long id) {
-        if (id == 0) {
-            return Optional.empty();
-        }
-        long modified = FileStat.at(path).map(FileStat::modified).orElse(Long.MIN_VALUE);
-        if (modified != indexed) {
-            byId = new TreeMap<>();
-            files(false).forEach((name, stat) -> byId.put(stat.id(), path.resolve(name)));
-            indexed = modified;
-        }
-        return Optional.ofNullable(byId.get(id));
-    }
-
-    /**
-     * Returns a file that would be skipped after a rotation: one whose name starts with the log's {@code name}, and
-     * that was modified later than {@code rotated}.
-     */
-    Optional<Path> laterThan(Path rotated, Path name) {
-        var files = files(false);
-        var stat = files.get(TextFiles.name(rotated));
-        return files.entrySet().stream()
-                .filter(file -> file.getKey().startsWith(TextFiles.name(name)))
-                .filter(file -> !file.getKey().equals(TextFiles.name(name)))
-                .filter(file -> stat != null && file.getValue().modified() > stat.modified())
-                .map(file -> path.resolve(file.getKey()))
-                .findFirst();
     }
 }

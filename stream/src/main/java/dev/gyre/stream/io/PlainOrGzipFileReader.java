@@ -4,7 +4,6 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -44,6 +43,16 @@ abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
         return channel.size();
     }
 
+    /** Returns the number of bytes on disk that remain after the content up to {@code offset} has been read. */
+    abstract long remaining(long offset) throws IOException;
+
+    abstract boolean isCompressed();
+
+    /** Returns an independent reader of the same open file. It must not be closed. */
+    final PlainOrGzipFileReader view() {
+        return isCompressed() ? new Gzip(channel) : new Plain(channel);
+    }
+
     /** Returns whether the content is known to be shorter than {@code offset}. */
     abstract boolean endsBefore(long offset) throws IOException;
 
@@ -69,6 +78,16 @@ abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
         }
 
         @Override
+        long remaining(long offset) throws IOException {
+            return size() - offset;
+        }
+
+        @Override
+        boolean isCompressed() {
+            return false;
+        }
+
+        @Override
         boolean isCut() {
             return false;
         }
@@ -80,6 +99,7 @@ abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
 
         private @Nullable InputStream decompressed;
         private long at;
+        private long compressedAt;
         private boolean isCut;
 
         Gzip(FileChannel channel) {
@@ -107,8 +127,8 @@ abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
         private InputStream at(long offset) throws IOException {
             var from = decompressed;
             if (from == null || offset < at) {
-                channel.position(0);
-                from = new GZIPInputStream(Channels.newInputStream(channel), BLOCK);
+                compressedAt = 0;
+                from = new GZIPInputStream(new CompressedBytes(), BLOCK);
                 decompressed = from;
                 at = 0;
             }
@@ -125,6 +145,46 @@ abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
         @Override
         boolean isCut() {
             return isCut;
+        }
+
+        @Override
+        long remaining(long offset) throws IOException {
+            return size() - compressedAt;
+        }
+
+        @Override
+        boolean isCompressed() {
+            return true;
+        }
+
+        @Override
+        public void close() throws IOException {
+            super.close();
+            if (decompressed != null) {
+                decompressed.close();
+            }
+        }
+
+        /** The bytes of the file, read without the channel's position, which views share. */
+        private final class CompressedBytes extends InputStream {
+            @Override
+            public int read() throws IOException {
+                var one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+            }
+
+            @Override
+            public int read(byte[] into, int from, int count) throws IOException {
+                int read = channel.read(ByteBuffer.wrap(into, from, count), compressedAt);
+                compressedAt += Math.max(read, 0);
+                return read;
+            }
+
+            /** Tells {@link GZIPInputStream} whether another member follows. */
+            @Override
+            public int available() throws IOException {
+                return Math.clamp(size() - compressedAt, 0, BLOCK);
+            }
         }
     }
 }

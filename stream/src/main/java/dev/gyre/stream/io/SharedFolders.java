@@ -21,7 +21,11 @@ public final class SharedFolders {
 
     /** Returns the input of a source that reads files, or empty for any other source. */
     public static Optional<Input> input(Source<?> source) {
-        return source instanceof TextFiles text ? Optional.of(text.files()) : Optional.empty();
+        return switch (source) {
+            case TextFiles text -> Optional.of(text.lines().files());
+            case FileSource<?> formatted -> Optional.of(formatted.files());
+            default -> Optional.empty();
+        };
     }
 
     /** Returns the output of a sink whose files another node may have to commit, or empty for any other sink. */

@@ -1,11 +1,8 @@
 package dev.gyre.stream.io;
 
-import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import java.nio.charset.Charset;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -31,28 +28,30 @@ import java.util.Optional;
  * <h2>Files</h2>
  *
  * <p>Each file is one partition, and is read by one worker. Its position is a byte offset with checksums of the first
- * and the last kilobyte read. A file may grow at its end. If it has been truncated, replaced, renamed within its
- * folder, or edited where the checksums notice, the job fails with a message that names it. A file that disappears is
- * remembered, and reading resumes if it returns.
+ * and the last kilobyte read. A file may grow at its end, and may be rotated. If it has been replaced, edited where the
+ * checksums notice, or renamed to a name that the source also reads, the job fails with a message that names it. A file
+ * that disappears is remembered, and reading resumes if it returns.
  *
- * <p>A {@linkplain #file single file} may be rotated by renaming it within its folder: the source reads the rest of the
- * old file, and then the new one. Rotation by {@code copytruncate}, with immediate compression, or into another folder
- * makes the job fail. If a file is rotated again before the source has finished the previous one, a whole file can be
- * skipped without an error.
+ * <h2>Rotated logs</h2>
+ *
+ * <p>When a log has been rotated, the source finds the file that it was reading by its inode or its content, also if it
+ * has been compressed with gzip. It reads the rest of that file, then all files that have been rotated since, and then
+ * the log itself. It looks in the log's folder, in the direct subfolders, and in {@link #rotatedTo}. Rotation by
+ * {@code copytruncate} is followed with a warning, because that mode itself can lose lines.
  *
  * <h2>Text</h2>
  *
  * <p>A byte order mark selects UTF-8, UTF-16 or UTF-32. Other files are read as UTF-8, unless {@link #charset} is set.
- * Malformed text fails the job with the file name and the offset. Gzip files are decompressed, whatever their name.
- * Lines end with {@code \n} or {@code \r\n}; a lone {@code \r} ends a line only in a file whose first line ends that
- * way. Records do not include the terminator, and have no event time.
+ * A line with malformed text is {@linkplain dev.gyre.stream.api.Output#reject rejected}. Gzip files are decompressed,
+ * whatever their name. Lines end with {@code \n} or {@code \r\n}; a lone {@code \r} ends a line only in a file whose
+ * first line ends that way. Records do not include the terminator, and have no event time.
  *
  * <h2>An unterminated last line</h2>
  *
- * <p>By default, a last line without a terminator is emitted once the file has been unchanged for two seconds. If a
- * later run finds that this line has grown, the job fails, because part of the line has been emitted already. For files
- * that are still being written, use {@link #wholeLines} or {@link #following}, which emit a line only when its
- * terminator has been written or its file has been rotated.
+ * <p>A bounded source emits a last line without a terminator once the file has been unchanged for two seconds. A source
+ * that follows a folder does so after a minute, in files that it has not seen growing. Otherwise the line waits for its
+ * terminator or for a rotation, with a warning after a minute. {@link #wholeLines} and {@link #lastLineAfter} change
+ * this. If a line grows after it has been emitted, the job fails, because part of it would count twice.
  *
  * <h2>Sinks</h2>
  *
@@ -66,43 +65,90 @@ public final class TextFiles implements Source<String> {
      */
     public static final int MAX_LINE_BYTES = 16 << 20;
 
-    /** The one device that is accepted as input. It reads as an empty file. */
-    private static final Path DEV_NULL = Path.of("/dev/null");
+    private static final FileFormat<String> LINES = () -> (text, out) -> out.emit(text.content());
 
-    private static final Map<String, String> IDENTITY = Map.of("connector", "text files");
+    private final FileOptions options;
+    private final FileSource<String> lines;
 
-    private final Path path;
-    private final FileSourcePartition.Options options;
-
-    private TextFiles(Path path, FileSourcePartition.Options options) {
-        this.path = path;
+    private TextFiles(FileOptions options) {
         this.options = options;
+        this.lines = new FileSource<>(options, LINES);
     }
 
     /**
      * Returns a source of the lines of all files directly in {@code folder}. The source ends when it has read them all,
      * unless {@link #following} is set.
      *
-     * <p>Hidden files, whose names start with a dot, are skipped, and so are editors' backup files ({@code a.txt~},
-     * {@code #a.txt#}, {@code ~$a.txt}). Subfolders, pipes, devices and broken links are skipped with a warning. All
-     * other files are read, so create a new file under a hidden name or elsewhere, and rename it when it is complete.
+     * <p>The following are skipped, unless a pattern of {@link #matching} asks for them by that very prefix or suffix:
+     *
+     * <ul>
+     *   <li>hidden files, whose names start with a dot, and editors' backups such as {@code a.txt~};
+     *   <li>unfinished uploads, which end with {@code .part}, {@code .partial}, {@code .filepart},
+     *       {@code .crdownload} or {@code .tmp};
+     *   <li>the marker files of other programs, such as {@code _SUCCESS} and {@code desktop.ini}.
+     * </ul>
+     *
+     * <p>A file that has several names, through links or as {@code a.txt} beside {@code a.txt.gz}, is read once.
+     * Subfolders, pipes, devices and broken links are skipped with a warning.
      */
     public static TextFiles in(Path folder) {
-        return new TextFiles(
-                folder,
-                new FileSourcePartition.Options(
-                        false, new InputFolderScanner(folder), Optional.empty(), Optional.empty(), false));
+        return new TextFiles(FileOptions.of(folder, false));
     }
 
     /**
-     * Returns a source of the lines of one file, which must exist when the job first reads it. Unlike the files of a
-     * folder, this file may be rotated. Pipes and devices are rejected, because they cannot be replayed.
+     * Returns a source of the lines of one file, which must exist when the job first reads it. The path may be a
+     * symbolic link, also one that is pointed at a new file for each rotation. Pipes and devices are rejected, because
+     * they cannot be replayed.
      */
     public static TextFiles file(Path file) {
-        var parent = file.toAbsolutePath().getParent();
-        var folder = new InputFolderScanner(parent == null ? file.toAbsolutePath() : parent);
-        return new TextFiles(
-                file, new FileSourcePartition.Options(true, folder, Optional.empty(), Optional.empty(), false));
+        return new TextFiles(FileOptions.of(file, true));
+    }
+
+    /**
+     * Returns a source that reads only the files that match one of {@code globs}, or a pattern of an earlier call.
+     *
+     * <pre>{@code
+     * Source<String> exports = TextFiles.in(inbox).recursive().matching("*.csv", "*.csv.gz").excluding("drafts");
+     * }</pre>
+     *
+     * <p>Patterns have the {@linkplain java.nio.file.FileSystem#getPathMatcher glob syntax}. One without a slash is
+     * compared with the file's name. One with a slash is compared with its path within the folder, and implies
+     * {@link #recursive}. A job keeps the positions of files that a changed program does not select.
+     *
+     * @throws IllegalArgumentException if there is no pattern, or one is malformed
+     * @throws IllegalStateException if this source reads a single file
+     */
+    public TextFiles matching(String... globs) {
+        return withFilter("matching", options.filter().matching(List.of(globs)));
+    }
+
+    /**
+     * Returns a source that skips the files and subfolders that match one of {@code globs}. The patterns are written as
+     * for {@link #matching}, over which they take precedence.
+     *
+     * @throws IllegalArgumentException if there is no pattern, or one is malformed
+     * @throws IllegalStateException if this source reads a single file
+     */
+    public TextFiles excluding(String... globs) {
+        return withFilter("excluding", options.filter().excluding(List.of(globs)));
+    }
+
+    /**
+     * Returns a source that also reads the files in subfolders, at any depth. Partitions are named by their paths within
+     * the folder, such as {@code 2026/03/a.txt}.
+     *
+     * @throws IllegalStateException if this source reads a single file
+     */
+    public TextFiles recursive() {
+        return withFilter("recursive", options.filter().recursive());
+    }
+
+    private TextFiles withFilter(String option, FileNameFilter filter) {
+        if (options.isSingleFile()) {
+            throw new IllegalStateException(option + ": this source reads the single file " + options.path()
+                    + "; use TextFiles.in(…) to select among the files of a folder");
+        }
+        return new TextFiles(options.withFilter(filter));
     }
 
     /**
@@ -113,8 +159,6 @@ public final class TextFiles implements Source<String> {
      *         TextFiles.file(log).charset(StandardCharsets.ISO_8859_1).following(Duration.ofMillis(500));
      * }</pre>
      *
-     * <p>A last line without a terminator is not emitted, however old the file is, unless the file is rotated.
-     *
      * @param every how long to wait before checking a file or the folder again
      * @throws IllegalArgumentException if {@code every} is not positive
      */
@@ -122,7 +166,7 @@ public final class TextFiles implements Source<String> {
         if (every.isNegative() || every.isZero()) {
             throw new IllegalArgumentException("following: the interval must be positive, but was " + every);
         }
-        return with(Optional.of(every), options.charset(), options.hasWholeLines());
+        return new TextFiles(options.withFollowing(every));
     }
 
     /**
@@ -136,7 +180,7 @@ public final class TextFiles implements Source<String> {
             throw new IllegalArgumentException("the charset " + charset
                     + " only detects other charsets; specify the one that the files actually use");
         }
-        return with(options.following(), Optional.of(charset), options.hasWholeLines());
+        return new TextFiles(options.withCharset(charset));
     }
 
     /**
@@ -144,106 +188,97 @@ public final class TextFiles implements Source<String> {
      * Use it for logs that are processed periodically while they are still being written.
      */
     public TextFiles wholeLines() {
-        return with(options.following(), options.charset(), true);
+        return new TextFiles(options.withLastLineAfter(FileOptions.NEVER));
     }
 
-    private TextFiles with(Optional<Duration> following, Optional<Charset> charset, boolean hasWholeLines) {
-        return new TextFiles(
-                path,
-                new FileSourcePartition.Options(
-                        options.isSingleFile(), options.folder(), following, charset, hasWholeLines));
+    /**
+     * Returns a source that emits a last line without a terminator once its file has been unchanged for {@code quiet},
+     * whether or not the file is followed or has grown. This replaces {@link #wholeLines}.
+     *
+     * @param quiet longer than any pause that a writer makes in the middle of a line; zero if files arrive complete
+     * @throws IllegalArgumentException if {@code quiet} is negative
+     */
+    public TextFiles lastLineAfter(Duration quiet) {
+        if (quiet.isNegative()) {
+            throw new IllegalArgumentException("lastLineAfter: the time must not be negative, but was " + quiet);
+        }
+        return new TextFiles(options.withLastLineAfter(quiet));
+    }
+
+    /**
+     * Returns a source that also looks for rotated files in {@code folder}, which corresponds to logrotate's
+     * {@code olddir}. It is not needed for a direct subfolder of the log's folder.
+     *
+     * @param folder an absolute path, or one relative to the folder of the log
+     */
+    public TextFiles rotatedTo(Path folder) {
+        return new TextFiles(options.withRotatedTo(folder));
+    }
+
+    /**
+     * Returns a source that continues with a warning if the file that it was reading has been replaced and cannot be
+     * found, as when old logs are deleted while the job is stopped. It reads the rotated files that are newer, and then
+     * the new file from its beginning. An edited file is therefore read again. By default the job fails instead.
+     */
+    public TextFiles skippingLostLines() {
+        return new TextFiles(options.withSkipsLostLines());
+    }
+
+    /** Returns a source of the records that {@code format} makes of these files. Set all other options first. */
+    public <T> FileSource<T> as(FileFormat<T> format) {
+        return new FileSource<>(options, format);
+    }
+
+    /** Returns a source of the lines with their files and line numbers. Set all other options first. */
+    public FileSource<FileRecord<String>> withOrigin() {
+        return lines.withOrigin();
+    }
+
+    FileSource<String> lines() {
+        return lines;
     }
 
     @Override
     public List<String> partitions() {
-        if (options.isSingleFile()) {
-            if (Files.isDirectory(path)) {
-                throw new StorageException(
-                        StorageException.Kind.FAILED, path + " is a folder; use TextFiles.in(…) to read all its files");
-            }
-            if (Files.exists(path) && !Files.isRegularFile(path) && !path.equals(DEV_NULL)) {
-                throw new StorageException(
-                        StorageException.Kind.FAILED,
-                        path
-                                + " is a pipe or a device, which cannot be replayed"
-                                + " after a failure; write its data to a file,"
-                                + " and read that");
-            }
-            return List.of(name(path));
-        }
-        return options.following().isPresent()
-                ? options.folder().newNames()
-                : options.folder().names();
+        return lines.partitions();
     }
 
     @Override
     public Optional<Duration> listedEvery() {
-        return options.isSingleFile() ? Optional.empty() : options.following();
+        return lines.listedEvery();
     }
 
     /** Returns true, so that reading resumes in a file that disappears and returns. */
     @Override
     public boolean remembersPartitions() {
-        return true;
+        return lines.remembersPartitions();
     }
 
-    /**
-     * Returns the kind of this source. The path is not included, because positions recognize their files by content,
-     * so that the input may be moved or restored from a backup.
-     */
+    @Override
+    public boolean selects(String partition) {
+        return lines.selects(partition);
+    }
+
+    /** Returns the kind of this source; see {@link FileSource#snapshotIdentity}. */
     @Override
     public Map<String, String> snapshotIdentity() {
-        return IDENTITY;
-    }
-
-    /** Returns the files of this source as this machine sees them. */
-    SharedFolders.Input files() {
-        return new LocalFiles(this);
-    }
-
-    private record LocalFiles(TextFiles source) implements SharedFolders.Input {
-        @Override
-        public Path folder() {
-            return source.options.folder().path().toAbsolutePath();
-        }
-
-        @Override
-        public List<String> list(boolean isFirstRun) {
-            var names = source.partitions();
-            if (!source.options.isSingleFile() || exists(names.getFirst())) {
-                return names;
-            }
-            if (isFirstRun) {
-                throw SinkFileSystem.failure(source.path, "read", new NoSuchFileException(source.path.toString()));
-            }
-            return List.of();
-        }
-
-        @Override
-        public boolean exists(String partition) {
-            return FileStat.at(source.options.isSingleFile() ? source.path : source.path.resolve(partition))
-                    .isPresent();
-        }
-    }
-
-    static String name(Path file) {
-        var name = file.getFileName();
-        return name == null ? file.toString() : name.toString();
+        return lines.snapshotIdentity();
     }
 
     /**
      * {@inheritDoc}
      *
-     * @throws StorageException if this source reads a single file that does not exist and has never been read
+     * @throws dev.gyre.core.StorageException if this source reads a single file that does not exist and has never been
+     *     read
      */
     @Override
     public Partition<String> open(String name, Optional<Object> position) {
-        var file = options.isSingleFile() ? path : path.resolve(name);
-        if (options.isSingleFile() && position.isEmpty() && FileStat.at(file).isEmpty()) {
-            throw SinkFileSystem.failure(file, "read", new NoSuchFileException(file.toString()));
-        }
-        return new FileSourcePartition(
-                file, position.map(known -> FilePosition.of(known, file)).orElse(FilePosition.START), options);
+        return lines.open(name, position);
+    }
+
+    static String name(Path file) {
+        var name = file.getFileName();
+        return name == null ? file.toString() : name.toString();
     }
 
     /**

@@ -1,0 +1,139 @@
+package dev.gyre.stream.io;
+
+import java.nio.file.FileSystem;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
+
+/** Decides by their paths within a folder which files are input. Instances are immutable. */
+final class FileNameFilter {
+    private static final Pattern UPLOAD = Pattern.compile(".*\\.(part|partial|filepart|crdownload|tmp)");
+
+    /** Hidden files, editors' backups, and the marker files of Hadoop, Spark and Windows. */
+    private static final Pattern NO_DATA = Pattern.compile("\\..*|.*~|~\\$.*|#.*#"
+            + "|_SUCCESS|_temporary|_(common_|spark_)?metadata|_(committed|started)_.*|(?i:desktop\\.ini|thumbs\\.db)");
+
+    private static final String ANY_FOLDER = "**/";
+
+    private final FileSystem fileSystem;
+    private final List<Glob> included;
+    private final List<Glob> excluded;
+    private final boolean isRecursive;
+
+    /**
+     * A compiled pattern.
+     *
+     * @param isPath whether it is compared with the whole path rather than with the last name
+     * @param asksForSkipped whether it has itself a name that is skipped by default, as {@code *.tmp} has
+     */
+    private record Glob(PathMatcher matcher, boolean isPath, boolean asksForSkipped) {
+        boolean matches(Path path) {
+            return matcher.matches(isPath ? path : path.getName(path.getNameCount() - 1));
+        }
+    }
+
+    private FileNameFilter(FileSystem fileSystem, List<Glob> included, List<Glob> excluded, boolean isRecursive) {
+        this.fileSystem = fileSystem;
+        this.included = included;
+        this.excluded = excluded;
+        this.isRecursive = isRecursive;
+    }
+
+    /** Returns the filter that selects all files directly in a folder. */
+    static FileNameFilter all(FileSystem fileSystem) {
+        return new FileNameFilter(fileSystem, List.of(), List.of(), false);
+    }
+
+    FileNameFilter matching(List<String> globs) {
+        var all = with(included, "matching", globs);
+        return new FileNameFilter(fileSystem, all, excluded, isRecursive || all.stream().anyMatch(Glob::isPath));
+    }
+
+    FileNameFilter excluding(List<String> globs) {
+        return new FileNameFilter(fileSystem, included, with(excluded, "excluding", globs), isRecursive);
+    }
+
+    FileNameFilter recursive() {
+        return new FileNameFilter(fileSystem, included, excluded, true);
+    }
+
+    private List<Glob> with(List<Glob> earlier, String option, List<String> globs) {
+        if (globs.isEmpty()) {
+            throw new IllegalArgumentException(option + ": specify at least one pattern, such as \"*.csv\"");
+        }
+        return Stream.concat(earlier.stream(), globs.stream().map(glob -> compile(option, glob)))
+                .toList();
+    }
+
+    private Glob compile(String option, String glob) {
+        if (glob.isEmpty() || glob.startsWith("/") || glob.startsWith("./") || glob.endsWith("/")) {
+            throw new IllegalArgumentException(option + ": the pattern \"" + glob + "\" cannot match; specify a name or"
+                    + " a path within the folder, such as \"*.csv\" or \"2026/*.csv\"");
+        }
+        try {
+            var whole = fileSystem.getPathMatcher("glob:" + glob);
+            // In the JDK's syntax, a leading **/ needs at least one folder.
+            var direct = glob.startsWith(ANY_FOLDER)
+                    ? fileSystem.getPathMatcher("glob:" + glob.substring(ANY_FOLDER.length()))
+                    : whole;
+            return new Glob(
+                    path -> whole.matches(path) || direct.matches(path),
+                    glob.contains("/"),
+                    isSkippedByDefault(glob.substring(glob.lastIndexOf('/') + 1)));
+        } catch (PatternSyntaxException e) {
+            throw new IllegalArgumentException(
+                    option + ": the pattern \"" + glob + "\" is malformed: " + e.getDescription(), e);
+        }
+    }
+
+    boolean isRecursive() {
+        return isRecursive;
+    }
+
+    /** Returns whether the patterns select a file. Unlike {@link #lists}, this includes what is skipped by default. */
+    boolean selects(Path file) {
+        if (file.getNameCount() > 1 && !isRecursive) {
+            return false;
+        }
+        for (int names = 1; names <= file.getNameCount(); names++) {
+            if (isExcluded(file.subpath(0, names))) {
+                return false;
+            }
+        }
+        return included.isEmpty() || included.stream().anyMatch(glob -> glob.matches(file));
+    }
+
+    /** Returns whether a file is input. */
+    boolean lists(Path file) {
+        var folder = file.getParent();
+        return selects(file)
+                && (folder == null || enters(folder))
+                && (!isSkippedByDefault(TextFiles.name(file))
+                        || included.stream().anyMatch(glob -> glob.asksForSkipped() && glob.matches(file)));
+    }
+
+    /** Returns whether a subfolder may contain input. */
+    boolean enters(Path folder) {
+        for (var name : folder) {
+            if (isSkippedByDefault(name.toString())) {
+                return false;
+            }
+        }
+        return !isExcluded(folder);
+    }
+
+    private boolean isExcluded(Path path) {
+        return excluded.stream().anyMatch(glob -> glob.matches(path));
+    }
+
+    static boolean isUpload(String name) {
+        return UPLOAD.matcher(name).matches();
+    }
+
+    private static boolean isSkippedByDefault(String name) {
+        return isUpload(name) || NO_DATA.matcher(name).matches();
+    }
+}

@@ -1,0 +1,74 @@
+package dev.gyre.stream.io;
+
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The options of a file source, which {@link TextFiles} documents.
+ *
+ * @param path the file or the folder
+ * @param isSingleFile whether the source reads one file rather than a whole folder
+ * @param filter selects the files of a folder
+ * @param following the interval at which to check for more data, or empty for a bounded source
+ * @param charset the charset of files without a byte order mark, or empty for UTF-8
+ * @param lastLineAfter how long a file must be unchanged before an unterminated last line is emitted, or empty for the
+ *     default
+ * @param rotatedTo further folders in which to look for rotated files
+ * @param skipsLostLines whether to continue if the file of a position cannot be found
+ */
+record FileOptions(
+        Path path,
+        boolean isSingleFile,
+        FileNameFilter filter,
+        Optional<Duration> following,
+        Optional<Charset> charset,
+        Optional<Duration> lastLineAfter,
+        List<Path> rotatedTo,
+        boolean skipsLostLines) {
+    /** The value of {@code lastLineAfter} for a source that emits only whole lines. */
+    static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
+
+    static FileOptions of(Path path, boolean isSingleFile) {
+        var filter = FileNameFilter.all(path.getFileSystem());
+        return new FileOptions(
+                path, isSingleFile, filter, Optional.empty(), Optional.empty(), Optional.empty(), List.of(), false);
+    }
+
+    /** Returns the file of a partition. */
+    Path file(String partition) {
+        return isSingleFile ? path : path.resolve(partition);
+    }
+
+    FileOptions withFilter(FileNameFilter value) {
+        return new FileOptions(path, isSingleFile, value, following, charset, lastLineAfter, rotatedTo, skipsLostLines);
+    }
+
+    FileOptions withFollowing(Duration value) {
+        return new FileOptions(
+                path, isSingleFile, filter, Optional.of(value), charset, lastLineAfter, rotatedTo, skipsLostLines);
+    }
+
+    FileOptions withCharset(Charset value) {
+        return new FileOptions(
+                path, isSingleFile, filter, following, Optional.of(value), lastLineAfter, rotatedTo, skipsLostLines);
+    }
+
+    FileOptions withLastLineAfter(Duration value) {
+        return new FileOptions(
+                path, isSingleFile, filter, following, charset, Optional.of(value), rotatedTo, skipsLostLines);
+    }
+
+    FileOptions withRotatedTo(Path folder) {
+        var folders = Stream.concat(rotatedTo.stream(), Stream.of(folder)).toList();
+        return new FileOptions(path, isSingleFile, filter, following, charset, lastLineAfter, folders, skipsLostLines);
+    }
+
+    FileOptions withSkipsLostLines() {
+        return new FileOptions(path, isSingleFile, filter, following, charset, lastLineAfter, rotatedTo, true);
+    }
+}

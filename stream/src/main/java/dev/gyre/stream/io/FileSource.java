@@ -1,0 +1,154 @@
+package dev.gyre.stream.io;
+
+import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.Source;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A source of the records that a {@link FileFormat} makes of text files. It is created by {@link TextFiles#as}, and
+ * finds, follows and decodes its files as {@link TextFiles} describes. Instances are immutable.
+ *
+ * @param <T> the type of the records
+ */
+public final class FileSource<T> implements Source<T> {
+    /** The one device that is accepted as input. It reads as an empty file. */
+    private static final Path DEV_NULL = Path.of("/dev/null");
+
+    private static final Map<String, String> IDENTITY = Map.of("connector", "text files");
+
+    private final FileOptions options;
+    private final FileFormat<T> format;
+    /** The folder of a source that reads one; empty for a single file. */
+    private final Optional<InputFolderScanner> folder;
+
+    FileSource(FileOptions options, FileFormat<T> format) {
+        this.options = options;
+        this.format = Objects.requireNonNull(format, "format");
+        this.folder = options.isSingleFile()
+                ? Optional.empty()
+                : Optional.of(new InputFolderScanner(options.path(), options.filter()));
+    }
+
+    /**
+     * Returns a source of the same records with their files and line numbers. It has the same positions, so a job can
+     * change from one to the other. Register {@link FileRecord} if such records are stored or sent to other nodes.
+     */
+    public FileSource<FileRecord<T>> withOrigin() {
+        return new FileSource<>(options, () -> new OriginParser<>(format.newParser()));
+    }
+
+    @Override
+    public List<String> partitions() {
+        if (folder.isPresent()) {
+            return options.following().isPresent()
+                    ? folder.get().newNames()
+                    : folder.get().names();
+        }
+        var path = options.path();
+        if (Files.isDirectory(path)) {
+            throw new StorageException(
+                    StorageException.Kind.FAILED, path + " is a folder; use TextFiles.in(…) to read all its files");
+        }
+        if (isDevice(path) && !path.equals(DEV_NULL)) {
+            throw new StorageException(
+                    StorageException.Kind.FAILED,
+                    path + " is a pipe or a device, which cannot be replayed after a failure; write its data to a file,"
+                            + " and read that");
+        }
+        return List.of(TextFiles.name(path));
+    }
+
+    private static boolean isDevice(Path path) {
+        return SinkFileSystem.on(path, "read", () -> {
+            try {
+                return Files.readAttributes(path, BasicFileAttributes.class).isOther();
+            } catch (NoSuchFileException e) {
+                return false;
+            }
+        });
+    }
+
+    @Override
+    public Optional<Duration> listedEvery() {
+        return options.isSingleFile() ? Optional.empty() : options.following();
+    }
+
+    /** Returns true, so that reading resumes in a file that disappears and returns. */
+    @Override
+    public boolean remembersPartitions() {
+        return true;
+    }
+
+    @Override
+    public boolean selects(String partition) {
+        return options.isSingleFile()
+                ? partition.equals(TextFiles.name(options.path()))
+                : options.filter().selects(options.path().getFileSystem().getPath(partition));
+    }
+
+    /**
+     * Returns the kind of this source. The path is not included, because positions recognize their files by content,
+     * so that the input may be moved or restored from a backup. Nor is the format, of which positions contain nothing.
+     */
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return IDENTITY;
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * @throws StorageException if this source reads a single file that does not exist and has never been read
+     */
+    @Override
+    public Partition<T> open(String name, Optional<Object> position) {
+        var file = options.file(name);
+        if (options.isSingleFile() && position.isEmpty() && FileStat.at(file).isEmpty()) {
+            throw missing(file);
+        }
+        var start = position.map(stored -> FilePosition.of(stored, file)).orElse(FilePosition.START);
+        return new FileSourcePartition<>(new FileLocator(name, options, folder), start, options, format);
+    }
+
+    static StorageException missing(Path file) {
+        return SinkFileSystem.failure(file, "read", new NoSuchFileException(file.toString()));
+    }
+
+    /** Returns the files of this source as this machine sees them. */
+    SharedFolders.Input files() {
+        return new LocalFiles(this);
+    }
+
+    private record LocalFiles(FileSource<?> source) implements SharedFolders.Input {
+        @Override
+        public Path folder() {
+            var path = source.options.path().toAbsolutePath();
+            return source.options.isSingleFile() ? Objects.requireNonNullElse(path.getParent(), path) : path;
+        }
+
+        @Override
+        public List<String> list(boolean isFirstRun) {
+            var names = source.partitions();
+            if (!source.options.isSingleFile() || exists(names.getFirst())) {
+                return names;
+            }
+            if (isFirstRun) {
+                throw missing(source.options.path());
+            }
+            return List.of();
+        }
+
+        @Override
+        public boolean exists(String partition) {
+            return FileStat.at(source.options.file(partition)).isPresent();
+        }
+    }
+}
