@@ -86,6 +86,16 @@ public interface FileFormat<T> {
         }
 
         /**
+         * Returns whether the line that was last passed to {@link #continues} shows that the record's first line was
+         * not meant to continue, as after a stray quote. It is asked only if that call returned false for a line that
+         * was not the first. The source then abandons the record as at the end of a file; see {@link #unreadable}. The
+         * default implementation returns false.
+         */
+        default boolean abandons() {
+            return false;
+        }
+
+        /**
          * Returns whether this parser has yet to see text at the beginning of the file on which later records depend.
          * Before the source resumes in the middle of a file, it repeats the calls for the first records until this method
          * returns false or the position is reached, and discards what they emit or reject. The default implementation
@@ -98,8 +108,8 @@ public interface FileFormat<T> {
         /**
          * Handles input that the source cannot pass to {@link #parse}. That is either a record that is not valid in the
          * file's charset, or the first line of a record that still {@linkplain #continues continues} at the end of a
-         * complete file or after {@link TextFiles#MAX_LINE_BYTES}. In the second case the cause is an
-         * {@link java.io.EOFException}, and the next record starts with the following line.
+         * complete file or after {@link TextFiles#MAX_LINE_BYTES}, or that the parser {@linkplain #abandons abandons}.
+         * For such a line the cause is an {@link java.io.EOFException}, and the next record starts with the following line.
          *
          * <p>The default implementation rejects the input. A parser that cannot do without it, because it may be the
          * header, should throw instead.

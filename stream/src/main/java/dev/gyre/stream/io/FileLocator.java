@@ -135,8 +135,9 @@ final class FileLocator {
     }
 
     private Optional<Opened> open(FoundFile file, FilePosition position, boolean isCurrent) {
-        boolean isLog = position.isRotated() || !isCurrent || options.following().isPresent();
-        return file.openAt(position.cursor(), options.charset(), isLog || position.cursor().offset() > 0)
+        // The first reading of a bounded source takes zeros for a sign that the file is not text.
+        boolean skipsHole = options.following().isPresent() || !position.equals(FilePosition.START);
+        return file.openAt(position.cursor(), options.charset(), skipsHole)
                 .map(lines -> new Opened(file, lines, isCurrent));
     }
 
@@ -195,7 +196,7 @@ final class FileLocator {
             return new Passed(position, later);
         }
         return files.current()
-                .<Location>flatMap(file -> open(file, position.withCursor(FileCursor.START).rotated(), true))
+                .<Location>flatMap(file -> open(file, position.withCursor(FileCursor.START), true))
                 .orElseGet(Missing::new);
     }
 

@@ -61,7 +61,10 @@ final class FileRecordReader<T> implements FileFormat.Text {
 
     private void acceptNew(Output<T> out) {
         var line = lines.line();
-        if (!parser().continues(line, lines.isFirstLine())) {
+        boolean continues = parser().continues(line, lines.isFirstLine());
+        if (!continues && !lines.isFirstLine() && parser().abandons()) {
+            abandon("a line that cannot belong to it", out);
+        } else if (!continues) {
             content = lines.isFirstLine() ? line : lines.recordText();
             var malformation = lines.malformation(content);
             if (malformation == null) {

@@ -18,6 +18,11 @@ record OriginParser<T>(FileFormat.Parser<T> parser) implements FileFormat.Parser
     }
 
     @Override
+    public boolean abandons() {
+        return parser.abandons();
+    }
+
+    @Override
     public boolean needsHeader() {
         return parser.needsHeader();
     }
