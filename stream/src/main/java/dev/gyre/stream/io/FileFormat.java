@@ -11,7 +11,7 @@ import java.nio.file.Path;
  * tables whose first line names the columns, and in which a backslash continues a row on the next line:
  *
  * <pre>{@code
- * final class TableParser implements FileFormat.Parser<Map<String, String>> {
+ * static final class TableParser implements FileFormat.Parser<Map<String, String>> {
  *     private List<String> columns = List.of();
  *
  *     @Override

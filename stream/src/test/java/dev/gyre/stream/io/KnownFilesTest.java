@@ -220,7 +220,7 @@ class KnownFilesTest {
     }
 
     @Test
-    void fileThatWasRotatedTwiceIsRefusedAsNobodyHasReadTheOneBetween() throws IOException {
+    void fileBetweenTwoRotationsIsRead() throws IOException {
         var alone = TextFiles.file(file).following(SECOND);
         append("one\n");
         run(alone);
@@ -228,7 +228,7 @@ class KnownFilesTest {
         Files.setLastModifiedTime(folder.resolve("a.log.2"), FileTime.from(Instant.EPOCH));
         Files.writeString(folder.resolve("a.log.1"), "between\n");
         append("new\n");
-        assertThatThrownBy(() -> run(alone)).hasMessageContaining("has been rotated more than once");
+        assertThat(run(alone)).containsExactly("between", "new");
     }
 
     @Test

@@ -135,17 +135,22 @@ class TextFilesTest {
     @Test
     void malformedTextIsNamedWithItsOffset() throws IOException {
         Files.write(file, "ok\nab?cd\n".replace('?', 'ÿ').getBytes(StandardCharsets.ISO_8859_1));
-        assertThatThrownBy(() -> SourceKit.of(TextFiles.file(file)).run())
-                .hasMessage(file + " is not valid UTF-8 at offset 5; specify its encoding with charset(…), convert it,"
-                        + " or remove it from the input");
+        var kit = SourceKit.of(TextFiles.file(file));
+        assertThat(kit.run()).containsExactly("ok");
+        assertThat(kit.rejected()).singleElement().satisfies(failed -> {
+            assertThat(failed.record().origin()).isEqualTo("line 2 of " + file);
+            assertThat(failed.toString()).contains(file + " is not valid UTF-8 at offset 5 (byte 0xff); specify its");
+        });
         Files.write(file, new byte[] {'o', 'k', '\n', (byte) 0xC3});
-        assertThatThrownBy(() -> SourceKit.of(TextFiles.file(file)).run()).hasMessageContaining("at offset 3");
+        kit = SourceKit.of(TextFiles.file(file));
+        kit.run();
+        assertThat(kit.rejected()).singleElement().asString().contains("at offset 3");
     }
 
     @Test
     void shrunkenFileIsAnError() throws IOException {
         Files.writeString(file, "first\nsecond\n");
-        var kit = SourceKit.of(TextFiles.file(file).following(Duration.ofSeconds(1)));
+        var kit = SourceKit.of(TextFiles.in(folder).following(Duration.ofSeconds(1)));
         kit.run();
         Files.writeString(file, "new\n");
         assertThatThrownBy(kit::step)
@@ -156,7 +161,7 @@ class TextFilesTest {
     void fileThatShrinksWhileItIsReadIsAnError() throws IOException {
         Files.writeString(file, "first\nsecond\n");
         try (var partition =
-                TextFiles.file(file).following(Duration.ofSeconds(1)).open("a.txt", Optional.empty())) {
+                TextFiles.in(folder).following(Duration.ofSeconds(1)).open("a.txt", Optional.empty())) {
             partition.poll(new Receiver(new ArrayList<>()), 10);
             Files.writeString(file, "new\n");
             assertThatThrownBy(() -> partition.poll(new Receiver(new ArrayList<>()), 10))

@@ -189,12 +189,15 @@ class TextFormsTest {
     }
 
     @Test
-    void zerosAreNoText() {
-        var cyrillic = "\u043c\u0438\u0440\n".repeat(2).getBytes(StandardCharsets.UTF_16LE);
-        assertThatThrownBy(() -> read(TextFiles.file(file), cyrillic))
-                .hasMessageContaining("has zero bytes instead of text at offset 7");
-        assertThatThrownBy(() -> read(TextFiles.file(file), "one\n\0\0\0\0".getBytes(StandardCharsets.UTF_8)))
-                .hasMessageContaining("has zero bytes instead of text at offset 4");
+    void zerosAreNoText() throws IOException {
+        Files.write(file, "\u043c\u0438\u0440\n".repeat(2).getBytes(StandardCharsets.UTF_16LE));
+        var kit = SourceKit.of(TextFiles.file(file));
+        kit.run();
+        assertThat(kit.rejected()).first().asString().contains("has zero bytes instead of text at offset 7");
+        Files.writeString(file, "one\n\0\0\0\0");
+        kit = SourceKit.of(TextFiles.file(file));
+        assertThat(kit.run()).containsExactly("one");
+        assertThat(kit.rejected()).singleElement().asString().contains("has zero bytes instead of text at offset 4");
     }
 
     @Test
