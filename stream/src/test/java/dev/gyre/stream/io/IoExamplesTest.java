@@ -2,11 +2,13 @@ package dev.gyre.stream.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.testing.SourceKit;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +50,40 @@ class IoExamplesTest {
             }
         }
         assertThat(lines).containsExactly("ERROR disk full");
+    }
+
+    record Request(String path, int status) {}
+
+    private static Request read(ObjectMapper json, String line) {
+        try {
+            return json.readValue(line, Request.class);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void jobReadsJsonAndKeepsBadLinesWithTheirNumbers() throws IOException, InterruptedException {
+        var log = Files.writeString(folder.resolve("app.log"), "{\"path\":\"/a\",\"status\":503}\noops\n");
+        var output = folder.resolve("output");
+        var rejected = folder.resolve("rejected");
+
+        var json = new ObjectMapper();
+        var job = Job.named(
+                "failures",
+                flow -> flow.source("log", TextFiles.file(log).withOrigin())
+                        .onError(failed -> failed.map(bad -> bad.record().line() + ": " + bad.record().value())
+                                .sink("dead letters", TextFiles.transactional(rejected)))
+                        .map(line -> read(json, line.value()))
+                        .filter(request -> request.status() >= 500)
+                        .map(Request::path)
+                        .sink("paths", TextFiles.transactional(output)));
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+            running.await();
+        }
+
+        assertThat(SourceKit.of(TextFiles.in(output)).run()).containsExactly("/a");
+        assertThat(SourceKit.of(TextFiles.in(rejected)).run()).containsExactly("2: oops");
     }
 
     @Test
