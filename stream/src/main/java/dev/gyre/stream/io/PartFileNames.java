@@ -13,11 +13,16 @@ import java.util.regex.Pattern;
  *   <tr><td>prepared</td><td>.part-&lt;generation&gt;-&lt;worker&gt;-&lt;snapshot&gt;.prepared</td></tr>
  *   <tr><td>committed</td><td>part-&lt;snapshot, 12 digits&gt;-&lt;worker, 5 digits&gt;</td></tr>
  * </table>
+ *
+ * <p>A {@link FileSink} may start several files between two snapshots, so each of its names ends with a further number.
+ * Its prepared files have the extension {@code .pending}, and its committed files may have a suffix.
  */
 final class PartFileNames {
     private final String prefix;
     private final Pattern writing;
     private final Pattern prepared;
+    private final Pattern pending;
+    private final Pattern part;
 
     PartFileNames(String prefix) {
         if (!prefix.matches("[A-Za-z0-9_]+")) {
@@ -25,8 +30,11 @@ final class PartFileNames {
                     "a file prefix must consist of letters, digits and underscores, but was \"" + prefix + "\"");
         }
         this.prefix = prefix;
-        this.writing = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})\\.writing");
+        this.writing = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})(-\\d+)?\\.writing");
         this.prepared = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})-(\\d{1,18})\\.prepared");
+        this.pending = Pattern.compile(
+                "\\." + prefix + "-(\\d{1,18})-\\d+-\\d+-\\d+\\.pending(\\.\\d+\\.(copy|replaced))?");
+        this.part = Pattern.compile(prefix + "-\\d{12,}-\\d{5,}(-\\d{5,}(\\..+)?)?");
     }
 
     String prefix() {
@@ -35,6 +43,36 @@ final class PartFileNames {
 
     String writing(long generation, int worker) {
         return "." + prefix + "-" + generation + "-" + worker + ".writing";
+    }
+
+    String writing(long generation, int worker, long number) {
+        return "." + prefix + "-" + generation + "-" + worker + "-" + number + ".writing";
+    }
+
+    String pending(long generation, int worker, long snapshot, int number) {
+        return "." + prefix + "-" + generation + "-" + worker + "-" + snapshot + "-" + number + ".pending";
+    }
+
+    /** Returns whether {@code name} is a prepared file of a {@link FileSink}, or a step of its publication. */
+    boolean isPending(String name) {
+        return pending.matcher(name).matches();
+    }
+
+    /** Returns the name of the file that records that the job with this cluster id writes to the folder. */
+    String claim(String clusterId) {
+        return "." + prefix + "-" + clusterId + ".job";
+    }
+
+    boolean isClaim(String name) {
+        return name.startsWith("." + prefix + "-") && name.endsWith(".job");
+    }
+
+    boolean isPart(String name) {
+        return part.matcher(name).matches();
+    }
+
+    String part(long snapshot, int worker, int number) {
+        return String.format(Locale.ROOT, "%s-%012d-%05d-%05d", prefix, snapshot, worker, number);
     }
 
     String prepared(long generation, int worker, long snapshot) {
@@ -63,7 +101,8 @@ final class PartFileNames {
     /** Returns whether {@code name} is an uncommitted file of a generation before {@code generation}. */
     boolean isLeftover(String name, long generation, boolean isPreparedToo) {
         return isOlder(writing.matcher(name), generation)
-                || (isPreparedToo && isOlder(prepared.matcher(name), generation));
+                || (isPreparedToo && isOlder(prepared.matcher(name), generation))
+                || (isPreparedToo && isOlder(pending.matcher(name), generation));
     }
 
     private static boolean isOlder(Matcher match, long generation) {

@@ -1,20 +1,18 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
-import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The exactly-once file writer, whose files appear when their snapshot is committed.
@@ -22,50 +20,35 @@ import org.slf4j.LoggerFactory;
  * <p>A file has three {@linkplain PartFileNames names} in turn: in progress, prepared and committed. The content is
  * fsynced before the first rename, and the folder after each rename, so a committed file is complete from the moment it
  * appears. The committable is the list of prepared file names.
- *
- * <p>Files of earlier generations are cleaned up in two steps. Those in progress belong to no snapshot, and are deleted
- * when a writer opens. A prepared one may be in the restored snapshot, waiting for another writer to open and commit
- * it. Prepared files are therefore deleted only after this generation's first committed snapshot, by which time every
- * writer has opened. Files of later generations are never touched.
  */
 final class PartFileWriter implements Sink.Writer<Object> {
-    private static final Logger log = LoggerFactory.getLogger(PartFileWriter.class);
-
     private final SinkFileSystem disk;
     private final Path folder;
     private final PartFileNames names;
     private final int worker;
     private final long generation;
+    private final PartPublisher publisher;
     private final Utf8LineWriteBuffer lines = new Utf8LineWriteBuffer();
     /** The names of the files that are prepared but not committed, by snapshot. */
     private final TreeMap<Long, String> prepared = new TreeMap<>();
 
     private @Nullable FileChannel channel;
+    /** A failed write, which has lost other records than its own, and which {@code onError} must not skip. */
+    private @Nullable StorageException failure;
+
     private boolean hasCommitted;
 
-    PartFileWriter(SinkFileSystem disk, Path folder, PartFileNames names, Sink.Context context) {
-        this.disk = disk;
-        this.folder = folder;
-        this.names = names;
+    PartFileWriter(OutputFolder output, Sink.Context context) {
+        this.disk = output.disk();
+        this.folder = output.path();
+        this.names = output.names();
         this.worker = context.worker();
         this.generation = context.generation();
-        var restored = new ArrayList<String>();
-        context.prepared().forEach(list -> restored.addAll(parseCommittable(list)));
-        deleteLeftovers(false);
-        commitFiles(restored);
-    }
-
-    private List<String> parseCommittable(Object list) {
-        var all = new ArrayList<String>();
-        if (list instanceof List<?> some) {
-            some.forEach(name -> all.add(String.valueOf(name)));
-        }
-        if (all.isEmpty() || !all.stream().allMatch(names::isPrepared)) {
-            throw new IllegalArgumentException("the snapshot contains " + list
-                    + ", which was not prepared by the file sink with the prefix \"" + names.prefix() + "\" in "
-                    + folder + "; resume the job with its previous folder and prefix");
-        }
-        return all;
+        this.publisher = new PartPublisher(disk, folder, names, generation);
+        var restored = new ArrayList<PreparedPart>();
+        context.prepared().forEach(committable -> restored.addAll(PreparedPart.parse(committable, names)));
+        publisher.deleteLeftovers(false);
+        publisher.publish(restored);
     }
 
     private Path writing() {
@@ -80,16 +63,34 @@ final class PartFileWriter implements Sink.Writer<Object> {
     }
 
     private void writeOut() {
-        SinkFileSystem.change(writing(), "written", () -> {
-            if (channel == null) {
-                channel = disk.create(writing());
-            }
-            disk.write(channel, lines.take());
-        });
+        try {
+            SinkFileSystem.change(writing(), "written", () -> {
+                if (channel == null) {
+                    channel = disk.create(writing());
+                }
+                disk.write(channel, lines.take());
+            });
+        } catch (StorageException e) {
+            failure = e;
+            throw e;
+        }
+    }
+
+    @Override
+    public void flush() {
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override
+    public PendingOutput pendingOutput() {
+        return lines.isEmpty() && channel == null && prepared.isEmpty() ? PendingOutput.NONE : PendingOutput.SOME;
     }
 
     @Override
     public Optional<Object> prepare(long snapshot) {
+        flush();
         if (!lines.isEmpty()) {
             writeOut();
         }
@@ -128,47 +129,17 @@ final class PartFileWriter implements Sink.Writer<Object> {
     @Override
     public void committed(long snapshot) {
         var done = prepared.headMap(snapshot, true);
-        commitFiles(List.copyOf(done.values()));
+        commit(List.copyOf(done.values()));
         done.clear();
         if (!hasCommitted) {
             hasCommitted = true;
-            deleteLeftovers(true);
+            publisher.deleteLeftovers(true);
         }
     }
 
     @Override
     public void commit(Object preparedElsewhere) {
-        commitFiles(parseCommittable(preparedElsewhere));
-    }
-
-    /** Renames prepared files to their final names, skipping those that have been renamed already. */
-    private void commitFiles(List<String> preparedNames) {
-        for (var name : preparedNames) {
-            var part = folder.resolve(names.part(name));
-            SinkFileSystem.change(part, "created from " + name, () -> move(folder.resolve(name), part));
-        }
-        if (!preparedNames.isEmpty()) {
-            SinkFileSystem.change(folder, "synced to disk", () -> disk.forceFolder(folder));
-        }
-    }
-
-    private void move(Path from, Path part) throws IOException {
-        try {
-            disk.move(from, part);
-        } catch (NoSuchFileException e) {
-            // The file was durable before it entered a snapshot, so it must have been committed already, and a consumer
-            // may have moved it away. The folder may still need its fsync.
-            log.debug("{} has already been committed from {}", part, from, e);
-        }
-    }
-
-    private void deleteLeftovers(boolean isPreparedToo) {
-        for (var name : SinkFileSystem.on(folder, "listed", () -> disk.list(folder))) {
-            if (names.isLeftover(name, generation, isPreparedToo)) {
-                log.debug("Deleting {}, which an earlier generation left uncommitted", folder.resolve(name));
-                SinkFileSystem.change(folder.resolve(name), "deleted", () -> disk.delete(folder.resolve(name)));
-            }
-        }
+        publisher.publish(PreparedPart.parse(preparedElsewhere, names));
     }
 
     @Override

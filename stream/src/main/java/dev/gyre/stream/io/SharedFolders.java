@@ -30,9 +30,11 @@ public final class SharedFolders {
 
     /** Returns the output of a sink whose files another node may have to commit, or empty for any other sink. */
     public static Optional<Output> output(Sink<?> sink) {
-        return sink instanceof TextFiles.TransactionalSink files
-                ? Optional.of(new Output(files.folder(), files.names()))
-                : Optional.empty();
+        return switch (sink) {
+            case TransactionalSink files -> Optional.of(new Output(files.output()));
+            case FileSink<?> files -> Optional.of(new Output(files.output()));
+            default -> Optional.empty();
+        };
     }
 
     /** The files of a source. */
@@ -56,9 +58,9 @@ public final class SharedFolders {
         private final Path folder;
         private final PartFileNames names;
 
-        private Output(Path folder, PartFileNames names) {
-            this.folder = folder;
-            this.names = names;
+        private Output(OutputFolder output) {
+            this.folder = output.path();
+            this.names = output.names();
         }
 
         /** Returns the folder. */

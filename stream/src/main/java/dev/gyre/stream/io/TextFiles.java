@@ -311,9 +311,9 @@ public final class TextFiles implements Source<String> {
      * committed, and never changes afterwards, so a consumer may move or delete it. Sorting by name orders the files by
      * snapshot. Files whose names start with a dot are uncommitted, and must be left alone.
      *
-     * <p>Output appears only when snapshots are taken: periodically if the job is configured so, on request, and at the
-     * end of the input. A job that starts without its old state needs an empty folder. It fails if one of its file
-     * names is taken, but otherwise adds its files to those of the earlier run.
+     * <p>Output appears with each snapshot; a job without periodic snapshots takes one within seconds of a record. For
+     * fewer and larger files, use a {@link FileSink}. A job that starts without its old state or a savepoint fails if the
+     * folder has files with its prefix.
      *
      * @param folder the output folder, which is created if necessary. It must support atomic renames, and be shared by
      *     all nodes, because one worker may commit another's files.
@@ -326,25 +326,6 @@ public final class TextFiles implements Source<String> {
     }
 
     static Sink<Object> transactional(Path folder, String prefix, SinkFileSystem disk) {
-        return new TransactionalSink(folder.toAbsolutePath().normalize(), new PartFileNames(prefix), disk);
-    }
-
-    record TransactionalSink(Path folder, PartFileNames names, SinkFileSystem disk) implements Sink<Object> {
-        @Override
-        public Writer<Object> open(Context context) {
-            SinkFileSystem.makeFolder(folder);
-            return new PartFileWriter(disk, folder, names, context);
-        }
-
-        @Override
-        public Optional<String> place() {
-            return Optional.of("files \"" + names.prefix() + "\" in " + folder);
-        }
-
-        /** Returns the prefix, with which prepared files are named, but not the folder, which may be moved with them. */
-        @Override
-        public Map<String, String> snapshotIdentity() {
-            return Map.of("connector", "text files", "prefix", names.prefix());
-        }
+        return new TransactionalSink(new OutputFolder(folder, new PartFileNames(prefix), disk));
     }
 }

@@ -1,0 +1,212 @@
+package dev.gyre.stream.io;
+
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * An exactly-once sink whose files roll by size and age, however often the job takes snapshots.
+ *
+ * <pre>{@code
+ * Sink<String> sink = FileSink.<String>lines(folder)
+ *         .suffix(".log")
+ *         .compressed(Compression.gzip())
+ *         .rollAfter(Duration.ofMinutes(10));
+ * }</pre>
+ *
+ * <p>Each worker appends to a hidden file for each sub-folder. A file is finished at 128 MiB or after a minute by
+ * default, and also when the input ends, when the job recovers or resumes, and when a rescale removes the worker. It
+ * appears atomically with the next committed snapshot and never changes afterwards, so a consumer may move or delete
+ * it. Its name is like {@code part-000000000007-00001-00000.log.gz}: the prefix, the first snapshot that covered any of
+ * its records, the worker and a number.
+ *
+ * <p>Files whose names start with a dot must be left alone: they hold records that the job does not write again. The
+ * open files of a suspended job stay hidden until it resumes. A job that starts without its old state or a savepoint
+ * fails if the folder has files with its prefix.
+ *
+ * <p>Instances are immutable: each setting returns a modified copy. All settings but the prefix may change when a job
+ * resumes, and this sink may replace {@link TextFiles#transactional(Path, String)} with the same folder and prefix.
+ *
+ * @param <T> the type of the records
+ */
+public final class FileSink<T> implements Sink<T> {
+    private final OutputFolder output;
+    private final PartLayout<T> layout;
+    private final RollingPolicy policy;
+
+    private FileSink(OutputFolder output, PartLayout<T> layout, RollingPolicy policy) {
+        this.output = output;
+        this.layout = layout;
+        this.policy = policy;
+    }
+
+    /** Returns a sink that writes {@linkplain OutputFormat#lines lines of text}. See {@link #of}. */
+    public static <T> FileSink<T> lines(Path folder) {
+        return of(folder, OutputFormat.lines());
+    }
+
+    /**
+     * Returns a sink that writes files in the given format.
+     *
+     * @param folder the output folder, which is created if necessary. It must support atomic renames, also into its
+     *     sub-folders, and be shared by all nodes, because one worker may commit another's files.
+     */
+    public static <T> FileSink<T> of(Path folder, OutputFormat<? super T> format) {
+        return new FileSink<>(
+                new OutputFolder(folder, new PartFileNames("part"), new SinkFileSystem()),
+                new PartLayout<T>(format, checkSuffix(format.suffix()), Optional.empty(), List.of()),
+                RollingPolicy.DEFAULT);
+    }
+
+    /**
+     * Sets the start of the file names, which no other sink may use in the same folder. The default is {@code part}.
+     *
+     * @throws IllegalArgumentException unless {@code prefix} consists of ASCII letters, digits and underscores
+     */
+    public FileSink<T> prefix(String prefix) {
+        return new FileSink<>(new OutputFolder(output.path(), new PartFileNames(prefix), output.disk()), layout, policy);
+    }
+
+    /**
+     * Sets the end of the file names, instead of that of the format. The suffix of the compression follows it.
+     *
+     * @throws IllegalArgumentException unless {@code suffix} is empty, or a dot followed by ASCII letters, digits, dots,
+     *     hyphens and underscores
+     */
+    public FileSink<T> suffix(String suffix) {
+        return with(new PartLayout<>(layout.format(), checkSuffix(suffix), layout.compression(), layout.levels()));
+    }
+
+    private static String checkSuffix(String suffix) {
+        if (!suffix.matches("(\\.[A-Za-z0-9._-]+)?")) {
+            throw new IllegalArgumentException("a file suffix must be a dot followed by letters, digits, dots, hyphens"
+                    + " and underscores, but was \"" + suffix + "\"");
+        }
+        return suffix;
+    }
+
+    /** Compresses the files. */
+    public FileSink<T> compressed(Compression compression) {
+        checkSuffix(compression.suffix());
+        return with(new PartLayout<>(layout.format(), layout.suffix(), Optional.of(compression), layout.levels()));
+    }
+
+    /**
+     * Adds a level of sub-folders by the event time of the records, to the second. A late record starts another file in
+     * the folder of its own time. A record without an event time fails.
+     *
+     * @param pattern a pattern of {@link DateTimeFormatter}, in which a slash separates folders, such as
+     *     {@code yyyy-MM-dd/HH}
+     * @throws IllegalArgumentException if the pattern is invalid
+     */
+    public FileSink<T> foldersByDate(String pattern, ZoneId zone) {
+        var level = FolderLevel.<T>byDate(
+                DateTimeFormatter.ofPattern(pattern, Locale.ROOT).withZone(zone));
+        return with(level);
+    }
+
+    /**
+     * Adds a level of sub-folders by a name that is computed from each record. ASCII letters, digits, {@code -},
+     * {@code _}, {@code =} and dots after the first character are kept; all other characters, including slashes, are
+     * escaped as in a URL. A record fails if the name is empty, or longer than 255 characters after escaping.
+     */
+    public FileSink<T> foldersBy(Function<? super T, String> name) {
+        return with(FolderLevel.<T>byKey(name));
+    }
+
+    /**
+     * Finishes a file with the record that brings it to {@code bytes}, counted before compression.
+     *
+     * @throws IllegalArgumentException if {@code bytes} is not positive
+     */
+    public FileSink<T> rollAtBytes(long bytes) {
+        requirePositive(bytes > 0, "the size of a file", bytes);
+        return with(new RollingPolicy(bytes, policy.ageNanos(), policy.openFiles()));
+    }
+
+    /**
+     * Finishes a file at the first snapshot that is at least {@code age} after its first record, by the worker's clock.
+     * A job without periodic snapshots takes one for this purpose.
+     *
+     * @throws IllegalArgumentException if {@code age} is not positive
+     */
+    public FileSink<T> rollAfter(Duration age) {
+        requirePositive(age.isPositive(), "the age of a file", age);
+        return with(new RollingPolicy(policy.bytes(), TimeUnit.NANOSECONDS.convert(age), policy.openFiles()));
+    }
+
+    /** Finishes all files at every snapshot, instead of by age, so that no committed record stays hidden. */
+    public FileSink<T> rollOnEverySnapshot() {
+        return with(new RollingPolicy(policy.bytes(), 0, policy.openFiles()));
+    }
+
+    /**
+     * Sets the number of sub-folders in which a worker has a file open at a time. One more finishes the oldest file, so
+     * too low a limit leads to many small files. The default is 64.
+     *
+     * @throws IllegalArgumentException if {@code files} is not positive
+     */
+    public FileSink<T> maxOpenFiles(int files) {
+        requirePositive(files > 0, "the number of open files", files);
+        return with(new RollingPolicy(policy.bytes(), policy.ageNanos(), files));
+    }
+
+    private static void requirePositive(boolean isPositive, String what, Object value) {
+        if (!isPositive) {
+            throw new IllegalArgumentException(what + " must be positive, but was " + value);
+        }
+    }
+
+    private FileSink<T> with(FolderLevel<T> level) {
+        var levels = new ArrayList<>(layout.levels());
+        levels.add(level);
+        return with(new PartLayout<>(layout.format(), layout.suffix(), layout.compression(), List.copyOf(levels)));
+    }
+
+    private FileSink<T> with(PartLayout<T> changed) {
+        return new FileSink<>(output, changed, policy);
+    }
+
+    private FileSink<T> with(RollingPolicy changed) {
+        return new FileSink<>(output, layout, changed);
+    }
+
+    FileSink<T> on(SinkFileSystem disk) {
+        return new FileSink<>(new OutputFolder(output.path(), output.names(), disk), layout, policy);
+    }
+
+    OutputFolder output() {
+        return output;
+    }
+
+    @Override
+    public Writer<T> open(Context context) {
+        return open(context, SinkEnvironment.UNKNOWN);
+    }
+
+    @Override
+    public Writer<T> open(Context context, SinkEnvironment environment) {
+        output.claim(context, environment, !layout.levels().isEmpty());
+        return new RollingWriter<>(output, layout, policy, context, environment);
+    }
+
+    @Override
+    public Optional<String> place() {
+        return output.place();
+    }
+
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return output.snapshotIdentity();
+    }
+}

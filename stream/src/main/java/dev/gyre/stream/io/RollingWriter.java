@@ -1,0 +1,277 @@
+package dev.gyre.stream.io;
+
+import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.PendingOutput;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exactly-once writer of a {@link FileSink}, whose files stay open across snapshots.
+ *
+ * <p>All unpublished files are hidden in the sink's folder itself, whatever their final sub-folder. The first snapshot
+ * that covers a file gives it its {@linkplain PartFileNames names}. The committable lists every unpublished file, and
+ * for an open one the length that is durable. A finished file is published with the first committed snapshot that lists
+ * it as finished.
+ *
+ * <p>No writer continues the file of another. After a recovery or a rescale, the {@link PartPublisher} publishes the
+ * bytes that the snapshot covers, so neither the old writer nor a changed format can affect a file.
+ */
+final class RollingWriter<T> implements Sink.Writer<T> {
+    private final SinkFileSystem disk;
+    private final Path folder;
+    private final PartFileNames names;
+    private final PartLayout<T> layout;
+    private final RollingPolicy policy;
+    private final SinkEnvironment environment;
+    private final int worker;
+    private final long generation;
+    private final PartPublisher publisher;
+    private final OutputFormat.Encoder<? super T> encoder;
+    private final byte[] header;
+    private final List<FolderLevel.Namer<T>> namers;
+
+    /** The unpublished files, oldest first. */
+    private final List<Part> parts = new ArrayList<>();
+    /** Those of them that are open, by sub-folder, oldest first. */
+    private final LinkedHashMap<String, Part> open = new LinkedHashMap<>();
+
+    /** The open file of the previous record, which usually takes the next one too. */
+    private @Nullable Part current;
+    /** A failed write, which has lost other records than its own, and which {@code onError} must not skip. */
+    private @Nullable StorageException failure;
+
+    private long createdFiles;
+    private boolean hasCommitted;
+
+    /** An unpublished file. */
+    private static final class Part {
+        final String subfolder;
+        final OpenPart content;
+        final long createdNanos;
+        String name;
+        /** The final path, or null until a snapshot covers the file. */
+        @Nullable
+        String target;
+
+        boolean isFinished;
+        /** The first snapshot that lists the file as finished. */
+        long finishedIn = Long.MAX_VALUE;
+
+        Part(String subfolder, String name, OpenPart content, long createdNanos) {
+            this.subfolder = subfolder;
+            this.name = name;
+            this.content = content;
+            this.createdNanos = createdNanos;
+        }
+    }
+
+    RollingWriter(
+            OutputFolder output,
+            PartLayout<T> layout,
+            RollingPolicy policy,
+            Sink.Context context,
+            SinkEnvironment environment) {
+        this.disk = output.disk();
+        this.folder = output.path();
+        this.names = output.names();
+        this.layout = layout;
+        this.policy = policy;
+        this.environment = environment;
+        this.worker = context.worker();
+        this.generation = context.generation();
+        this.publisher = new PartPublisher(disk, folder, names, generation);
+        this.encoder = layout.format().newEncoder();
+        this.header = layout.format().header();
+        this.namers = layout.levels().stream().map(FolderLevel::newNamer).toList();
+        var restored = new ArrayList<PreparedPart>();
+        context.prepared().forEach(committable -> restored.addAll(PreparedPart.parse(committable, names)));
+        publisher.deleteLeftovers(false);
+        publisher.publish(restored);
+    }
+
+    @Override
+    public void write(T value, long time) {
+        requireIntact();
+        var subfolder = subfolderOf(value, time);
+        var bytes = encoder.encode(value);
+        try {
+            var part = current != null && current.subfolder.equals(subfolder) ? current : partIn(subfolder);
+            current = part;
+            part.content.append(bytes);
+            if (part.content.plainBytes() >= policy.bytes()) {
+                roll(part);
+            }
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    private String subfolderOf(T value, long time) {
+        var path = "";
+        for (int i = 0; i < namers.size(); i++) {
+            var level = namers.get(i).folderOf(value, time);
+            path = i == 0 ? level : path + "/" + level;
+        }
+        return path;
+    }
+
+    private Part partIn(String subfolder) throws IOException {
+        var part = open.get(subfolder);
+        if (part == null) {
+            if (open.size() >= policy.openFiles()) {
+                roll(open.firstEntry().getValue());
+            }
+            var name = names.writing(generation, worker, createdFiles++);
+            var content = new OpenPart(disk, disk.create(folder.resolve(name)), layout.compression());
+            part = new Part(subfolder, name, content, environment.nanoTime());
+            parts.add(part);
+            open.put(subfolder, part);
+            content.append(header);
+        }
+        return part;
+    }
+
+    private void roll(Part part) throws IOException {
+        part.content.sync();
+        part.content.close();
+        part.isFinished = true;
+        open.remove(part.subfolder);
+        current = null;
+    }
+
+    private boolean isOldestDue() {
+        return !open.isEmpty()
+                && environment.nanoTime() - open.firstEntry().getValue().createdNanos >= policy.ageNanos();
+    }
+
+    private StorageException failed(IOException e) {
+        failure = SinkFileSystem.failure(folder, "written to", e);
+        return failure;
+    }
+
+    private void requireIntact() {
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override
+    public void flush() {
+        requireIntact();
+    }
+
+    @Override
+    public void finish() {
+        requireIntact();
+        try {
+            for (var part : List.copyOf(open.values())) {
+                roll(part);
+            }
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public PendingOutput pendingOutput() {
+        return parts.size() > open.size() || isOldestDue() ? PendingOutput.SOME : PendingOutput.NONE;
+    }
+
+    @Override
+    public Optional<Object> prepare(long snapshot) {
+        requireIntact();
+        try {
+            while (isOldestDue()) {
+                roll(open.firstEntry().getValue());
+            }
+            nameNewParts(snapshot);
+            var committable = new ArrayList<Object>();
+            for (var part : parts) {
+                if (part.isFinished) {
+                    part.finishedIn = Math.min(part.finishedIn, snapshot);
+                }
+                committable.add(prepared(part, part.isFinished ? PreparedPart.WHOLE : part.content.sync())
+                        .stored());
+            }
+            return committable.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(committable));
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    private void nameNewParts(long snapshot) throws IOException {
+        int number = 0;
+        for (var part : parts) {
+            if (part.target == null) {
+                String name;
+                String target;
+                // Names may be taken by this worker before a rescale removed it, or by the job behind a savepoint.
+                do {
+                    name = names.pending(generation, worker, snapshot, number);
+                    target = (part.subfolder.isEmpty() ? "" : part.subfolder + "/")
+                            + names.part(snapshot, worker, number++)
+                            + layout.fullSuffix();
+                } while (Files.exists(folder.resolve(name)) || Files.exists(folder.resolve(target)));
+                disk.move(folder.resolve(part.name), folder.resolve(name));
+                part.name = name;
+                part.target = target;
+            }
+        }
+        if (number > 0) {
+            disk.forceFolder(folder);
+        }
+    }
+
+    private static PreparedPart prepared(Part part, long length) {
+        return new PreparedPart(part.name, Objects.requireNonNull(part.target), length);
+    }
+
+    @Override
+    public void committed(long snapshot) {
+        publisher.publish(parts.stream()
+                .filter(part -> part.finishedIn <= snapshot)
+                .map(part -> prepared(part, PreparedPart.WHOLE))
+                .toList());
+        parts.removeIf(part -> part.finishedIn <= snapshot);
+        if (!hasCommitted) {
+            hasCommitted = true;
+            publisher.deleteLeftovers(true);
+        }
+    }
+
+    @Override
+    public void commit(Object preparedElsewhere) {
+        publisher.publish(PreparedPart.parse(preparedElsewhere, names));
+    }
+
+    @Override
+    public void close() {
+        StorageException first = null;
+        for (var part : parts) {
+            try {
+                part.content.close();
+                if (part.target == null) {
+                    disk.delete(folder.resolve(part.name));
+                }
+            } catch (IOException e) {
+                if (first == null) {
+                    first = SinkFileSystem.failure(folder.resolve(part.name), "closed", e);
+                } else {
+                    first.addSuppressed(e);
+                }
+            }
+        }
+        if (first != null) {
+            throw first;
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package dev.gyre.stream.io;
+
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import java.util.Map;
+import java.util.Optional;
+
+/** The sink of {@link TextFiles#transactional(java.nio.file.Path, String)}, with a file per snapshot and worker. */
+record TransactionalSink(OutputFolder output) implements Sink<Object> {
+    @Override
+    public Writer<Object> open(Context context) {
+        return open(context, SinkEnvironment.UNKNOWN);
+    }
+
+    @Override
+    public Writer<Object> open(Context context, SinkEnvironment environment) {
+        output.claim(context, environment, false);
+        return new PartFileWriter(output, context);
+    }
+
+    @Override
+    public Optional<String> place() {
+        return output.place();
+    }
+
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return output.snapshotIdentity();
+    }
+}
