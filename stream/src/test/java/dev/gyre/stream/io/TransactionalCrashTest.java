@@ -4,18 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.testing.SinkKit;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,108 +20,6 @@ class TransactionalCrashTest {
 
     @TempDir
     private Path temporary;
-
-    /** Thrown to simulate a crash. */
-    private static final class Crash extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-    }
-
-    /** A file system that crashes before an operation or in the middle of a write, and that can lose unsynced data. */
-    private static final class CrashingDisk extends SinkFileSystem {
-        private record Rename(Path from, Path to) {}
-
-        private final Map<FileChannel, Path> files = new LinkedHashMap<>();
-        private final TreeMap<Path, Long> durable = new TreeMap<>();
-        private final ArrayDeque<Rename> renames = new ArrayDeque<>();
-        private final TreeSet<Path> created = new TreeSet<>();
-        private int left;
-
-        CrashingDisk(int left) {
-            this.left = left;
-        }
-
-        private void act() {
-            if (left-- == 0) {
-                throw new Crash();
-            }
-        }
-
-        @Override
-        FileChannel create(Path file) throws IOException {
-            act();
-            var channel = super.create(file);
-            files.put(channel, file);
-            created.add(file);
-            durable.put(file, 0L);
-            return channel;
-        }
-
-        @Override
-        void write(FileChannel channel, ByteBuffer bytes) throws IOException {
-            if (left == 0) {
-                super.write(channel, bytes.slice(0, bytes.remaining() / 2));
-            }
-            act();
-            super.write(channel, bytes);
-        }
-
-        @Override
-        void force(FileChannel channel) throws IOException {
-            act();
-            super.force(channel);
-            durable.put(files.get(channel), channel.size());
-        }
-
-        @Override
-        void move(Path from, Path to) throws IOException {
-            act();
-            super.move(from, to);
-            renames.push(new Rename(from, to));
-            renamed(from, to);
-        }
-
-        private void renamed(Path from, Path to) {
-            durable.put(to, durable.remove(from));
-            if (created.remove(from)) {
-                created.add(to);
-            }
-        }
-
-        @Override
-        void delete(Path file) throws IOException {
-            act();
-            super.delete(file);
-            durable.remove(file);
-            created.remove(file);
-        }
-
-        @Override
-        void forceFolder(Path folder) throws IOException {
-            act();
-            super.forceFolder(folder);
-            renames.clear();
-            created.clear();
-        }
-
-        /** Simulates a power failure, which discards everything that was not fsynced. */
-        void lose() throws IOException {
-            while (!renames.isEmpty()) {
-                var undone = renames.pop();
-                Files.move(undone.to(), undone.from());
-                renamed(undone.to(), undone.from());
-            }
-            for (var file : created) {
-                Files.delete(file);
-                durable.remove(file);
-            }
-            created.clear();
-            for (var file : durable.entrySet()) {
-                try (var channel = FileChannel.open(file.getKey(), StandardOpenOption.WRITE)) {
-                    channel.truncate(file.getValue());
-                }
-            }
-        }
-    }
 
     /** Successive generations that write to one folder, with their expected output. */
     private static final class Run {
@@ -226,11 +116,12 @@ class TransactionalCrashTest {
 
     /** Runs the script, and returns whether it crashed before finishing. */
     private static boolean run(Path folder, int first, int second, boolean losesUnforced) throws IOException {
-        var run = new Run(folder, new CrashingDisk(first), losesUnforced);
+        var run = new Run(folder, new CrashingDisk(), losesUnforced);
+        run.disk.left = first;
         boolean hasCrashed = false;
         try {
             run.script();
-        } catch (Crash crash) {
+        } catch (CrashingDisk.Crash crash) {
             hasCrashed = true;
         }
         run.disk.left = second;
@@ -241,7 +132,7 @@ class TransactionalCrashTest {
             run.kit.prepare();
             run.commit();
             run.kit.tell();
-        } catch (Crash crash) {
+        } catch (CrashingDisk.Crash crash) {
             // the next generation continues
         }
         run.disk.left = -1;
@@ -251,7 +142,7 @@ class TransactionalCrashTest {
         run.commit();
         run.kit.tell();
         run.check();
-        assertThat(new SinkFileSystem().list(folder)).allMatch(name -> name.startsWith("part-"));
+        assertThat(new SinkFileSystem().list(folder)).allMatch(name -> name.startsWith("part-") || name.endsWith(".job"));
         return hasCrashed;
     }
 }

@@ -29,7 +29,7 @@ class TransactionalFilesTest {
     }
 
     private List<String> names() throws IOException {
-        return disk.list(folder);
+        return disk.list(folder).stream().filter(name -> !name.endsWith(".job")).toList();
     }
 
     /** Returns the lines of all committed files, in order of file name. */
@@ -100,6 +100,7 @@ class TransactionalFilesTest {
 
     @Test
     void leftoversOfOlderGenerationsAreDeletedAndNothingElse() throws IOException {
+        var kit = SinkKit.of(sink());
         for (var name : List.of(
                 ".part-0-0.writing",
                 ".part-0-7-3.prepared",
@@ -110,7 +111,7 @@ class TransactionalFilesTest {
                 "readme")) {
             Files.writeString(folder.resolve(name), "");
         }
-        var kit = SinkKit.of(sink());
+        kit.crash();
         assertThat(names()).doesNotContain(".part-0-0.writing").contains(".part-0-7-3.prepared");
         kit.snapshot();
         assertThat(names())
@@ -146,8 +147,8 @@ class TransactionalFilesTest {
     @Test
     void partOfAnotherRunIsNotOverwritten() throws IOException {
         var part = folder.resolve("part-000000000001-00000");
-        Files.writeString(part, "old\n");
         var kit = SinkKit.of(sink());
+        Files.writeString(part, "old\n");
         kit.write("new");
         assertThatThrownBy(kit::snapshot)
                 .isInstanceOf(StorageException.class)
@@ -161,6 +162,23 @@ class TransactionalFilesTest {
     }
 
     @Test
+    void freshJobIsRefusedEvenIfNoNameCollides() throws IOException {
+        var first = SinkKit.of(sink());
+        first.snapshot();
+        first.write("a");
+        first.snapshot();
+        var before = disk.list(folder);
+        assertThatThrownBy(() -> SinkKit.of(sink()))
+                .isInstanceOf(PermanentFailure.class)
+                .hasMessageContaining("files from another run, such as part-000000000002-00000");
+        assertThat(disk.list(folder)).isEqualTo(before);
+        first.crash();
+        first.copyFromSavepoint(sink()).close();
+        Files.delete(folder.resolve("part-000000000002-00000"));
+        SinkKit.of(sink()).close();
+    }
+
+    @Test
     void folderThatIsNotThereIsMade() throws IOException {
         for (var name : List.of("transactional", "plain")) {
             var none = folder.resolve(name).resolve("out");
@@ -168,7 +186,7 @@ class TransactionalFilesTest {
             kit.write("a");
             kit.snapshot();
             try (var files = Files.list(none)) {
-                assertThat(files).hasSize(1);
+                assertThat(files.filter(file -> !file.toString().endsWith(".job"))).hasSize(1);
             }
         }
         Files.writeString(folder.resolve("file"), "");
@@ -217,6 +235,7 @@ class TransactionalFilesTest {
                         + " cannot be written: the disk is full; free some space, and let the job recover")
                 .extracting(e -> ((StorageException) e).kind())
                 .isEqualTo(StorageException.Kind.FULL);
+        assertThatThrownBy(kit::prepare).as("even if the record was skipped").hasMessageContaining("the disk is full");
         kit.crash();
         assertThat(output(folder)).containsExactly("a");
         assertThat(names()).hasSize(1);
