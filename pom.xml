@@ -37,6 +37,7 @@
     <module>junit</module>
     <module>connectors/kafka</module>
     <module>connectors/jdbc</module>
+    <module>connectors/formats</module>
     <module>connectors/flink</module>
     <module>connectors/orders</module>
     <module>examples</module>
@@ -126,6 +127,11 @@
       <dependency>
         <groupId>dev.gyre</groupId>
         <artifactId>gyre-jdbc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
+        <artifactId>gyre-formats</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

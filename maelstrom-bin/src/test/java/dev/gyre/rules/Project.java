@@ -20,6 +20,7 @@ final class Project {
             "junit",
             "connectors/kafka",
             "connectors/jdbc",
+            "connectors/formats",
             "connectors/flink",
             "connectors/orders",
             "examples",

@@ -1,0 +1,44 @@
+package dev.gyre.formats;
+
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+
+/** The options of a {@link Csv}, whose methods document them. They are changed only in a copy that is not yet shared. */
+final class CsvOptions {
+    Optional<Character> delimiter = Optional.empty();
+    boolean hasHeader = true;
+    int skippedLines;
+    List<String> optionalColumns = List.of();
+    List<String> missingValues = List.of();
+    boolean keepsSpaces;
+    NumberSyntax numbers = NumberSyntax.PLAIN;
+    Optional<String> datePattern = Optional.empty();
+    Optional<String> timestampPattern = Optional.empty();
+    Optional<ZoneId> zone = Optional.empty();
+    boolean escapesFormulas;
+    boolean hasByteOrderMark;
+    String lineEnd = "\n";
+
+    CsvOptions copy() {
+        var copy = new CsvOptions();
+        copy.delimiter = delimiter;
+        copy.hasHeader = hasHeader;
+        copy.skippedLines = skippedLines;
+        copy.optionalColumns = optionalColumns;
+        copy.missingValues = missingValues;
+        copy.keepsSpaces = keepsSpaces;
+        copy.numbers = numbers;
+        copy.datePattern = datePattern;
+        copy.timestampPattern = timestampPattern;
+        copy.zone = zone;
+        copy.escapesFormulas = escapesFormulas;
+        copy.hasByteOrderMark = hasByteOrderMark;
+        copy.lineEnd = lineEnd;
+        return copy;
+    }
+
+    boolean mayLack(Column column) {
+        return optionalColumns.stream().anyMatch(column::matches);
+    }
+}

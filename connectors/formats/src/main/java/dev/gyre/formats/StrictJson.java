@@ -1,0 +1,149 @@
+package dev.gyre.formats;
+
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.BeanProperty;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.deser.ContextualDeserializer;
+import com.fasterxml.jackson.databind.exc.InvalidNullException;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.AnnotatedParameter;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.type.LogicalType;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.RecordComponent;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Jackson, configured to report an error where its defaults would invent a value: zero for a missing number, 1 for 1.9,
+ * true for 2, a date for a number, or the last of two fields with the same name.
+ */
+final class StrictJson {
+    static final ObjectMapper MAPPER = JsonMapper.builder()
+            .annotationIntrospector(new RequiredComponents())
+            .addModules(new Jdk8Module(), new JavaTimeModule(), times())
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+            .withCoercionConfig(
+                    LogicalType.Boolean, config -> config.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail))
+            .build();
+
+    private StrictJson() {}
+
+    private static SimpleModule times() {
+        var module = new SimpleModule("strict times");
+        TimeSyntax.TYPES.forEach(type -> addTime(module, type));
+        return module;
+    }
+
+    private static <T> void addTime(SimpleModule module, Class<T> type) {
+        module.addDeserializer(type, new TimeDeserializer<>(type, Optional.empty(), Optional.empty()));
+    }
+
+    /** Returns what is wrong, without Jackson's description of the source and its advice on features. */
+    static String reason(JsonProcessingException failure) {
+        if (failure instanceof InvalidNullException) {
+            return "the value is missing or null; if that is allowed, declare it Optional or @Nullable";
+        }
+        if (failure.getCause() instanceof MalformedRecordException malformed) {
+            return malformed.getMessage();
+        }
+        return String.valueOf(failure.getOriginalMessage())
+                .replaceAll("(?s) \\((?:but |set |start marker |for \\w+ starting |not recognized ).*", "");
+    }
+
+    /** Returns the field in which {@code failure} occurred, such as {@code items[2].price}; empty at the top level. */
+    static String path(JsonMappingException failure) {
+        var path = new StringBuilder();
+        for (var step : failure.getPath()) {
+            if (step.getFieldName() == null) {
+                path.append('[').append(step.getIndex()).append(']');
+            } else {
+                path.append(path.isEmpty() ? "" : ".").append(step.getFieldName());
+            }
+        }
+        return path.toString();
+    }
+
+    /** Makes a missing or null value an error for the components of records that are {@link Presence#REQUIRED}. */
+    private static final class RequiredComponents extends JacksonAnnotationIntrospector {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        public JsonSetter.Value findSetterInfo(Annotated annotated) {
+            var declared = super.findSetterInfo(annotated);
+            boolean isRequired = annotated instanceof AnnotatedParameter parameter && isRequired(parameter);
+            return isRequired && declared.getValueNulls() == Nulls.DEFAULT
+                    ? declared.withValueNulls(Nulls.FAIL)
+                    : declared;
+        }
+
+        private static boolean isRequired(AnnotatedParameter parameter) {
+            if (!parameter.getDeclaringClass().isRecord()
+                    || !(parameter.getMember() instanceof Constructor<?> constructor)) {
+                return false;
+            }
+            var components = parameter.getDeclaringClass().getRecordComponents();
+            var types = Stream.of(components).map(RecordComponent::getType).toList();
+            return types.equals(List.of(constructor.getParameterTypes()))
+                    && Presence.of(components[parameter.getIndex()]) == Presence.REQUIRED;
+        }
+    }
+
+    /** Reads dates and times by the same rules as the cells of a CSV file. */
+    private static final class TimeDeserializer<T> extends JsonDeserializer<T> implements ContextualDeserializer {
+        private final Class<T> type;
+        private final TimeSyntax syntax;
+
+        TimeDeserializer(Class<T> type, Optional<String> pattern, Optional<ZoneId> zone) {
+            this.type = type;
+            this.syntax = new TimeSyntax(type, pattern, zone, "@JsonFormat(pattern = …)", "@JsonFormat(timezone = …)");
+        }
+
+        @Override
+        public JsonDeserializer<?> createContextual(DeserializationContext context, @Nullable BeanProperty property) {
+            if (property == null) {
+                return this;
+            }
+            var format = property.findPropertyFormat(context.getConfig(), type);
+            return new TimeDeserializer<>(
+                    type,
+                    format.hasPattern() ? Optional.of(format.getPattern()) : Optional.empty(),
+                    format.hasTimeZone() ? Optional.of(ZoneId.of(format.timeZoneAsString())) : Optional.empty());
+        }
+
+        @Override
+        public T deserialize(JsonParser parser, DeserializationContext context) throws IOException {
+            try {
+                return type.cast(syntax.parse(Objects.toString(parser.getText())));
+            } catch (MalformedRecordException e) {
+                throw JsonMappingException.from(parser, e.getMessage(), e);
+            }
+        }
+    }
+}

@@ -1,0 +1,13 @@
+/**
+ * CSV and JSON lines for the file sources and sinks of a job. Records are read and written by reflection, so a module
+ * must open the packages of its records to this module and to {@code com.fasterxml.jackson.databind}.
+ */
+@org.jspecify.annotations.NullMarked
+module dev.gyre.formats {
+    requires transitive dev.gyre.stream;
+    requires com.fasterxml.jackson.dataformat.csv;
+    requires com.fasterxml.jackson.datatype.jdk8;
+    requires com.fasterxml.jackson.datatype.jsr310;
+
+    exports dev.gyre.formats;
+}
