@@ -50,6 +50,21 @@ final class RowBinder<T> {
         return headings;
     }
 
+    /** Returns whether {@code cells} contain the headings of all columns of the record, but not all in their places. */
+    boolean isReordering(List<String> cells) {
+        boolean isMoved = false;
+        for (int index : cellIndexes) {
+            if (index != ABSENT) {
+                int place = cells.indexOf(headings.get(index));
+                if (place < 0) {
+                    return false;
+                }
+                isMoved |= place != index;
+            }
+        }
+        return isMoved;
+    }
+
     /** Returns the record of a row, or throws a {@link MalformedRecordException}. */
     T bind(List<String> cells) {
         // Even a surplus cell that is empty is an error: an unquoted delimiter may have shifted the others.

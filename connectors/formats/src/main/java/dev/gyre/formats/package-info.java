@@ -6,7 +6,4 @@
  * <p>A CSV file passes through {@code CsvFileParser}: {@code HeaderFinder} finds the header and the delimiter, {@code
  * CsvDialect} splits a row into cells, and {@code RowBinder} converts them to a record.
  */
-@NullMarked
 package dev.gyre.formats;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,213 @@
+package dev.gyre.formats;
+
+import dev.gyre.stream.io.FileFormat;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The CSV format of a record class, for reading and writing files. Each component of the record is a column.
+ *
+ * <pre>{@code
+ * var orders = TextFiles.in(input).matching("*.csv").as(Csv.of(Order.class));
+ * }</pre>
+ *
+ * <h2>Reading</h2>
+ *
+ * <p>The header is the first row that names all columns. Lines above it, such as a title, are skipped. It determines the
+ * order of the columns and the delimiter: a comma, a semicolon, a tab, a vertical bar, or what a line like {@code sep=:}
+ * declares. Letter case, spaces, underscores, hyphens and points in headings are ignored, so that "Order ID" matches
+ * {@code orderId}. Jackson's {@code @JsonProperty} and {@code @JsonAlias} give a column other names. Unknown columns,
+ * empty rows and repetitions of the header are skipped. Quotes follow RFC 4180, and may enclose line breaks.
+ *
+ * <p>Values are never guessed. Numbers look like {@code -1234.5}, and dates and times follow ISO 8601, unless an option
+ * says otherwise. An empty cell is an empty {@code Optional}, null for a component that is annotated {@code Nullable}, an
+ * empty {@code String}, and otherwise an error.
+ *
+ * <p>A row that is not a valid record is rejected with a {@link MalformedRecordException}. That fails the job, unless the
+ * source follows {@link dev.gyre.stream.Job.Flow#onError()} or its variant with a handler. A file whose header is missing
+ * or lacks a column always fails the job.
+ *
+ * <h2>Writing</h2>
+ *
+ * <p>Each file starts with a header, and is encoded in UTF-8. Cells are quoted only where necessary.
+ *
+ * <p>Instances are immutable and thread-safe; the methods that set an option return a new format. The page {@code
+ * docs/connectors/formats.md} lists the supported types and the limits.
+ *
+ * @param <T> the type of the records
+ */
+public final class Csv<T> implements FileFormat<T> {
+    private final RecordType<T> type;
+    private final CsvOptions options;
+    private final CsvRowPrinter<T> printer;
+
+    private Csv(RecordType<T> type, CsvOptions options) {
+        this.type = type;
+        this.options = options;
+        this.printer = new CsvRowPrinter<>(type, options);
+    }
+
+    /**
+     * Returns the format of {@code type} with the default options.
+     *
+     * @throws IllegalArgumentException if a component does not fit into one cell, such as a list or a nested record, or
+     *     if two components would have the same heading
+     */
+    public static <T extends Record> Csv<T> of(Class<T> type) {
+        return new Csv<>(new RecordType<>(type), new CsvOptions());
+    }
+
+    /**
+     * Returns a format with the given delimiter. By default it is taken from the header for reading, and is a comma for
+     * writing and in files without a header. A line like {@code sep=;} in a file takes precedence.
+     *
+     * @throws IllegalArgumentException if {@code delimiter} is a quote or a line break
+     */
+    public Csv<T> delimiter(char delimiter) {
+        if (delimiter == '"' || delimiter == '\n' || delimiter == '\r') {
+            throw new IllegalArgumentException("delimiter: a quote or a line break cannot separate cells");
+        }
+        return with(copy -> copy.delimiter = Optional.of(delimiter));
+    }
+
+    /** Returns a format for files that have no header, and exactly the record's columns in the record's order. */
+    public Csv<T> withoutHeader() {
+        return with(copy -> copy.hasHeader = false);
+    }
+
+    /**
+     * Returns a format that ignores the first lines of each file that it reads. This is needed only for a title that is
+     * longer than 50 lines, resembles a header or a record, or precedes rows without a header.
+     *
+     * @throws IllegalArgumentException if {@code lines} is negative
+     */
+    public Csv<T> skipLines(int lines) {
+        if (lines < 0) {
+            throw new IllegalArgumentException("skipLines: the number must not be negative, but was " + lines);
+        }
+        return with(copy -> copy.skippedLines = lines);
+    }
+
+    /**
+     * Returns a format that also reads files which lack the given columns, as if their cells were empty. By default even
+     * the column of an {@code Optional} must exist, so that a misspelled heading does not lose its values.
+     *
+     * @throws IllegalArgumentException if a name is not that of a column, or its component is neither an {@code Optional}
+     *     nor annotated {@code Nullable}
+     */
+    public Csv<T> optionalColumns(String... names) {
+        for (var name : names) {
+            var column = type.columns().stream()
+                    .filter(each -> each.matches(name))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("optionalColumns: " + type.name()
+                            + " has no column " + name + ", but only " + RecordType.names(type.columns().stream())));
+            if (column.presence() == Presence.REQUIRED) {
+                throw new IllegalArgumentException("optionalColumns: the component " + name + " of " + type.name()
+                        + " needs a value; declare it Optional or @Nullable");
+            }
+        }
+        return with(copy -> copy.optionalColumns = List.of(names));
+    }
+
+    /**
+     * Returns a format that reads the given texts, such as {@code "n/a"} or {@code "NULL"}, as missing values, and writes
+     * the first of them for a missing value. In a {@code String} that must be present they are ordinary text.
+     */
+    public Csv<T> missingValues(String... texts) {
+        return with(copy -> copy.missingValues = List.of(texts));
+    }
+
+    /**
+     * Returns a format that keeps spaces and control characters around unquoted text, as RFC 4180 does. By default they
+     * are removed. Within quotes they are always kept.
+     */
+    public Csv<T> keepSpaces() {
+        return with(copy -> copy.keepsSpaces = true);
+    }
+
+    /**
+     * Returns a format that reads numbers like {@code 1,234.5}. Commas, spaces or apostrophes may separate thousands.
+     *
+     * <p>Without this option or {@link #decimalComma}, such separators are errors. So is a number like {@code 1.234} in a
+     * column of whole numbers or in a file that is not separated by commas, where it may well mean 1234.
+     */
+    public Csv<T> decimalPoint() {
+        return with(copy -> copy.numbers = NumberSyntax.DECIMAL_POINT);
+    }
+
+    /**
+     * Returns a format that reads numbers like {@code 1.234,5}, and writes them like {@code 1234,5}. Points, spaces or
+     * apostrophes may separate thousands.
+     */
+    public Csv<T> decimalComma() {
+        return with(copy -> copy.numbers = NumberSyntax.DECIMAL_COMMA);
+    }
+
+    /**
+     * Returns a format that reads and writes each {@code LocalDate} with a pattern of {@link
+     * java.time.format.DateTimeFormatter}, such as {@code "dd.MM.yyyy"}. Names of months are English. The annotation
+     * {@code @JsonFormat(pattern = …)} on a component takes precedence.
+     *
+     * @throws IllegalArgumentException if {@code pattern} is invalid
+     */
+    public Csv<T> datePattern(String pattern) {
+        TimeSyntax.formatter(pattern);
+        return with(copy -> copy.datePattern = Optional.of(pattern));
+    }
+
+    /**
+     * Returns a format that uses a pattern as {@link #datePattern} does, for each {@code LocalDateTime}, {@code Instant},
+     * {@code OffsetDateTime} and {@code ZonedDateTime}.
+     *
+     * @throws IllegalArgumentException if {@code pattern} is invalid
+     */
+    public Csv<T> timestampPattern(String pattern) {
+        TimeSyntax.formatter(pattern);
+        return with(copy -> copy.timestampPattern = Optional.of(pattern));
+    }
+
+    /**
+     * Returns a format that reads timestamps without an offset as times in {@code zone}, and writes timestamps with a
+     * pattern in that zone. By default such a timestamp is an error, except for a {@code LocalDateTime}. A time that the
+     * zone skips or repeats when its clocks change is always an error.
+     */
+    public Csv<T> zone(ZoneId zone) {
+        return with(copy -> copy.zone = Optional.of(zone));
+    }
+
+    /**
+     * Returns a format that writes an apostrophe before text that a spreadsheet would evaluate, because it starts with
+     * {@code =}, {@code +}, {@code -}, {@code @}, a tab or a line break. Use it for files that people open and that
+     * contain text from others. Numbers are not changed. A program that reads the file sees the apostrophe.
+     */
+    public Csv<T> escapeFormulas() {
+        return with(copy -> copy.escapesFormulas = true);
+    }
+
+    /**
+     * Returns a format that starts each header that it writes with a byte order mark, without which Excel does not
+     * recognize UTF-8.
+     */
+    public Csv<T> byteOrderMark() {
+        return with(copy -> copy.hasByteOrderMark = true);
+    }
+
+    /** Returns a format that ends the rows that it writes with {@code \r\n} instead of {@code \n}. */
+    public Csv<T> crlf() {
+        return with(copy -> copy.lineEnd = "\r\n");
+    }
+
+    private Csv<T> with(Consumer<CsvOptions> change) {
+        var copy = options.copy();
+        change.accept(copy);
+        return new Csv<>(type, copy);
+    }
+
+    @Override
+    public Parser<T> newParser() {
+        return new CsvFileParser<>(type, options);
+    }
+}

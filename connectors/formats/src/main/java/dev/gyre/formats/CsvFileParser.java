@@ -1,0 +1,202 @@
+package dev.gyre.formats;
+
+import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.RawRecord;
+import dev.gyre.stream.io.FileFormat;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parser of one CSV file. Until it has found the header it takes single lines, because it knows no delimiter and so
+ * cannot follow quotes. From then on it takes rows.
+ *
+ * <p>A fault in a row rejects that row. A fault in the header fails the job, because no row of the file can be read, and
+ * a job that skips rejected rows would otherwise succeed without output.
+ */
+final class CsvFileParser<T> implements FileFormat.Parser<T> {
+    private final RecordType<T> type;
+    private final CsvOptions options;
+    private final HeaderFinder headerFinder;
+
+    /** The lines that the header finder has seen. */
+    private final List<RawRecord> preamble = new ArrayList<>();
+
+    private CsvDialect dialect;
+    private @Nullable RowBinder<T> binder;
+    private CsvDialect.LineEnd lastLineEnd = CsvDialect.LineEnd.ENDS_ROW;
+    private int skippedLines;
+
+    CsvFileParser(RecordType<T> type, CsvOptions options) {
+        this.type = type;
+        this.options = options;
+        this.headerFinder = new HeaderFinder(type, options);
+        this.dialect = new CsvDialect(options.delimiter.orElse(','), options.keepsSpaces);
+    }
+
+    @Override
+    public boolean needsHeader() {
+        return binder == null;
+    }
+
+    @Override
+    public boolean continues(String line, boolean isFirst) {
+        boolean isRow = binder != null || (!options.hasHeader && !isSkipping());
+        lastLineEnd = isRow ? dialect.scan(line, !isFirst) : CsvDialect.LineEnd.ENDS_ROW;
+        return lastLineEnd == CsvDialect.LineEnd.IN_QUOTES;
+    }
+
+    private boolean isSkipping() {
+        return skippedLines < options.skippedLines;
+    }
+
+    /** Returns true after a quote that cannot close the open one, which is then a stray quote in the first line. */
+    @Override
+    public boolean abandons() {
+        return lastLineEnd == CsvDialect.LineEnd.MALFORMED;
+    }
+
+    @Override
+    public void parse(FileFormat.Text text, Output<T> out) {
+        if (binder != null) {
+            parseRow(binder, text, out);
+        } else if (isSkipping()) {
+            skippedLines++;
+        } else if (options.hasHeader) {
+            searchHeader(text, out);
+        } else {
+            startWithoutHeader(text, out);
+        }
+    }
+
+    private void startWithoutHeader(FileFormat.Text text, Output<T> out) {
+        var declared = HeaderFinder.declaredDelimiter(text.content());
+        declared.ifPresent(delimiter -> dialect = new CsvDialect(delimiter, options.keepsSpaces));
+        var rows = use(type.columns().stream().map(Column::name).toList(), text);
+        if (declared.isEmpty()) {
+            parseRow(rows, text, out);
+        }
+    }
+
+    private void searchHeader(FileFormat.Text text, Output<T> out) {
+        preamble.add(text.raw());
+        var found = headerFinder.add(text.content());
+        if (found.isPresent()) {
+            var header = found.get();
+            dialect = new CsvDialect(header.dialect().delimiter(), options.keepsSpaces);
+            var rows = use(header.headings(), text);
+            for (var line : preamble.subList(0, header.firstLine())) {
+                if (isRecord(rows, line.text())) {
+                    out.reject(
+                            line,
+                            new MalformedRecordException("the row looks like a record, but stands above the header;"
+                                    + " if it is a title, use skipLines(…)"));
+                }
+            }
+            preamble.clear();
+        } else if (headerFinder.isHopeless()) {
+            throw noHeader(text.file());
+        }
+    }
+
+    /** Returns whether a line above the header would be a record below it. A title fills only its first cell. */
+    private boolean isRecord(RowBinder<T> rows, String line) {
+        try {
+            var cells = dialect.split(line);
+            rows.bind(cells);
+            long filled = cells.stream().filter(cell -> !cell.isBlank()).count();
+            return filled > cells.size() / 2
+                    && HeaderFinder.declaredDelimiter(line).isEmpty();
+        } catch (MalformedRecordException e) {
+            return false;
+        }
+    }
+
+    private RowBinder<T> use(List<String> headings, FileFormat.Text header) {
+        try {
+            var rows = new RowBinder<>(type, options, dialect.delimiter(), headings);
+            binder = rows;
+            return rows;
+        } catch (MalformedRecordException e) {
+            throw corrupt("the header in " + header.origin() + " is ambiguous: " + e.getMessage());
+        }
+    }
+
+    private void parseRow(RowBinder<T> rows, FileFormat.Text text, Output<T> out) {
+        T record;
+        try {
+            if (lastLineEnd == CsvDialect.LineEnd.MALFORMED) {
+                throw new MalformedRecordException("text follows a closing quote; within quotes, write a quote twice");
+            }
+            var cells = dialect.split(text.content());
+            if (isEmpty(cells) || (options.hasHeader && isHeaderAgain(rows, cells, text))) {
+                return;
+            }
+            record = rows.bind(cells);
+        } catch (MalformedRecordException e) {
+            out.reject(text.raw(), e);
+            return;
+        }
+        out.emit(record);
+    }
+
+    private static boolean isEmpty(List<String> cells) {
+        for (var cell : cells) {
+            if (!cell.isBlank()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Returns whether a row repeats the header, as in files that were concatenated. Another order of the columns cannot
+     * be adopted, because a parser that resumes further down sees only the first header.
+     */
+    private boolean isHeaderAgain(RowBinder<T> rows, List<String> cells, FileFormat.Text text) {
+        if (cells.equals(rows.headings())) {
+            return true;
+        }
+        if (rows.isReordering(cells)) {
+            throw corrupt(text.origin() + " is a second header, with the columns in another order; split the file there");
+        }
+        return false;
+    }
+
+    @Override
+    public void unreadable(RawRecord input, IOException cause, Output<T> out) {
+        if (isSkipping()) {
+            skippedLines++;
+        } else if (binder == null && options.hasHeader) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    input.origin() + ", which may be the header, cannot be read: " + cause.getMessage(),
+                    cause);
+        } else if (cause instanceof EOFException) {
+            out.reject(input, new MalformedRecordException("a quote is opened and not closed", cause));
+        } else {
+            out.reject(input, new MalformedRecordException(Objects.toString(cause.getMessage()), cause));
+        }
+    }
+
+    /** Fails if the file has text, but no header. An empty file has no records. */
+    @Override
+    public void end(Path file) {
+        if (binder == null && preamble.stream().anyMatch(line -> !line.text().isBlank())) {
+            throw noHeader(file);
+        }
+    }
+
+    private StorageException noHeader(Path file) {
+        return corrupt(file + " " + headerFinder.explain(options.skippedLines + 1L));
+    }
+
+    private static StorageException corrupt(String message) {
+        return new StorageException(StorageException.Kind.CORRUPT, message);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.gyre.formats;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.io.FileFormat;
+
+/**
+ * The format of files that have one JSON value in each line, also known as NDJSON, for reading and writing.
+ *
+ * <pre>{@code
+ * var orders = TextFiles.in(input).matching("*.jsonl").as(JsonLines.of(Order.class));
+ * }</pre>
+ *
+ * <p>By default, a record's components are the fields of an object, and dates and times are ISO 8601 strings. Unknown
+ * fields and blank lines are skipped. A field that is missing or null is an error, unless its component is an {@code
+ * Optional} or annotated {@code Nullable}. So are a fraction where an integer belongs, a number where a date belongs, and a
+ * field that occurs twice. For other rules, use Jackson's annotations, or pass a mapper.
+ *
+ * <p>A line that is not a valid record is rejected with a {@link MalformedRecordException}. That fails the job, unless the
+ * source follows {@link dev.gyre.stream.Job.Flow#onError()} or its variant with a handler.
+ *
+ * <p>Instances are immutable and thread-safe.
+ *
+ * @param <T> the type of the records
+ */
+public final class JsonLines<T> implements FileFormat<T> {
+    private final Class<T> type;
+    private final ObjectReader reader;
+    private final ObjectWriter writer;
+
+    private JsonLines(Class<T> type, ObjectMapper mapper) {
+        this.type = type;
+        this.reader = mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+        this.writer = mapper.writer().without(SerializationFeature.INDENT_OUTPUT);
+    }
+
+    /** Returns the format of {@code type}, which may be any class that Jackson supports, including {@code JsonNode}. */
+    public static <T> JsonLines<T> of(Class<T> type) {
+        return of(type, StrictJson.MAPPER);
+    }
+
+    /**
+     * Returns a format that converts values with {@code mapper}, whose rules replace the default ones. Output is never
+     * indented, and text after a value is always an error.
+     */
+    public static <T> JsonLines<T> of(Class<T> type, ObjectMapper mapper) {
+        return new JsonLines<>(type, mapper);
+    }
+
+    @Override
+    public Parser<T> newParser() {
+        return this::parse;
+    }
+
+    private void parse(Text text, Output<T> out) {
+        var line = text.content();
+        if (line.isBlank()) {
+            return;
+        }
+        T record;
+        try {
+            record = reader.readValue(line);
+        } catch (InvalidDefinitionException e) {
+            throw new IllegalArgumentException(type.getName() + " cannot be read from JSON: " + e.getMessage(), e);
+        } catch (JsonProcessingException e) {
+            out.reject(text.raw(), new MalformedRecordException(explain(line.strip(), e), e));
+            return;
+        }
+        if (record == null) {
+            out.reject(text.raw(), new MalformedRecordException("the line is null, and not a " + type.getSimpleName()));
+        } else {
+            out.emit(record);
+        }
+    }
+
+    private static String explain(String line, JsonProcessingException failure) {
+        var field = failure instanceof JsonMappingException mapping ? StrictJson.path(mapping) : "";
+        if (failure instanceof JsonEOFException || failure.getCause() instanceof JsonEOFException) {
+            return "the line ends within a JSON value; each value must be complete and on one line";
+        }
+        if (!field.isEmpty()) {
+            return "field \"" + field + "\": " + StrictJson.reason(failure);
+        }
+        if (line.startsWith("[") && failure instanceof JsonMappingException) {
+            return "the line starts a JSON array; write one element per line, without brackets and commas";
+        }
+        var location = failure.getLocation();
+        return (location == null ? "" : "character " + location.getColumnNr() + ": ") + StrictJson.reason(failure);
+    }
+
+    private String print(T record) {
+        try {
+            return writer.writeValueAsString(record);
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("a " + type.getName() + " cannot be written as JSON: " + e.getMessage(), e);
+        }
+    }
+}
