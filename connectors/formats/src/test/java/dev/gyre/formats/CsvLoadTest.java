@@ -1,0 +1,191 @@
+package dev.gyre.formats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.gyre.jdbc.testing.PostgresServer;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.opentest4j.TestAbortedException;
+
+/**
+ * Loads a CSV file into PostgreSQL with a heap of 256 MB, while the process is killed repeatedly. The system property
+ * {@code csv.load.megabytes} sets the size of the file. The run needs four times as much disk space.
+ */
+class CsvLoadTest {
+    private static final long MEGABYTES = Long.getLong("csv.load.megabytes", 4);
+    private static final long BYTES = MEGABYTES << 20;
+    private static final boolean IS_LARGE = MEGABYTES >= 100;
+    private static final int KILLS = IS_LARGE ? 6 : 1;
+    private static final Duration TIMEOUT = Duration.ofSeconds(120 + 2 * MEGABYTES);
+
+    /** Among this many rows, one has a bad number, one has a stray quote, and one violates a constraint. */
+    private static final int FAULT_PERIOD = 5000;
+
+    /** What the tables must contain. */
+    private static final class Expected {
+        long rows;
+        long ids;
+        long cents;
+        long noteChars;
+        final List<String> badOrigins = new ArrayList<>();
+        final List<String> refusedIds = new ArrayList<>();
+    }
+
+    @Test
+    void eachRowReachesExactlyOneTableExactlyOnceThroughKills(@TempDir Path folder) throws Exception {
+        try (var server = startServer();
+                var database = DriverManager.getConnection(server.url())) {
+            var expected = generate(folder.resolve("orders.csv"));
+            try (var statement = database.createStatement()) {
+                // Without a key, so that a duplicate would be stored and seen.
+                statement.execute("CREATE TABLE orders (id bigint, customer text,"
+                        + " amount numeric CHECK (amount >= 0), day date, note text)");
+                statement.execute("CREATE TABLE bad_rows (origin text, content bytea, reason text)");
+            }
+
+            for (int kill = 1; kill <= KILLS; kill++) {
+                loadAndKill(folder, server, database, BYTES * kill / (KILLS + 2));
+            }
+            var loader = start(folder, server);
+            try {
+                assertThat(loader.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                        .isTrue();
+                assertThat(loader.exitValue()).as(log(folder)).isZero();
+            } finally {
+                loader.destroyForcibly().waitFor();
+            }
+
+            assertThat(query(
+                            database,
+                            "SELECT concat_ws(' ', count(*), count(DISTINCT id), sum(id), (sum(amount) * 100)::bigint,"
+                                    + " sum(length(note))) FROM orders"))
+                    .containsExactly(expected.rows + " " + expected.rows + " " + expected.ids + " " + expected.cents
+                            + " " + expected.noteChars);
+            assertThat(query(database, "SELECT origin FROM bad_rows"))
+                    .containsExactlyInAnyOrderElementsOf(expected.badOrigins);
+            assertThat(query(database, "SELECT record::json ->> 'id' FROM refused_orders"))
+                    .containsExactlyInAnyOrderElementsOf(expected.refusedIds);
+            System.out.printf(
+                    "%d MB: %d rows loaded, %d malformed, %d refused, %d kills%n",
+                    MEGABYTES, expected.rows, expected.badOrigins.size(), expected.refusedIds.size(), KILLS);
+        }
+    }
+
+    private static PostgresServer startServer() throws IOException {
+        try {
+            return PostgresServer.start();
+        } catch (FileNotFoundException e) {
+            if (Boolean.parseBoolean(System.getenv("CI"))) {
+                throw e;
+            }
+            throw new TestAbortedException("PostgreSQL is not installed", e);
+        }
+    }
+
+    /** Writes a file as a spreadsheet does, with a title, semicolons and quoted line breaks. */
+    private static Expected generate(Path file) throws IOException {
+        var expected = new Expected();
+        try (var out = Files.newBufferedWriter(file)) {
+            out.write("\ufeffAll orders;;;;\r\n;;;;\r\nID;Customer;Amount;Day;Note\r\n");
+            long line = 4;
+            for (long id = 1, written = 0; written < BYTES; id++) {
+                long cents = 100 + id * 7919 % 100_000;
+                var amount = cents / 100 + (cents % 100 < 10 ? ".0" : ".") + cents % 100;
+                var customer = "\"Müller; no. " + id % 1000 + "\"";
+                var note = "deliver to the back door, ".repeat((int) (id % 24)) + (id % 10 == 0 ? "then\nring" : "ring");
+                switch ((int) (id % FAULT_PERIOD)) {
+                    case 1000 -> {
+                        amount = "about 5";
+                        expected.badOrigins.add("line " + line + " of " + file);
+                    }
+                    case 2001 -> {
+                        customer = "\"Müller";
+                        expected.badOrigins.add("line " + line + " of " + file);
+                    }
+                    case 3000 -> {
+                        amount = "-" + amount;
+                        expected.refusedIds.add(Long.toString(id));
+                    }
+                    default -> {
+                        expected.rows++;
+                        expected.ids += id;
+                        expected.cents += cents;
+                        expected.noteChars += note.length();
+                    }
+                }
+                boolean hasLineBreak = note.contains("\n");
+                var row = id + ";" + customer + ";" + amount + ";2026-01-" + (10 + id % 20) + ";"
+                        + (hasLineBreak ? '"' + note + '"' : note) + "\r\n";
+                out.write(row);
+                written += row.length();
+                line += hasLineBreak ? 2 : 1;
+            }
+        }
+        return expected;
+    }
+
+    /** Kills the loader when the table has a given size. That includes uncommitted rows, so it is usually writing. */
+    private static void loadAndKill(Path folder, PostgresServer server, Connection database, long tableBytes)
+            throws Exception {
+        var loader = start(folder, server);
+        try {
+            var isReached = "SELECT 1 WHERE pg_relation_size('orders') >= " + tableBytes;
+            await().atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(IS_LARGE ? 200 : 10))
+                    .until(() ->
+                            !loader.isAlive() || !query(database, isReached).isEmpty());
+            assertThat(loader.isAlive() || loader.exitValue() == 0)
+                    .as(log(folder))
+                    .isTrue();
+        } finally {
+            loader.destroyForcibly().waitFor();
+        }
+        System.out.println("exit code " + loader.exitValue() + " with "
+                + query(database, "SELECT count(*) FROM orders").getFirst() + " rows committed");
+    }
+
+    private static Process start(Path folder, PostgresServer server) throws IOException {
+        return new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx256m",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-XX:TieredStopAtLevel=" + (IS_LARGE ? 4 : 1),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        OrderLoader.class.getName(),
+                        folder.resolve("orders.csv").toString(),
+                        server.url(),
+                        folder.resolve("state").toString(),
+                        IS_LARGE ? "1000" : "100")
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
+    }
+
+    private static String log(Path folder) throws IOException {
+        return Files.readString(folder.resolve("log"));
+    }
+
+    private static List<String> query(Connection database, String sql) throws SQLException {
+        var values = new ArrayList<String>();
+        try (var statement = database.createStatement();
+                var rows = statement.executeQuery(sql)) {
+            while (rows.next()) {
+                values.add(rows.getString(1));
+            }
+        }
+        return values;
+    }
+}

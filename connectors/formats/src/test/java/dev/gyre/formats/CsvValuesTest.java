@@ -1,0 +1,165 @@
+package dev.gyre.formats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a cell gives the value that its author meant, or an error. */
+class CsvValuesTest {
+    record Whole(int value) {}
+
+    record Id(long value) {}
+
+    record Amount(BigDecimal value) {}
+
+    record Real(double value) {}
+
+    record Day(LocalDate value) {}
+
+    record Local(LocalDateTime value) {}
+
+    record Moment(Instant value) {}
+
+    record Flag(boolean value) {}
+
+    record Weekday(DayOfWeek value) {}
+
+    record Patterned(@JsonFormat(pattern = "d MMM yyyy") LocalDate value) {}
+
+    record Gaps(Optional<Integer> first, @Nullable Integer second, String text, int required) {}
+
+    private final Path folder;
+
+    CsvValuesTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    private <T> Reading<T> read(Csv<T> csv, char delimiter, String cell) throws IOException {
+        return Reading.of(folder, csv, "value" + delimiter + "x\n\"" + cell + "\"" + delimiter + "x\n");
+    }
+
+    private <T> void reads(Csv<T> csv, String cell, T expected) throws IOException {
+        assertThat(read(csv, ',', cell)).isEqualTo(new Reading<>(List.of(expected), List.of()));
+    }
+
+    private void rejects(Csv<?> csv, String cell, String reason) throws IOException {
+        assertThat(read(csv, ',', cell).rejections())
+                .as(cell)
+                .singleElement()
+                .asString()
+                .contains("line 2 of input: column \"value\"", cell, reason);
+    }
+
+    @Test
+    void wholeNumbersAreExact() throws IOException {
+        var csv = Csv.of(Whole.class);
+        reads(csv, "12.0", new Whole(12));
+        reads(csv, "1.5e3", new Whole(1500));
+        reads(csv, "\u22127", new Whole(-7));
+        reads(Csv.of(Id.class), "-9223372036854775808", new Id(Long.MIN_VALUE));
+        rejects(csv, "12.5", "not a whole number");
+        rejects(csv, "2.000", "ambiguous");
+        rejects(csv, "2147483648", "not between");
+        rejects(csv, "1e999999999", "exponent");
+        rejects(Csv.of(Id.class), "9223372036854775808", "not between");
+        rejects(Csv.of(Id.class), "1.23457E+15", "lost digits");
+    }
+
+    @Test
+    void separatorsInNumbersNeedAnOption() throws IOException {
+        var csv = Csv.of(Amount.class);
+        var amount = new Amount(new BigDecimal("1234.50"));
+        reads(csv, "1234.50", amount);
+        reads(csv.decimalPoint(), "1,234.50", amount);
+        reads(csv.decimalPoint(), "1'234.50", amount);
+        reads(csv.decimalComma(), "1.234,50", amount);
+        reads(csv.decimalComma(), "1\u00a0234,50", amount);
+        reads(csv.decimalComma(), "1.234", new Amount(new BigDecimal("1234")));
+        rejects(csv, "1,234", "decimalComma()");
+        rejects(csv.decimalPoint(), "12,5", "like -1,234.5");
+        rejects(csv.decimalComma(), "12.5", "like -1.234,5");
+        rejects(csv.decimalComma(), "1,234.5", "like -1.234,5");
+    }
+
+    @Test
+    void pointBeforeThreeDigitsIsAmbiguousUnlessCommasSeparateTheCells() throws IOException {
+        var csv = Csv.of(Real.class);
+        reads(csv, "1.234", new Real(1.234));
+        assertThat(read(csv, ';', "1.234").rejections())
+                .singleElement()
+                .asString()
+                .contains("ambiguous");
+        assertThat(read(csv, ';', "0.234").records()).containsExactly(new Real(0.234));
+        assertThat(read(csv.decimalPoint(), ';', "1.234").records()).containsExactly(new Real(1.234));
+    }
+
+    @Test
+    void javaLiteralsAreNotNumbers() throws IOException {
+        rejects(Csv.of(Real.class), "12d", "not a number");
+        rejects(Csv.of(Real.class), "0x1p3", "not a number");
+        rejects(Csv.of(Real.class), "1e999", "too large");
+    }
+
+    @Test
+    void datesOtherThanIsoNeedAPattern() throws IOException {
+        var csv = Csv.of(Day.class);
+        var day = LocalDate.of(2024, 2, 1);
+        reads(csv, "2024-02-01", new Day(day));
+        reads(csv.datePattern("dd/MM/yyyy"), "01/02/2024", new Day(day));
+        reads(Csv.of(Patterned.class).datePattern("yyyy"), "1 FEB 2024", new Patterned(day));
+        rejects(csv, "01/02/2024", "datePattern(…)");
+        rejects(csv, "45323", "no unit");
+        rejects(csv.datePattern("dd/MM/yyyy"), "30/02/2024", "not a valid date");
+    }
+
+    @Test
+    void timestampsNeedAnOffsetOrAZone() throws IOException {
+        var csv = Csv.of(Moment.class);
+        var berlin = csv.zone(ZoneId.of("Europe/Berlin"));
+        var moment = new Moment(Instant.parse("2024-02-01T08:30:00Z"));
+        for (var cell : List.of(
+                "2024-02-01T08:30:00Z", "2024-02-01 09:30:00+01", "2024-02-01T14:00+0530", "2024-02-01T14:00+05:30")) {
+            reads(csv, cell, moment);
+        }
+        reads(berlin, "2024-02-01 09:30", moment);
+        reads(berlin.timestampPattern("dd.MM.yyyy HH:mm"), "01.02.2024 09:30", moment);
+        rejects(csv, "2024-02-01 09:30", "zone(…)");
+        rejects(csv, "1706776200", "no unit");
+        rejects(berlin, "2024-03-31 02:30", "does not exist");
+        rejects(berlin, "2024-10-27 02:30", "occurs twice");
+        rejects(Csv.of(Local.class), "2024-02-01T08:30:00Z", "has an offset");
+    }
+
+    @Test
+    void truthValuesAndEnumsIgnoreLetterCase() throws IOException {
+        reads(Csv.of(Flag.class), "TRUE", new Flag(true));
+        reads(Csv.of(Flag.class), "No", new Flag(false));
+        reads(Csv.of(Weekday.class), "Monday", new Weekday(DayOfWeek.MONDAY));
+        rejects(Csv.of(Flag.class), "2", "not one of");
+        rejects(Csv.of(Weekday.class), "1", "DayOfWeek");
+    }
+
+    @Test
+    void missingValueIsNeverZero() throws IOException {
+        var reading = Reading.of(
+                folder,
+                Csv.of(Gaps.class).missingValues("n/a"),
+                "first,second,text,required\n,,,1\nn/a,n/a,n/a,2\n3,3,c,\n");
+        assertThat(reading.records())
+                .containsExactly(new Gaps(Optional.empty(), null, "", 1), new Gaps(Optional.empty(), null, "n/a", 2));
+        assertThat(reading.rejections()).singleElement().asString().contains("line 4", "required", "empty");
+    }
+}

@@ -1,0 +1,79 @@
+package dev.gyre.formats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class JsonLinesTest {
+    record Part(String partName) {}
+
+    record Event(int id, Instant at, List<Part> parts, Optional<String> note, @Nullable Boolean paid) {}
+
+    record Dated(@JsonFormat(pattern = "dd.MM.yyyy") LocalDate day) {}
+
+    private static final JsonLines<Event> JSON = JsonLines.of(Event.class);
+    private static final String GOOD = "{\"id\":1,\"at\":\"1970-01-01 01:00:00+01\",\"parts\":[{\"partName\":\"a\"}]}\n";
+    private static final Event EVENT = new Event(1, Instant.EPOCH, List.of(new Part("a")), Optional.empty(), null);
+
+    private final Path folder;
+
+    JsonLinesTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @Test
+    void blankLinesAndUnknownFieldsAreSkipped() throws IOException {
+        var text = "\ufeff" + GOOD + "\n  \r\n" + GOOD.replace("{\"id", "{\"new\":[1],\"id");
+        assertThat(Reading.of(folder, JSON, text)).isEqualTo(new Reading<>(List.of(EVENT, EVENT), List.of()));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    {"at":"1970-01-01T00:00:00Z","parts":[]}                 | field "id": the value is missing
+                    {"id":1,"parts":[]}                                      | field "at": the value is missing
+                    {"id":1,"at":"1970-01-01T00:00:00Z","parts":[{}]}        | field "parts[0].partName": the value is missing
+                    {"id":1.9,"at":"1970-01-01T00:00:00Z","parts":[]}        | field "id"
+                    {"id":1,"at":1706776200000,"parts":[]}                   | a number has no unit
+                    {"id":1,"at":"1970-01-01T00:00:00Z","parts":[],"paid":2} | field "paid"
+                    {"id":1,"id":2,"at":"1970-01-01T00:00:00Z","parts":[]}   | Duplicate field 'id'
+                    {"id":1,"at":"1970-01-01T00:00:00Z","parts":[]} {}       | Trailing token
+                    {"id":1,"parts":[                                        | must be complete and on one line
+                    [{"id":1}]                                               | JSON array
+                    null                                                     | the line is null
+                    """)
+    void badLineIsRejectedWithLineAndCause(String line, String reason) throws IOException {
+        var reading = Reading.of(folder, JSON, GOOD + line + "\n" + GOOD);
+        assertThat(reading.records()).containsExactly(EVENT, EVENT);
+        assertThat(reading.rejections()).singleElement().asString().contains("line 2 of input", reason);
+    }
+
+    @Test
+    void annotationsAndMappersChangeTheRules() throws IOException {
+        assertThat(Reading.of(folder, JsonLines.of(Dated.class), "{\"day\":\"01.02.2024\"}\n")
+                        .records())
+                .containsExactly(new Dated(LocalDate.of(2024, 2, 1)));
+        var mapper = JsonMapper.builder()
+                .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                .build();
+        assertThat(Reading.of(folder, JsonLines.of(Part.class, mapper), "{\"part_name\":\"a\"}\n")
+                        .records())
+                .containsExactly(new Part("a"));
+    }
+}
