@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  *
  * <h2>Writing</h2>
  *
- * <p>Each file starts with a header, and is encoded in UTF-8. Cells are quoted only where necessary.
+ * <p>{@link #line} converts a record to a row for a sink of text, and {@link #header} returns the matching header.
  *
  * <p>Instances are immutable and thread-safe; the methods that set an option return a new format. The page {@code
  * docs/connectors/formats.md} lists the supported types and the limits.
@@ -187,19 +187,6 @@ public final class Csv<T> implements FileFormat<T> {
         return with(copy -> copy.escapesFormulas = true);
     }
 
-    /**
-     * Returns a format that starts each header that it writes with a byte order mark, without which Excel does not
-     * recognize UTF-8.
-     */
-    public Csv<T> byteOrderMark() {
-        return with(copy -> copy.hasByteOrderMark = true);
-    }
-
-    /** Returns a format that ends the rows that it writes with {@code \r\n} instead of {@code \n}. */
-    public Csv<T> crlf() {
-        return with(copy -> copy.lineEnd = "\r\n");
-    }
-
     private Csv<T> with(Consumer<CsvOptions> change) {
         var copy = options.copy();
         change.accept(copy);
@@ -209,5 +196,15 @@ public final class Csv<T> implements FileFormat<T> {
     @Override
     public Parser<T> newParser() {
         return new CsvFileParser<>(type, options);
+    }
+
+    /** Returns the row of column names, without a line terminator. */
+    public String header() {
+        return printer.header();
+    }
+
+    /** Returns the row of {@code record}, without a line terminator. Cells are quoted only where necessary. */
+    public String line(T record) {
+        return printer.row(record);
     }
 }

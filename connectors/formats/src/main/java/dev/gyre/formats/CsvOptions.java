@@ -17,8 +17,6 @@ final class CsvOptions {
     Optional<String> timestampPattern = Optional.empty();
     Optional<ZoneId> zone = Optional.empty();
     boolean escapesFormulas;
-    boolean hasByteOrderMark;
-    String lineEnd = "\n";
 
     CsvOptions copy() {
         var copy = new CsvOptions();
@@ -33,8 +31,6 @@ final class CsvOptions {
         copy.timestampPattern = timestampPattern;
         copy.zone = zone;
         copy.escapesFormulas = escapesFormulas;
-        copy.hasByteOrderMark = hasByteOrderMark;
-        copy.lineEnd = lineEnd;
         return copy;
     }
 

@@ -32,15 +32,15 @@ final class CsvRowPrinter<T> {
         this.cellTypes = type.columns().stream()
                 .map(column -> CellType.of(column, options, delimiter))
                 .toList();
-        this.schema = CsvSchema.emptySchema().withColumnSeparator(delimiter).withLineSeparator(options.lineEnd);
+        this.schema = CsvSchema.emptySchema().withColumnSeparator(delimiter);
     }
 
-    /** Returns the header, with its line terminator. */
+    /** Returns the header, without its line terminator. */
     String header() {
         return join(type.columns().stream().map(Column::name).toArray(String[]::new));
     }
 
-    /** Returns the row of a record, with its line terminator. */
+    /** Returns the row of a record, without its line terminator. */
     String row(T record) {
         var cells = new String[cellTypes.size()];
         for (int i = 0; i < cells.length; i++) {
@@ -75,7 +75,7 @@ final class CsvRowPrinter<T> {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return row.toString();
+        return row.getBuffer().substring(0, row.getBuffer().length() - schema.getLineSeparator().length);
     }
 
     /** Returns whether a reader would trim {@code cell} or break it at a line end. Jackson quotes the other cases. */

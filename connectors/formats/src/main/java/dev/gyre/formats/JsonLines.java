@@ -96,7 +96,12 @@ public final class JsonLines<T> implements FileFormat<T> {
         return (location == null ? "" : "character " + location.getColumnNr() + ": ") + StrictJson.reason(failure);
     }
 
-    private String print(T record) {
+    /**
+     * Returns {@code record} as one line of JSON, without a line terminator.
+     *
+     * @throws IllegalArgumentException if Jackson cannot write the record
+     */
+    public String line(T record) {
         try {
             return writer.writeValueAsString(record);
         } catch (JsonProcessingException e) {
