@@ -1,20 +1,41 @@
 package dev.gyre.kafka;
 
+import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 
 /**
  * The user's settings for Kafka's clients, from which the configuration of each kind of client is derived.
  *
+ * <p>The consumer of a source and the producer of a sink get all of them. The auxiliary clients get all but those that
+ * only a consumer or a producer has, such as its interceptors. In particular they get the names that Kafka does not
+ * define, which belong to plugins such as config providers and login handlers.
+ *
  * @param properties the settings under Kafka's own names, including {@code bootstrap.servers}
  */
 record ClientProperties(TreeMap<String, Object> properties) {
-    /** The timeout of requests for which a caller blocks. A healthy broker answers within milliseconds. */
-    static final int REQUEST_TIMEOUT_MILLIS = 5_000;
+    /** How long an administrative request may take by default. A healthy broker answers within milliseconds. */
+    private static final int API_TIMEOUT_MILLIS = 10_000;
+
+    /** The size of a fetch from one broker. The consumer buffers about two; Kafka's default is 50 MiB. */
+    private static final int FETCH_BYTES = 4 << 20;
+
+    /** How long a broker holds an empty fetch. A partition that is added to the consumer waits for that. */
+    private static final int FETCH_WAIT_MILLIS = 100;
 
     static ClientProperties at(String servers) {
         var properties = new TreeMap<String, Object>();
@@ -23,26 +44,82 @@ record ClientProperties(TreeMap<String, Object> properties) {
     }
 
     /**
-     * Returns these settings with one property added or replaced.
+     * Returns these settings with properties added or replaced.
      *
-     * @param owned the properties that the connector sets itself, each with advice on what to do instead
+     * @param check throws for a property that the connector does not allow
      */
-    ClientProperties with(String name, Object value, Map<String, String> owned) {
-        var instead = owned.get(name);
-        if (instead != null) {
-            throw new IllegalArgumentException(name + " cannot be set to " + value + ": " + instead);
+    ClientProperties with(Map<?, ?> added, BiConsumer<String, Object> check) {
+        var all = new LinkedHashMap<Object, Object>();
+        if (added instanceof Properties withDefaults) {
+            withDefaults.stringPropertyNames().forEach(name -> all.put(name, withDefaults.getProperty(name)));
         }
+        all.putAll(added);
         var changed = new TreeMap<>(properties);
-        changed.put(name, value);
+        all.forEach((key, value) -> {
+            if (!(key instanceof String name)) {
+                throw new IllegalArgumentException("the name of a Kafka property must be a string, but was " + key);
+            }
+            check.accept(name, Objects.requireNonNull(value, () -> "the Kafka property " + name + " is null"));
+            changed.put(name, value);
+        });
         return new ClientProperties(changed);
+    }
+
+    /** Returns the exception for a property that the connector sets itself. */
+    static IllegalArgumentException owned(String name, Object value, String instead) {
+        return new IllegalArgumentException(name + " cannot be set to " + value + ": " + instead);
     }
 
     String servers() {
         return String.valueOf(properties.get(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG));
     }
 
-    boolean hasGroup() {
-        return properties.containsKey(ConsumerConfig.GROUP_ID_CONFIG);
+    Optional<String> group() {
+        return text(ConsumerConfig.GROUP_ID_CONFIG);
+    }
+
+    IsolationLevel isolation() {
+        var level = text(ConsumerConfig.ISOLATION_LEVEL_CONFIG).orElse("read_committed");
+        return level.toLowerCase(Locale.ROOT).equals("read_uncommitted")
+                ? IsolationLevel.READ_UNCOMMITTED
+                : IsolationLevel.READ_COMMITTED;
+    }
+
+    /** Returns the timeout of an administrative request. */
+    Duration apiTimeout() {
+        return Duration.ofMillis(number(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, API_TIMEOUT_MILLIS));
+    }
+
+    /** Returns the value of a numeric property, or {@code otherwise} if it is not set. */
+    int number(String name, int otherwise) {
+        return text(name)
+                .map(value -> (Integer) ConfigDef.parseType(name, value, ConfigDef.Type.INT))
+                .orElse(otherwise);
+    }
+
+    private Optional<String> text(String name) {
+        return properties.containsKey(name)
+                ? Optional.ofNullable(resolved().get(name)).map(value -> value.toString().trim())
+                : Optional.empty();
+    }
+
+    /** Returns the properties with the variables of config providers replaced, as a client would see them. */
+    private Map<String, Object> resolved() {
+        return properties.containsKey(AbstractConfig.CONFIG_PROVIDERS_CONFIG)
+                ? new AbstractConfig(new ConfigDef(), properties, false).originals()
+                : properties;
+    }
+
+    /**
+     * Returns the configuration of serializers and deserializers, or empty if no property can be meant for them. A
+     * supplier may return an instance that it has configured itself, which a second call would reset.
+     */
+    Optional<Map<String, Object>> serialization() {
+        boolean hasOwn = properties.keySet().stream()
+                .anyMatch(name -> !name.startsWith(AbstractConfig.CONFIG_PROVIDERS_CONFIG)
+                        && !ConsumerConfig.configNames().contains(name)
+                        && !ProducerConfig.configNames().contains(name));
+        return hasOwn ? Optional.of(new TreeMap<>(resolved())) : Optional.empty();
     }
 
     /**
@@ -52,6 +129,8 @@ record ClientProperties(TreeMap<String, Object> properties) {
         var all = new LinkedHashMap<String, Object>();
         all.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         all.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 5_000); // a worker takes thousands at a time
+        all.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES);
+        all.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, FETCH_WAIT_MILLIS);
         // Let the operating system size the buffer: with the default of 64 kB, one fetch takes many round trips.
         all.put(ConsumerConfig.RECEIVE_BUFFER_CONFIG, -1);
         all.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
@@ -65,24 +144,40 @@ record ClientProperties(TreeMap<String, Object> properties) {
         return new LinkedHashMap<>(properties);
     }
 
-    /**
-     * Returns the configuration of a consumer that reads a group's offsets, without the properties it would warn about.
-     */
+    /** Returns the configuration of a consumer that only reads the offsets of {@code group}. */
     Map<String, Object> reader(String group) {
-        var all = consumer();
-        all.keySet().retainAll(ConsumerConfig.configNames());
+        var all = auxiliary();
         all.put(ConsumerConfig.GROUP_ID_CONFIG, group);
-        all.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+        all.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+        all.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         return all;
     }
 
-    /** Returns the configuration of an admin client, without the properties it would warn about. */
+    /** Returns the configuration of an admin client, which refuses a request timeout above its API timeout. */
     Map<String, Object> admin() {
-        var all = new LinkedHashMap<String, Object>();
-        all.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MILLIS);
-        all.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, REQUEST_TIMEOUT_MILLIS);
-        all.putAll(properties);
-        all.keySet().retainAll(AdminClientConfig.configNames());
+        var all = auxiliary();
+        int apiMillis = (int) apiTimeout().toMillis();
+        all.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, apiMillis);
+        // By default, half the time is left for asking another broker.
+        int requestMillis = number(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, apiMillis / 2);
+        all.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, Math.min(requestMillis, apiMillis));
         return all;
+    }
+
+    private Map<String, Object> auxiliary() {
+        Set<String> common = AdminClientConfig.configNames();
+        var all = new LinkedHashMap<>(properties);
+        all.keySet()
+                .removeIf(name -> !common.contains(name)
+                        && !name.equals(AbstractConfig.CONFIG_PROVIDERS_CONFIG)
+                        && (ConsumerConfig.configNames().contains(name)
+                                || ProducerConfig.configNames().contains(name)));
+        return all;
+    }
+
+    /** Omits the values, which may be secret. */
+    @Override
+    public String toString() {
+        return "Kafka properties " + properties.keySet();
     }
 }

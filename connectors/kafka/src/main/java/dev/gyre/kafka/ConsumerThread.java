@@ -1,19 +1,26 @@
 package dev.gyre.kafka;
 
-import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.connector.BackgroundThread;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
@@ -21,197 +28,255 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread that reads all partitions of one worker with one consumer, whose calls block.
+ * The task that fetches all partitions of one worker with one consumer. The consumer is assigned its partitions and
+ * offsets, and does not join a group.
  *
- * <p>Fetched records wait for the worker in one {@link FetchQueue} per partition. A partition is paused while its queue
- * is full. The consumer is assigned its partitions and offsets, and does not join a group. The thread ends when its
- * last partition is closed.
+ * <p><b>Memory.</b> Partitions are never paused, because the consumer keeps what it has fetched for a paused partition,
+ * which adds up to a megabyte for each. If a poll returns more than a partition's queue has room for, this thread holds
+ * the surplus, and does not poll again until the worker has made room. The consumer itself then holds only its last
+ * fetches from each broker.
+ *
+ * <p>The worker does not make room in a partition that is too far ahead in event time, and the others must not wait for
+ * that. It polls its partitions in rotation, so if it has polled one twice and left out another with queued records,
+ * that one is held back. It is then <em>parked</em>: its surplus is dropped, and it is unassigned until it has room.
  */
-final class ConsumerThread {
+final class ConsumerThread implements BackgroundThread.Task {
     private static final Logger log = LoggerFactory.getLogger(ConsumerThread.class);
 
-    /** The timeout of a poll. It can be long, because every other request wakes the consumer. */
-    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(10);
+    /** The timeout of a poll. It can be long, because every change wakes the consumer. */
+    private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
+
+    /** How often to check whether a partition with a surplus is held back. Room in its queue ends the pause early. */
+    private static final Duration SURPLUS_PAUSE = Duration.ofMillis(5);
 
     /** The timeout for committing the last offsets and closing the consumer. No worker waits for that. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final ClientProperties brokers;
-    private final StartOffsetFinder starts;
-    /** The partitions to read. This field and the next three are guarded by this object's lock. */
-    private final Map<TopicPartition, FetchQueue> queues = new LinkedHashMap<>();
+    private final SourceSettings settings;
+    private final Collection<PartitionFeed> feeds;
+    private final Runnable onOutOfRange;
+    private final Map<TopicPartition, OffsetAndMetadata> toCommit = new ConcurrentHashMap<>();
+    private final AtomicBoolean hasChanged = new AtomicBoolean();
+    private volatile @Nullable Consumer<byte[], byte[]> polling;
+    private volatile @Nullable BackgroundThread thread;
+    private volatile boolean hasParked;
+    private volatile Optional<String> commitWarning = Optional.empty();
 
-    private final Map<TopicPartition, OffsetAndMetadata> toCommit = new LinkedHashMap<>();
-    private boolean hasChanged;
-    private boolean isOver;
-    private volatile @Nullable Consumer<byte[], byte[]> consumer;
+    /** The number of the worker's polls. Only the worker writes this field and the next. */
+    private volatile long polls;
+    /** The number of a poll since which the worker has completed a rotation. */
+    private volatile long rotationStart;
 
-    /** The partitions that are assigned to the consumer. Confined to the thread. */
-    private List<FetchQueue> assigned = List.of();
+    /** The cursors of the resolved partitions. This field and the following ones are confined to the thread. */
+    private final Map<PartitionFeed, FetchCursor> cursors = new HashMap<>();
 
-    ConsumerThread(ClientProperties brokers, StartOffsetFinder starts) {
-        this.brokers = brokers;
-        this.starts = starts;
+    private Map<TopicPartition, FetchCursor> assigned = Map.of();
+    private final List<FetchCursor> withSurplus = new ArrayList<>();
+    /** The number of the worker's polls when the surplus arose. */
+    private long surplusSince;
+
+    /**
+     * Creates the task for a live view of a worker's partitions.
+     *
+     * @param onOutOfRange run when a partition has stopped at an offset that is out of range
+     */
+    ConsumerThread(SourceSettings settings, Collection<PartitionFeed> feeds, Runnable onOutOfRange) {
+        this.settings = settings;
+        this.feeds = feeds;
+        this.onOutOfRange = onOutOfRange;
     }
 
-    void start() {
-        Thread.ofPlatform().name("gyre-kafka-consumer").daemon().start(this::run);
+    /** Makes the thread look at its partitions again. */
+    void changed() {
+        hasChanged.set(true);
+        wake();
     }
 
-    /** Starts to read a partition. Returns false if the thread has already ended. */
-    synchronized boolean open(FetchQueue queue) {
-        if (isOver) {
-            return false;
+    /** Notes that a full queue has room again. */
+    void hasRoom() {
+        if (hasParked) {
+            changed();
+        } else {
+            Optional.ofNullable(thread).ifPresent(BackgroundThread::wake);
         }
-        queues.put(queue.partition(), queue);
-        hasChanged = true;
-        wake();
-        return true;
     }
 
-    synchronized boolean isOver() {
-        return isOver;
-    }
-
-    /** Stops reading a partition, and ends the thread if it was the last one. */
-    synchronized void close(FetchQueue queue) {
-        queues.remove(queue.partition(), queue);
-        isOver |= queues.isEmpty();
-        hasChanged = true;
-        wake();
+    /** Notes that the worker polls a partition. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // there is one writer
+    void polled(PartitionFeed feed) {
+        rotationStart = Math.max(rotationStart, feed.lastPoll());
+        feed.setLastPoll(++polls);
     }
 
     /** Queues an offset to be committed to the consumer group, for monitoring. */
-    synchronized void commit(TopicPartition partition, long offset) {
+    void commit(TopicPartition partition, long offset) {
         toCommit.put(partition, new OffsetAndMetadata(offset));
         wake();
     }
 
-    /** Interrupts a poll, so that the thread applies pending changes. */
-    void wake() {
-        var here = consumer;
-        if (here != null) {
-            here.wakeup();
-        }
+    /** Returns why the last commit has failed, if it has. */
+    Optional<String> commitWarning() {
+        return commitWarning;
     }
 
-    private void run() {
-        try (var made =
-                new KafkaConsumer<>(brokers.consumer(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            consumer = made;
-            while (applyChanges(made)) {
-                fetch(made);
-            }
-            consumer = null; // prevents further wakeups
-            end(made);
-        } catch (RuntimeException e) {
-            fail(e);
-        }
+    private void wake() {
+        Optional.ofNullable(thread).ifPresent(BackgroundThread::wake);
+        Optional.ofNullable(polling).ifPresent(Consumer::wakeup);
     }
 
-    private synchronized void fail(RuntimeException e) {
-        isOver = true;
-        var partitions = queues.keySet().toString();
-        queues.values()
-                .forEach(queue ->
-                        queue.fail(KafkaErrors.of("partitions " + partitions + " cannot be read", brokers, e)));
-    }
-
-    /** Applies pending commits and changes of partitions. Returns false when the thread should end. */
-    private boolean applyChanges(Consumer<byte[], byte[]> from) {
-        Map<TopicPartition, OffsetAndMetadata> offsets;
-        var now = Optional.<List<FetchQueue>>empty();
-        synchronized (this) {
-            if (isOver) {
-                return false;
-            }
-            offsets = takeOffsets();
-            if (hasChanged) {
-                now = Optional.of(List.copyOf(queues.values()));
-                hasChanged = false;
-            }
-        }
-        if (!offsets.isEmpty()) {
-            from.commitAsync(offsets, (committed, failure) -> {
-                if (failure != null) {
-                    log.warn("offsets {} were not committed; this affects only the reported lag", committed, failure);
+    @Override
+    public void run(BackgroundThread self) throws InterruptedException {
+        thread = self;
+        try {
+            var consumer = new KafkaConsumer<>(
+                    settings.properties().consumer(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+            try {
+                polling = consumer;
+                while (!self.isClosed()) {
+                    step(consumer, self);
                 }
-            });
+                commit(consumer);
+            } finally {
+                polling = null;
+                consumer.close(CloseOptions.timeout(CLOSE_TIMEOUT)); // waits for the commits
+            }
+        } catch (KafkaException e) {
+            throw KafkaErrors.of(settings.topics() + " cannot be read", settings.properties(), e);
         }
-        now.ifPresent(changed -> assign(from, changed));
+    }
+
+    private void step(Consumer<byte[], byte[]> consumer, BackgroundThread self) throws InterruptedException {
+        commit(consumer);
+        withSurplus.removeIf(cursor -> cursor.offer() || parkIfHeldBack(cursor));
+        if (hasChanged.getAndSet(false)) {
+            assign(consumer);
+        }
+        if (!withSurplus.isEmpty()) {
+            self.pause(SURPLUS_PAUSE);
+        } else if (assigned.isEmpty()) {
+            self.pause(POLL_TIMEOUT);
+        } else {
+            poll(consumer);
+        }
+    }
+
+    private boolean parkIfHeldBack(FetchCursor cursor) {
+        if (rotationStart <= Math.max(surplusSince, cursor.feed().lastPoll())) {
+            return false;
+        }
+        cursor.park();
+        hasParked = true;
+        var others = new HashMap<>(assigned);
+        others.remove(cursor.feed().partition(), cursor); // so that it is sought if it is resumed at once
+        assigned = others;
+        hasChanged.set(true);
         return true;
     }
 
-    private synchronized Map<TopicPartition, OffsetAndMetadata> takeOffsets() {
+    private void commit(Consumer<byte[], byte[]> consumer) {
+        if (toCommit.isEmpty()) {
+            return;
+        }
         var offsets = Map.copyOf(toCommit);
-        toCommit.clear();
-        return offsets;
+        offsets.forEach(toCommit::remove);
+        consumer.commitAsync(
+                offsets,
+                (committed, failure) -> commitWarning = Optional.ofNullable(failure)
+                        .map(cause -> "offsets are not committed to the consumer group, so tools show a wrong lag: "
+                                + KafkaErrors.reason(cause)));
     }
 
-    private void assign(Consumer<byte[], byte[]> to, List<FetchQueue> now) {
-        to.assign(now.stream().map(FetchQueue::partition).toList());
-        for (var queue : now) {
-            if (!assigned.contains(queue)) {
-                long offset = queue.begin() >= 0 ? queue.begin() : starts.find(to, queue.partition(), queue.begin());
-                to.seek(queue.partition(), offset);
-                queue.begins(offset);
+    /** Assigns the partitions that are wanted. The consumer discards what it has fetched for the others. */
+    private void assign(Consumer<byte[], byte[]> consumer) {
+        var open = List.copyOf(feeds);
+        cursors.keySet().retainAll(new HashSet<>(open));
+        var wanted = new HashMap<TopicPartition, FetchCursor>();
+        for (var feed : open) {
+            var origin = feed.origin();
+            if (origin != null) {
+                var cursor = cursors.get(feed);
+                if (cursor == null || !cursor.isCurrent()) {
+                    cursor = new FetchCursor(feed, origin);
+                    cursors.put(feed, cursor);
+                }
+                if (cursor.isWanted()) {
+                    wanted.put(feed.partition(), cursor);
+                }
             }
         }
-        assigned = now;
+        withSurplus.retainAll(cursors.values());
+        hasParked = cursors.values().stream().anyMatch(FetchCursor::isParked);
+        consumer.assign(wanted.keySet());
+        wanted.forEach((partition, cursor) -> {
+            if (!cursor.equals(assigned.get(partition))) {
+                consumer.seek(partition, cursor.fetchedOffset());
+            }
+        });
+        assigned = wanted;
     }
 
-    private void fetch(Consumer<byte[], byte[]> from) {
-        var full = new ArrayList<TopicPartition>();
-        var open = new ArrayList<TopicPartition>();
-        for (var queue : assigned) {
-            (queue.isFull() ? full : open).add(queue.partition());
-        }
+    private void poll(Consumer<byte[], byte[]> consumer) {
         try {
-            from.pause(full);
-            from.resume(open);
-            var records = from.poll(POLL_TIMEOUT);
-            var next = records.nextOffsets();
-            for (var queue : assigned) {
-                var nextOffset = next.get(queue.partition());
-                if (nextOffset != null) {
-                    queue.add(FetchedBatch.of(records.records(queue.partition()), nextOffset.offset()));
-                }
+            var records = consumer.poll(POLL_TIMEOUT);
+            accept(records);
+            for (var partition : records.partitions()) {
+                noteEnd(consumer, partition);
+            }
+            if (records.isEmpty() && records.nextOffsets().isEmpty()) {
+                assigned.values().forEach(cursor -> catchUp(consumer, cursor));
             }
         } catch (WakeupException e) {
             log.trace("the poll was interrupted to apply changes", e);
         } catch (OffsetOutOfRangeException e) {
-            e.offsetOutOfRangePartitions().forEach((partition, offset) -> handleOutOfRange(from, partition, offset));
+            e.offsetOutOfRangePartitions().forEach((partition, offset) -> Optional.ofNullable(assigned.get(partition))
+                    .ifPresent(cursor -> cursor.stopOutOfRange(offset)));
+            hasChanged.set(true);
+            onOutOfRange.run();
         }
     }
 
-    /**
-     * Handles an offset that is out of range: seeks to the configured alternative, or reports the failure to the
-     * worker.
-     */
-    private void handleOutOfRange(Consumer<byte[], byte[]> from, TopicPartition partition, long offset) {
-        for (var queue : assigned) {
-            if (queue.partition().equals(partition)) {
-                try {
-                    from.seek(partition, starts.findInstead(from, partition, offset));
-                } catch (PermanentFailure e) {
-                    queue.fail(e);
-                }
+    private void accept(ConsumerRecords<byte[], byte[]> records) {
+        var nextOffsets = records.nextOffsets();
+        var withRecords = records.partitions();
+        assigned.forEach((partition, cursor) -> {
+            var next = nextOffsets.get(partition);
+            if (next != null || withRecords.contains(partition)) {
+                var some = records.records(partition);
+                long last = some.isEmpty() ? cursor.fetchedOffset() : some.getLast().offset() + 1;
+                accept(cursor, some, next == null ? last : next.offset());
             }
+        });
+        surplusSince = polls;
+    }
+
+    private void accept(FetchCursor cursor, List<ConsumerRecord<byte[], byte[]>> records, long next) {
+        cursor.accept(records, next);
+        if (!cursor.offer()) {
+            withSurplus.add(cursor);
+        }
+        if (!cursor.isWanted()) {
+            hasChanged.set(true);
         }
     }
 
-    private void end(Consumer<byte[], byte[]> from) {
-        var last = takeOffsets();
-        try {
-            if (!last.isEmpty()) {
-                StartOffsetFinder.retryingWakeups(() -> {
-                    from.commitSync(last, CLOSE_TIMEOUT);
-                    return last;
-                });
+    /** Lets a partition show a backlog that has arisen since the monitor's last check. */
+    private void noteEnd(Consumer<byte[], byte[]> consumer, TopicPartition partition) {
+        var cursor = assigned.get(partition);
+        if (cursor != null) {
+            cursor.feed()
+                    .reaches(cursor.fetchedOffset()
+                            + consumer.currentLag(partition).orElse(0));
+        }
+    }
+
+    /** Follows the consumer past offsets that no poll has reported, because an interceptor has rebuilt the result. */
+    private void catchUp(Consumer<byte[], byte[]> consumer, FetchCursor cursor) {
+        if (cursor.fetchedOffset() < cursor.feed().endOffset()) {
+            try {
+                accept(cursor, List.of(), consumer.position(cursor.feed().partition(), Duration.ZERO));
+            } catch (TimeoutException e) {
+                log.trace("the consumer is validating its position in {}", cursor.feed().partition(), e);
             }
-            from.close(CloseOptions.timeout(CLOSE_TIMEOUT));
-        } catch (KafkaException e) {
-            log.warn("offsets {} were not committed; this affects only the reported lag", last, e);
         }
     }
 }

@@ -4,20 +4,28 @@ import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * The records of one partition from one poll.
+ * Consecutive records of one partition.
  *
- * @param next the consumer's next offset, which also skips transaction markers, aborted records and compaction gaps
- * @param bytes the approximate size of the records in memory
+ * @param after the position after them, which also skips transaction markers, aborted records and compaction gaps. A
+ *     batch without records only moves the position
  */
-record FetchedBatch(List<ConsumerRecord<byte[], byte[]>> records, long next, long bytes) {
-    /** The approximate size of the objects that represent one record, apart from its key and value. */
-    private static final int OVERHEAD = 150;
+record FetchedBatch(List<ConsumerRecord<byte[], byte[]>> records, Position.At after) {
+    /** The approximate size of the objects that represent one record, apart from its key, value and headers. */
+    static final int OVERHEAD = 150;
 
-    static FetchedBatch of(List<ConsumerRecord<byte[], byte[]>> records, long next) {
-        long bytes = 0;
-        for (var one : records) {
-            bytes += OVERHEAD + Math.max(0, one.serializedKeySize()) + Math.max(0, one.serializedValueSize());
+    private static final int HEADER_OVERHEAD = 100;
+
+    /** Returns the approximate size of a record in memory. */
+    static long bytes(ConsumerRecord<byte[], byte[]> record) {
+        long bytes = OVERHEAD + length(record.key()) + length(record.value());
+        for (var header : record.headers().toArray()) {
+            // Reading a header also copies it out of the broker's response, which it would otherwise keep in memory.
+            bytes += HEADER_OVERHEAD + header.key().length() + length(header.value());
         }
-        return new FetchedBatch(records, next, bytes);
+        return bytes;
+    }
+
+    private static long length(byte[] bytes) {
+        return bytes == null ? 0 : bytes.length;
     }
 }

@@ -1,7 +1,7 @@
 package dev.gyre.kafka;
 
-import dev.gyre.kafka.PartitionLister.Topics;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.connector.ReadAhead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.apache.kafka.common.serialization.Deserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An unbounded source that reads Kafka topics.
+ * A source that reads Kafka topics. It is unbounded, unless {@link #until} is set.
  *
  * <pre>{@code
  * var source = KafkaSource.topics(servers, "orders")
@@ -29,60 +29,49 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>Partitions.</b> Each Kafka partition is a partition of the source, with a name such as {@code orders-3}. New
- * partitions, and new topics that match a pattern, are discovered while the job runs.
+ * partitions, and new topics that match a pattern, are discovered while the job runs. A topic that is deleted, or that
+ * the program no longer names, does not hold back event time.
  *
- * <p><b>Offsets</b> are stored in the job's snapshots, and the job resumes from those. The offsets of a consumer group
- * are read only for {@link Start#committed}. If the brokers no longer have the offset at which the job resumes, the job
- * fails with an exception that names it, unless {@link #ifGone} is set.
+ * <p><b>Offsets</b> are stored in the job's snapshots together with the id of their topic, and the job resumes from
+ * those. The offsets of a consumer group are read only for {@link Start#committed}. If the brokers no longer have an
+ * offset, or the topic has been created again, the job fails with an exception that says so, unless {@link #ifGone} is
+ * set.
  *
  * <p><b>Transactions.</b> Records of aborted or open transactions are not read, unless the property
  * {@code isolation.level} is {@code read_uncommitted}.
  *
- * <p><b>Errors.</b> An exception from a deserializer fails the job. To skip malformed records, read bytes and parse
- * them in a {@code map} that follows {@link dev.gyre.stream.Stream#onError()}.
+ * <p><b>Errors.</b> A record for which a deserializer throws an exception fails the job, unless the source is added
+ * after {@link dev.gyre.stream.Job.Flow#onError()}. The handler's {@link dev.gyre.stream.api.RawRecord} has the bytes of
+ * the value, and the {@link ConsumerRecord} as its original. An exception that is caused by a lost connection or a
+ * timeout, as when a schema registry is down, always restarts the job.
  *
- * <p>Each worker has one consumer on a background thread, which reads ahead by about 4 MiB per partition. While no
- * broker answers, the source emits nothing and the job waits.
+ * <p><b>Outages.</b> While the leader of a partition does not answer, the job waits for it. The partition does not become
+ * idle meanwhile, so its records are not late when they arrive.
+ *
+ * <p>Each worker has one consumer and one admin client, which it calls on background threads.
  *
  * <p>The configuration is immutable: each configuration method returns a new source.
  *
  * @param <T> the type of the records that the source emits
  */
 public final class KafkaSource<T> implements Source<T> {
-    private static final Map<String, String> OWNED = Map.of(
-            ConsumerConfig.GROUP_ID_CONFIG, "call group(…)",
-            ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "call from(…), and ifGone(…)",
-            ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "offsets are stored in the job's snapshots",
-            ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, "call values(…) or records(…)",
-            ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, "call values(…) or records(…)");
-
-    private final ClientProperties brokers;
-    private final Topics topics;
-    private final StartOffsetFinder starts;
-    private final Duration listedEvery;
-    private final Supplier<RecordDecoder<T>> decoders;
+    private final SourceSettings settings;
+    private final RecordDecoder.Factory<T> decoders;
     private final PartitionLister lister;
-    /** The consumer of each worker, by the worker's thread. */
-    private final ConcurrentHashMap<Thread, ConsumerThread> consumers = new ConcurrentHashMap<>();
+    private final ReadAhead readAhead;
+    /** The fetcher of each worker, by the worker's thread. */
+    private final Map<Thread, Fetcher> fetchers = new ConcurrentHashMap<>();
 
-    private KafkaSource(
-            ClientProperties brokers,
-            Topics topics,
-            StartOffsetFinder starts,
-            Duration listedEvery,
-            Supplier<RecordDecoder<T>> decoders) {
-        this.brokers = brokers;
-        this.topics = topics;
-        this.starts = starts;
-        this.listedEvery = listedEvery;
+    private KafkaSource(SourceSettings settings, RecordDecoder.Factory<T> decoders) {
+        this.settings = settings;
         this.decoders = decoders;
-        this.lister = new PartitionLister(brokers, topics);
+        this.lister = new PartitionLister(settings);
+        this.readAhead = ReadAhead.ofBytes(settings.readAheadBytes());
     }
 
     private static KafkaSource<byte[]> of(String servers, Topics topics) {
-        var starts = new StartOffsetFinder(Start.earliest(), Optional.empty());
-        return new KafkaSource<>(
-                ClientProperties.at(servers), topics, starts, Duration.ofSeconds(30), () -> ConsumerRecord::value);
+        Function<ConsumerRecord<byte[], byte[]>, byte[]> value = ConsumerRecord::value;
+        return new KafkaSource<>(SourceSettings.of(servers, topics), serdes -> value);
     }
 
     /**
@@ -114,14 +103,13 @@ public final class KafkaSource<T> implements Source<T> {
      * Returns a source that emits the deserialized value of each record. Records without a value, such as the
      * tombstones of a compacted topic, are skipped; use {@link #records(Function)} to see them.
      *
-     * @param deserializers creates a deserializer for each partition, such as {@code StringDeserializer::new}
+     * @param deserializers creates a deserializer for each partition, such as {@code StringDeserializer::new}. It
+     *     is {@linkplain #properties(Map) configured}, and closed with the partition
      */
     public <V> KafkaSource<V> values(Supplier<? extends Deserializer<V>> deserializers) {
-        return new KafkaSource<>(brokers, topics, starts, listedEvery, () -> {
-            var deserializer = deserializers.get();
-            return record -> record.value() == null
-                    ? null
-                    : deserializer.deserialize(record.topic(), record.headers(), record.value());
+        return new KafkaSource<V>(settings, serdes -> {
+            Deserializer<V> deserializer = serdes.deserializer(deserializers, false);
+            return record -> read(deserializer, record.topic(), record.headers(), record.value());
         });
     }
 
@@ -133,7 +121,7 @@ public final class KafkaSource<T> implements Source<T> {
      */
     public <U> KafkaSource<U> records(
             Function<? super ConsumerRecord<byte[], byte[]>, ? extends @Nullable U> function) {
-        return new KafkaSource<>(brokers, topics, starts, listedEvery, () -> function::apply);
+        return new KafkaSource<U>(settings, serdes -> function);
     }
 
     /**
@@ -156,9 +144,9 @@ public final class KafkaSource<T> implements Source<T> {
             Supplier<? extends Deserializer<K>> keys,
             Supplier<? extends Deserializer<V>> values,
             Function<? super ConsumerRecord<K, V>, ? extends @Nullable U> function) {
-        return new KafkaSource<>(brokers, topics, starts, listedEvery, () -> {
-            var key = keys.get();
-            var value = values.get();
+        return new KafkaSource<U>(settings, serdes -> {
+            Deserializer<K> key = serdes.deserializer(keys, true);
+            Deserializer<V> value = serdes.deserializer(values, false);
             return record -> function.apply(decoded(
                     record,
                     read(key, record.topic(), record.headers(), record.key()),
@@ -193,27 +181,33 @@ public final class KafkaSource<T> implements Source<T> {
      * default is {@link Start#earliest}.
      */
     public KafkaSource<T> from(Start start) {
-        return new KafkaSource<>(brokers, topics, new StartOffsetFinder(start, starts.ifGone()), listedEvery, decoders);
+        return new KafkaSource<>(settings.withStart(start.place()), decoders);
     }
 
     /**
-     * Returns a source that continues at {@code start} if its offset is out of range, because retention has deleted the
-     * records or the topic was re-created. Records may then be skipped or read twice, and a warning is logged. By
-     * default the job fails instead.
+     * Returns a bounded source, which finishes each partition at {@code end}. It reads the partitions that exist when the
+     * job starts, and the job completes when all of them are finished.
+     */
+    public KafkaSource<T> until(End end) {
+        return new KafkaSource<>(settings.withEnd(end.place()), decoders);
+    }
+
+    /**
+     * Returns a source that continues at {@code start} if its position is unusable, because retention has deleted the
+     * records or the topic was created again. Records may then be skipped or read twice, and the job's status has a
+     * notice about it. By default the job fails instead.
      */
     public KafkaSource<T> ifGone(Start start) {
-        var finder = new StartOffsetFinder(starts.start(), Optional.of(start));
-        return new KafkaSource<>(brokers, topics, finder, listedEvery, decoders);
+        return new KafkaSource<>(settings.withIfGone(start.place()), decoders);
     }
 
     /**
      * Returns a source that commits its offsets to the consumer group {@code id} after each committed snapshot, so that
      * monitoring tools can show the job's lag. The source does not join the group, and no other consumer may be a
-     * member of it.
+     * member of it. The property {@code group.id} has the same effect.
      */
     public KafkaSource<T> group(String id) {
-        var inGroup = brokers.with(ConsumerConfig.GROUP_ID_CONFIG, id, Map.of());
-        return new KafkaSource<>(inGroup, topics, starts, listedEvery, decoders);
+        return property(ConsumerConfig.GROUP_ID_CONFIG, id);
     }
 
     /**
@@ -225,37 +219,94 @@ public final class KafkaSource<T> implements Source<T> {
         if (!time.isPositive()) {
             throw new IllegalArgumentException("lookEvery: the interval must be positive, but was " + time);
         }
-        return new KafkaSource<>(brokers, topics, starts, time, decoders);
+        return new KafkaSource<>(settings.withListedEvery(time), decoders);
     }
 
     /**
-     * Returns a source whose Kafka clients have the given consumer property, such as {@code security.protocol}.
+     * Returns a source that holds about {@code bytes} of fetched records, for all its partitions in one process together.
+     * The default is 64 MiB, or a sixteenth of the heap if that is less. In addition, each worker holds the result of one
+     * poll ({@code max.poll.records}), and its consumer up to two fetches from each broker ({@code fetch.max.bytes}).
      *
-     * @throws IllegalArgumentException if the property is {@code group.id}, {@code auto.offset.reset} or
-     *     {@code enable.auto.commit}, or names a deserializer; the source sets these itself
+     * @throws IllegalArgumentException if {@code bytes} is not positive
+     */
+    public KafkaSource<T> readAhead(long bytes) {
+        return new KafkaSource<>(settings.withReadAhead(bytes), decoders);
+    }
+
+    /**
+     * Returns a source that has one more of the {@linkplain #properties(Map) client properties}, such as
+     * {@code security.protocol}.
+     *
+     * @throws IllegalArgumentException if the source sets the property itself
      */
     public KafkaSource<T> property(String name, Object value) {
-        return new KafkaSource<>(brokers.with(name, value, OWNED), topics, starts, listedEvery, decoders);
+        return properties(Map.of(name, value));
     }
 
     /**
-     * Returns the names of the topics' partitions. The first call waits for the brokers. Later calls return the last
-     * known list and refresh it in the background.
+     * Returns a source whose Kafka clients have the given consumer properties, in addition to those set earlier. They may
+     * include interceptors, config providers and the settings of any other plugin.
      *
-     * @throws IllegalStateException if no list is known yet and no broker answers or a topic does not exist, or if the
-     *     source starts at committed offsets and has no {@linkplain #group group}
+     * <p>If there is a property that Kafka's clients do not define, such as {@code schema.registry.url}, each
+     * deserializer is {@linkplain Deserializer#configure configured} with all properties. Otherwise it is used as its
+     * supplier returns it.
+     *
+     * @param properties the values by name, for example a {@link java.util.Properties}; they are copied
+     * @throws IllegalArgumentException if a property enables {@code enable.auto.commit} or {@code auto.offset.reset}, or
+     *     names a deserializer
+     */
+    public KafkaSource<T> properties(Map<?, ?> properties) {
+        var changed = settings.properties().with(properties, KafkaSource::checkProperty);
+        return new KafkaSource<>(settings.withProperties(changed), decoders);
+    }
+
+    private static void checkProperty(String name, Object value) {
+        var text = value.toString().trim();
+        var instead =
+                switch (name) {
+                    case ConsumerConfig.AUTO_OFFSET_RESET_CONFIG ->
+                        text.equals("none") ? "" : "call from(…), and ifGone(…)";
+                    case ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG ->
+                        text.equalsIgnoreCase("false") ? "" : "offsets are stored in the job's snapshots";
+                    case ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG ->
+                        "call values(…) or records(…)";
+                    default -> "";
+                };
+        if (!instead.isEmpty()) {
+            throw ClientProperties.owned(name, value, instead);
+        }
+    }
+
+    /**
+     * Lists the partitions, and determines the offsets of {@link Start#latest} and {@link End#latest}.
+     *
+     * @throws IllegalStateException if no broker answers or a topic does not exist, or if the source starts at committed
+     *     offsets and has no {@linkplain #group group}
+     */
+    @Override
+    public void checkInput() {
+        lister.start();
+    }
+
+    @Override
+    public boolean canList() {
+        return lister.isDone();
+    }
+
+    /**
+     * Returns the names of the topics' partitions. Unless {@link #canList} has returned true, the first call waits for
+     * the brokers, and later ones return the last known list and refresh it in the background.
+     *
+     * @throws IllegalStateException if no list is known yet, for the reasons that {@link #checkInput} gives
      */
     @Override
     public List<String> partitions() {
-        if (starts.start().place() instanceof Start.Place.Committed && !brokers.hasGroup()) {
-            throw new IllegalStateException("Start.committed needs a consumer group: set one with group(…)");
-        }
         return lister.partitions();
     }
 
     @Override
     public Optional<Duration> listedEvery() {
-        return Optional.of(listedEvery);
+        return settings.end().isPresent() ? Optional.empty() : Optional.of(settings.listedEvery());
     }
 
     /** Returns true, because a broker that has just started may omit topics from its list. */
@@ -264,9 +315,19 @@ public final class KafkaSource<T> implements Source<T> {
         return true;
     }
 
+    @Override
+    public boolean selects(String partition) {
+        return settings.topics().includes(PartitionLister.partition(partition).topic());
+    }
+
+    @Override
+    public List<String> warnings() {
+        return lister.warnings();
+    }
+
     /**
-     * Returns only the kind of connector. Each offset is stored under the name of its topic and partition, so topics
-     * may be added, and brokers, credentials and the group may change.
+     * Returns only the kind of connector. Each position is stored under the name of its partition and has the id of its
+     * topic, so topics may be added and removed, and brokers, credentials and the group may change.
      */
     @Override
     public Map<String, String> snapshotIdentity() {
@@ -276,32 +337,29 @@ public final class KafkaSource<T> implements Source<T> {
     @Override
     public Partition<T> open(String name, Optional<Object> position) {
         var partition = PartitionLister.partition(name);
-        var queue = new FetchQueue(partition, offset(partition, position));
-        var decoder = decoders.get();
-        return new TopicPartitionReader<T>(queue, read(queue), decoder, brokers.hasGroup());
+        return open(partition, Position.of(partition, position));
     }
 
-    private long offset(TopicPartition partition, Optional<Object> position) {
-        return switch (position.orElseGet(() -> StartOffsetFinder.unknown(starts.start()))) {
-            case Long offset -> offset;
-            case Object other ->
-                throw new IllegalArgumentException(
-                        other + " is not an offset of " + partition
-                                + ": the snapshot is from another kind of source. Rename this source, or start without the snapshot");
-        };
+    @Override
+    public Partition<T> openDiscovered(String name) {
+        return open(PartitionLister.partition(name), new Position.Discovered());
     }
 
-    /** Adds a partition to the consumer of the calling worker, and starts that consumer if necessary. */
-    private ConsumerThread read(FetchQueue queue) {
-        consumers.values().removeIf(ConsumerThread::isOver);
-        return consumers.compute(Thread.currentThread(), (worker, existing) -> {
-            if (existing != null && existing.open(queue)) {
-                return existing;
-            }
-            var made = new ConsumerThread(brokers, starts);
-            made.open(queue);
-            made.start();
-            return made;
-        });
+    private Partition<T> open(TopicPartition partition, Position position) {
+        var request = ReadRequest.of(partition, position, settings, lister.endsAtStart());
+        var decoder = RecordDecoder.open(decoders, settings.properties());
+        fetchers.values().removeIf(Fetcher::isClosed);
+        var fetcher = fetchers.get(Thread.currentThread());
+        if (fetcher == null || !fetcher.accepts(partition)) {
+            fetcher = new Fetcher(settings);
+            fetchers.put(Thread.currentThread(), fetcher);
+        }
+        var feed = fetcher.open(partition, request, readAhead);
+        return new TopicPartitionReader<>(settings, fetcher, feed, decoder);
+    }
+
+    /** Returns the bytes of fetched records that the source holds in this process. */
+    long heldBytes() {
+        return readAhead.heldBytes();
     }
 }

@@ -1,139 +1,145 @@
 package dev.gyre.kafka;
 
-import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * A thread-safe cache of the partitions of a source's topics.
+ * Lists the partitions of a source's topics in the background. This class is thread-safe.
  *
- * <p>Workers call it periodically. The first call waits for the brokers, so that a wrong address or topic is reported
- * at startup. Later calls return the last result and refresh it in the background.
+ * <p>The first listing is strict, so that a wrong address or topic is reported when the job starts. If a later one
+ * fails, the job continues with the partitions that it knows.
  */
 final class PartitionLister {
-    private static final Logger log = LoggerFactory.getLogger(PartitionLister.class);
-
-    private final ClientProperties brokers;
-    private final Topics topics;
+    private final SourceSettings settings;
 
     private @Nullable List<String> known;
-    private @Nullable CompletableFuture<List<String>> pending;
-    private boolean hasWaited;
+    private @Nullable CompletableFuture<List<TopicPartition>> pending;
+    private volatile List<String> warnings = List.of();
+    private volatile Optional<Map<TopicPartition, Long>> endsAtStart = Optional.empty();
 
-    /** The topics that a source reads. */
-    sealed interface Topics {
-        /** Topics that are given by name, and must exist. */
-        record Named(List<String> names) implements Topics {
-            @Override
-            public String toString() {
-                return "topics " + names;
+    PartitionLister(SourceSettings settings) {
+        this.settings = settings;
+    }
+
+    /**
+     * Lists the partitions on the calling thread for a job that is starting, and notes their end offsets if the source
+     * needs them. The result is also the job's first listing.
+     */
+    void start() {
+        settings.check();
+        List<TopicPartition> partitions;
+        try (var brokers = new Brokers(settings.properties())) {
+            partitions = list(brokers, true);
+            if (settings.usesLatest()) {
+                endsAtStart = Optional.of(findEnds(brokers, partitions));
             }
+        } catch (RuntimeException e) {
+            throw failure(e);
         }
-
-        /** All existing topics whose entire name matches a pattern. */
-        record Matching(Pattern pattern) implements Topics {
-            @Override
-            public String toString() {
-                return "topics like \"" + pattern + "\"";
-            }
+        synchronized (this) {
+            pending = CompletableFuture.completedFuture(partitions);
         }
     }
 
-    PartitionLister(ClientProperties brokers, Topics topics) {
-        this.brokers = brokers;
-        this.topics = topics;
+    private Map<TopicPartition, Long> findEnds(Brokers brokers, List<TopicPartition> partitions) {
+        var finder = new OffsetFinder(brokers, settings.properties());
+        var ends = finder.find(Place.LATEST, partitions);
+        var missing = partitions.stream().filter(one -> !ends.containsKey(one)).toList();
+        if (!missing.isEmpty()) {
+            throw new TimeoutException("the end offsets of " + missing + " are unknown");
+        }
+        return ends;
     }
 
-    /** Returns the names of the partitions, in the form that {@link #partition} parses. */
-    synchronized List<String> partitions() {
+    /** Returns the end offsets of all partitions when the job was started, if that happened in this process. */
+    Optional<Map<TopicPartition, Long>> endsAtStart() {
+        return endsAtStart;
+    }
+
+    /** Starts a listing unless one is under way, and returns whether it has ended. */
+    boolean isDone() {
+        return listing().isDone();
+    }
+
+    private synchronized CompletableFuture<List<TopicPartition>> listing() {
         if (pending == null) {
-            pending = list();
+            boolean isFirst = known == null;
+            pending = CompletableFuture.supplyAsync(
+                    () -> {
+                        try (var brokers = new Brokers(settings.properties())) {
+                            return list(brokers, isFirst);
+                        }
+                    },
+                    task -> Thread.ofPlatform()
+                            .name("gyre-kafka-lister")
+                            .daemon()
+                            .start(task));
         }
-        var asked = pending;
+        return pending;
+    }
+
+    /**
+     * Returns the names of the partitions, in the form that {@link #partition} parses. While a listing is under way, it
+     * returns the previous result, and waits only if there is none.
+     */
+    synchronized List<String> partitions() {
+        settings.check();
+        var listing = listing();
+        if (known != null && !listing.isDone()) {
+            return known;
+        }
+        pending = null;
         try {
-            if (known == null && !hasWaited) {
-                hasWaited = true; // a node must keep answering its peers, so it blocks at most once
-                asked.get(2L * ClientProperties.REQUEST_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            known = listing.join().stream()
+                    .map(TopicPartition::toString)
+                    .sorted()
+                    .toList();
+            warnings = List.of();
+        } catch (CompletionException e) {
+            if (known == null || e.getCause() instanceof Error) {
+                throw failure(e);
             }
-            if (asked.isDone()) {
-                pending = null;
-                known = asked.join();
-            }
-        } catch (TimeoutException e) {
-            log.debug("no answer yet", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | CompletionException e) {
-            pending = null;
-            failed(KafkaErrors.of(topics + " cannot be listed", brokers, e));
-        }
-        if (known == null) {
-            throw KafkaErrors.of(
-                    topics + " cannot be listed",
-                    brokers,
-                    new org.apache.kafka.common.errors.TimeoutException("the request is still pending"));
+            warnings = List.of("new partitions are not found, because " + failure(e).getMessage());
         }
         return known;
     }
 
-    /** Throws a failure if no list is known yet. Otherwise logs it, because the job can continue with the old list. */
-    private void failed(RuntimeException why) {
-        if (known == null) {
-            throw why;
-        }
-        log.warn("could not look for new partitions; continuing with the known ones", why);
+    List<String> warnings() {
+        return warnings;
     }
 
-    private CompletableFuture<List<String>> list() {
-        Admin admin;
-        try {
-            admin = Admin.create(brokers.admin());
-        } catch (KafkaException e) {
-            return CompletableFuture.failedFuture(e);
-        }
-        return names(admin)
-                .thenCompose(names -> admin.describeTopics(names)
-                        .allTopicNames()
-                        .toCompletionStage()
-                        .toCompletableFuture())
-                .thenApply(PartitionLister::partitions)
-                .whenComplete((partitions, failure) -> admin.close(Duration.ZERO));
-    }
-
-    private CompletableFuture<Collection<String>> names(Admin admin) {
-        return switch (topics) {
-            case Topics.Named(var names) -> CompletableFuture.completedFuture(names);
-            case Topics.Matching(var pattern) ->
-                admin.listTopics()
-                        .names()
-                        .toCompletionStage()
-                        .toCompletableFuture()
-                        .thenApply(all ->
-                                all.stream().filter(pattern.asMatchPredicate()).toList());
-        };
-    }
-
-    private static List<String> partitions(Map<String, TopicDescription> topics) {
-        return topics.values().stream()
+    private List<TopicPartition> list(Brokers brokers, boolean isStrict) {
+        var topics = settings.topics().describe(brokers);
+        var partitions = topics.values().stream()
                 .flatMap(topic -> IntStream.range(0, topic.partitions().size())
-                        .mapToObj(partition -> new TopicPartition(topic.name(), partition).toString()))
-                .sorted()
+                        .mapToObj(partition -> new TopicPartition(topic.name(), partition)))
                 .toList();
+        if (isStrict) {
+            for (var name : settings.topics().required()) {
+                if (!topics.containsKey(name)) {
+                    throw new UnknownTopicOrPartitionException(name);
+                }
+            }
+            for (var named : settings.namedPartitions()) {
+                if (topics.containsKey(named.topic()) && !partitions.contains(named)) {
+                    throw new IllegalArgumentException(
+                            "from(…) or until(…) has an offset for " + named + ", but there is no such partition");
+                }
+            }
+        }
+        return partitions;
+    }
+
+    private RuntimeException failure(Throwable cause) {
+        return KafkaErrors.of(settings.topics() + " cannot be listed", settings.properties(), cause);
     }
 
     /** Parses the name of a partition. */

@@ -1,6 +1,8 @@
 package dev.gyre.kafka;
 
 import java.time.Instant;
+import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The place at which a {@link KafkaSource} begins to read a partition for which it has no usable offset.
@@ -16,34 +18,25 @@ import java.time.Instant;
 public final class Start {
     private final Place place;
 
-    /** The query that resolves a start to an offset. */
-    sealed interface Place {
-        /** See {@link Start#earliest}. */
-        record Earliest() implements Place {}
-
-        /** See {@link Start#at}. */
-        record Time(Instant time) implements Place {}
-
-        /** See {@link Start#committed}. */
-        record Committed(Start otherwise) implements Place {}
-    }
-
     private Start(Place place) {
         this.place = place;
     }
 
     /** Returns a start at the oldest record that the brokers retain. */
     public static Start earliest() {
-        return new Start(new Place.Earliest());
+        return new Start(Place.EARLIEST);
     }
 
     /**
-     * Returns a start at the first record whose timestamp is not before the time of this call. Unlike Kafka's
-     * {@code auto.offset.reset=latest}, it goes by timestamps. If a partition is created while the program is stopped,
-     * the records that it receives before the restart are skipped; use {@link #at} with a fixed time to avoid that.
+     * Returns a start at the end offsets that the partitions have when the job first starts, whatever the timestamps of
+     * their records. A {@link dev.gyre.stream.LocalJob} determines them before its {@code start} method returns; in a
+     * cluster, each worker does when it opens a partition.
+     *
+     * <p>A partition that the job finds later is read from its beginning, so that none of its records is skipped. That
+     * includes the partitions of a topic that is added to the program.
      */
     public static Start latest() {
-        return at(Instant.now());
+        return new Start(Place.LATEST);
     }
 
     /**
@@ -53,9 +46,6 @@ public final class Start {
      * @throws IllegalArgumentException if {@code time} is before 1970
      */
     public static Start at(Instant time) {
-        if (time.isBefore(Instant.EPOCH)) {
-            throw new IllegalArgumentException("the start time must not be before 1970, but was " + time);
-        }
         return new Start(new Place.Time(time));
     }
 
@@ -66,7 +56,19 @@ public final class Start {
      * @param otherwise the start for partitions without a committed offset
      */
     public static Start committed(Start otherwise) {
-        return new Start(new Place.Committed(otherwise));
+        return new Start(new Place.Committed(otherwise.place));
+    }
+
+    /**
+     * Returns a start at the given offsets. An offset that its partition does not have is treated as
+     * {@link KafkaSource#ifGone} describes.
+     *
+     * @param offsets the offset of the first record to read, for partitions of the source's topics
+     * @param otherwise the start for all other partitions
+     * @throws IllegalArgumentException if an offset is negative
+     */
+    public static Start offsets(Map<TopicPartition, Long> offsets, Start otherwise) {
+        return new Start(new Place.Offsets(offsets, otherwise.place));
     }
 
     Place place() {

@@ -1,19 +1,22 @@
 package dev.gyre.kafka;
 
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.RawRecord;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A worker's reader of one Kafka partition. Its position is the next offset. It never blocks, and takes only what its
- * {@link FetchQueue} contains.
- */
+/** A worker's reader of one Kafka partition. It never blocks, and emits only what its {@link PartitionFeed} holds. */
 final class TopicPartitionReader<T> implements Source.Partition<T> {
     /** The backoff after empty polls. The consumer cannot wake the worker, and an idle worker should cost little. */
     private static final List<Polled> BACKOFF = Stream.of(1, 2, 4, 8, 16, 32)
@@ -21,63 +24,91 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
             .map(Polled::later)
             .toList();
 
-    private static final FetchedBatch NOTHING = new FetchedBatch(List.of(), -1, 0);
+    /** How long a partition counts as reachable after its leader has answered: several checks of the monitor. */
+    private static final long OVERDUE_NANOS = 4 * PartitionMonitor.INTERVAL.toNanos();
 
-    private final FetchQueue queue;
-    private final ConsumerThread consumer;
+    private final SourceSettings settings;
+    private final Fetcher fetcher;
+    private final PartitionFeed feed;
     private final RecordDecoder<T> decoder;
     private final boolean commits;
-    private FetchedBatch batch = NOTHING;
+
+    private @Nullable FetchedBatch batch;
+    private List<ConsumerRecord<byte[], byte[]>> records = List.of();
     private int taken;
-    /** The offset after the last emitted record, or negative if none was emitted. */
-    private long next = -1;
-
     private int idle;
+    private boolean isFinished;
 
-    /** Creates a reader that, if {@code commits} is true, commits its offsets to the source's consumer group. */
-    TopicPartitionReader(FetchQueue queue, ConsumerThread consumer, RecordDecoder<T> decoder, boolean commits) {
-        this.queue = queue;
-        this.consumer = consumer;
+    TopicPartitionReader(
+            SourceSettings settings, Fetcher fetcher, PartitionFeed feed, RecordDecoder<T> decoder) {
+        this.settings = settings;
+        this.fetcher = fetcher;
+        this.feed = feed;
         this.decoder = decoder;
-        this.commits = commits;
+        this.commits = settings.properties().group().isPresent();
     }
 
     @Override
     public Polled poll(Output<T> out, int max) {
+        fetcher.polled(feed);
         for (int left = max; left > 0; left--) {
-            if (taken == batch.records().size() && !hasNext()) {
-                return BACKOFF.get(Math.min(idle++, BACKOFF.size() - 1));
+            if (taken == records.size() && !takeBatch()) {
+                isFinished = hasEnded();
+                return isFinished ? Polled.FINISHED : BACKOFF.get(idle < BACKOFF.size() - 1 ? idle++ : idle);
             }
             idle = 0;
-            var record = batch.records().get(taken++);
-            next = taken == batch.records().size() ? batch.next() : record.offset() + 1;
-            emit(record, out);
+            emit(records.get(taken++), out);
         }
         return Polled.MORE;
     }
 
     /** Advances to the next batch that contains records, and returns whether there is one. */
-    private boolean hasNext() {
-        for (var more = queue.take(consumer::wake); more != null; more = queue.take(consumer::wake)) {
-            batch = more;
-            taken = 0;
-            if (!more.records().isEmpty()) {
-                return true;
-            }
-            next = more.next();
+    private boolean takeBatch() {
+        if (batch != null && !records.isEmpty()) {
+            setBatch(new FetchedBatch(List.of(), batch.after())); // releases the emitted records
         }
-        return false;
+        while (records.isEmpty()) {
+            var next = feed.queue().take();
+            if (next.isEmpty()) {
+                return false;
+            }
+            setBatch(next.get());
+        }
+        return true;
+    }
+
+    private void setBatch(FetchedBatch next) {
+        batch = next;
+        records = next.records();
+        taken = 0;
+    }
+
+    private boolean hasEnded() {
+        if (batch != null && batch.after().isAtEnd()) {
+            return true;
+        }
+        if (settings.end().isEmpty() || !feed.isGone()) {
+            return false;
+        }
+        if (current() instanceof Position.At at
+                && at.end() != Position.NO_END
+                && !at.isAtEnd()
+                && settings.ifGone().isEmpty()) {
+            throw new PermanentFailure(
+                    feed.partition().toString(),
+                    "was deleted before its offsets from " + at.offset() + " to " + at.end() + " were read."
+                            + " To continue without them, restart the job with ifGone(…) on its source");
+        }
+        return true;
     }
 
     private void emit(ConsumerRecord<byte[], byte[]> record, Output<T> out) {
         @Nullable T value;
         try {
-            value = decoder.decode(record);
+            value = decoder.function().apply(record);
         } catch (Exception e) {
-            throw new IllegalArgumentException(
-                    "offset " + record.offset() + " of " + queue.partition() + " cannot be read: " + e
-                            + ". To skip such records, read bytes from the source and parse them in map(…) after onError(…)",
-                    e);
+            reject(record, e, out);
+            return;
         }
         if (value == null) {
             return;
@@ -89,25 +120,96 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         }
     }
 
-    @Override
-    public boolean isReady() {
-        return taken < batch.records().size() || queue.isReady();
+    private void reject(ConsumerRecord<byte[], byte[]> record, Exception cause, Output<T> out) {
+        var origin = "offset " + record.offset() + " of " + feed.partition();
+        if (KafkaErrors.isUnrelatedToRecord(cause)) {
+            throw new IllegalStateException(origin + " cannot be deserialized at the moment: " + cause, cause);
+        }
+        var bytes = record.value() == null ? new byte[0] : record.value();
+        out.reject(RawRecord.of(origin, bytes).withOriginal(record), cause);
     }
 
     @Override
+    public boolean isReady() {
+        return hasRecords() || fetcher.hasFailed();
+    }
+
+    private boolean hasRecords() {
+        return taken < records.size() || !feed.queue().isEmpty();
+    }
+
+    @Override
+    public ReadStatus status() {
+        if (hasRecords()) {
+            return ReadStatus.BEHIND;
+        }
+        if (feed.isGone()) {
+            return ReadStatus.GONE;
+        }
+        if (feed.silentNanos() > OVERDUE_NANOS) {
+            return ReadStatus.UNREACHABLE;
+        }
+        long end = feed.endOffset();
+        boolean isCaughtUp = batch != null && end >= 0 && batch.after().offset() >= end && feed.outOfRange() < 0;
+        return isCaughtUp ? ReadStatus.CAUGHT_UP : ReadStatus.BEHIND;
+    }
+
+    @Override
+    public Lag lag() {
+        long end = feed.endOffset();
+        if (end >= 0 && current() instanceof Position.At at) {
+            return Lag.ofRecords(Math.min(end, at.end()) - at.offset());
+        }
+        return Lag.UNKNOWN;
+    }
+
+    @Override
+    public List<String> warnings() {
+        var all = new ArrayList<String>();
+        if (feed.isGone()) {
+            all.add(feed.partition() + " does not exist. If its topic was deleted on purpose, take it out of the source");
+        } else if (feed.silentNanos() > OVERDUE_NANOS) {
+            all.add("the leader of " + feed.partition() + " has not answered for "
+                    + Duration.ofNanos(feed.silentNanos()).toSeconds() + " s. Check the brokers at "
+                    + settings.properties().servers());
+        }
+        feed.warning().ifPresent(all::add);
+        fetcher.commitWarning().ifPresent(all::add);
+        return all;
+    }
+
+    private Position current() {
+        if (batch == null) {
+            var origin = feed.origin();
+            return origin == null ? feed.request().position() : origin;
+        }
+        return taken < records.size()
+                ? batch.after().withOffset(records.get(taken).offset())
+                : batch.after();
+    }
+
+    /**
+     * {@inheritDoc} The end is stored only while it is needed: if it cannot be determined again, and the partition has
+     * not reached it. A completed job that is started again thus reads up to a new end.
+     */
+    @Override
     public Object position() {
-        return next >= 0 ? next : queue.begin();
+        boolean keepsEnd = !isFinished
+                && settings.end().filter(end -> end.uses(Place.Latest.class)).isPresent();
+        var position = current();
+        return (position instanceof Position.At at && !keepsEnd ? at.withoutEnd() : position).stored();
     }
 
     @Override
     public void committed(Object position) {
-        if (commits && position instanceof Long offset && offset >= 0) {
-            consumer.commit(queue.partition(), offset);
+        if (commits && Position.of(feed.partition(), Optional.of(position)) instanceof Position.At at) {
+            fetcher.commit(feed.partition(), at.offset());
         }
     }
 
     @Override
     public void close() {
-        consumer.close(queue);
+        fetcher.close(feed);
+        decoder.serdes().close();
     }
 }

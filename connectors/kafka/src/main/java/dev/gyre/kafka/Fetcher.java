@@ -1,0 +1,77 @@
+package dev.gyre.kafka;
+
+import dev.gyre.stream.connector.BackgroundThread;
+import dev.gyre.stream.connector.ReadAhead;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The two threads, and their clients, that serve all partitions of a source on one worker. They end when the last
+ * partition is closed.
+ */
+final class Fetcher {
+    private final Map<TopicPartition, PartitionFeed> feeds = new ConcurrentHashMap<>();
+    private final ConsumerThread consumer;
+    private final BackgroundThread monitorThread;
+    private final BackgroundThread consumerThread;
+
+    Fetcher(SourceSettings settings) {
+        this.consumer = new ConsumerThread(settings, feeds.values(), this::wakeMonitor);
+        this.monitorThread = BackgroundThread.start(
+                "gyre-kafka-monitor", new PartitionMonitor(settings, feeds.values(), consumer::changed));
+        this.consumerThread = BackgroundThread.start("gyre-kafka-consumer", consumer);
+    }
+
+    private void wakeMonitor() {
+        monitorThread.wake();
+    }
+
+    /** Returns whether {@link #open} may be called for a partition. */
+    boolean accepts(TopicPartition partition) {
+        return !isClosed() && !hasFailed() && !feeds.containsKey(partition);
+    }
+
+    /** Starts to fetch a partition into a new queue of {@code readAhead}. */
+    PartitionFeed open(TopicPartition partition, ReadRequest request, ReadAhead readAhead) {
+        var feed = new PartitionFeed(partition, request, readAhead.newQueue(consumer::hasRoom));
+        feeds.put(partition, feed);
+        wakeMonitor();
+        return feed;
+    }
+
+    /** Notes that the worker polls a partition, and throws the failure of either thread. */
+    void polled(PartitionFeed feed) {
+        monitorThread.check();
+        consumerThread.check();
+        consumer.polled(feed);
+    }
+
+    boolean hasFailed() {
+        return monitorThread.hasFailed() || consumerThread.hasFailed();
+    }
+
+    void commit(TopicPartition partition, long offset) {
+        consumer.commit(partition, offset);
+    }
+
+    Optional<String> commitWarning() {
+        return consumer.commitWarning();
+    }
+
+    /** Stops fetching a partition, and ends the threads if it was the last one. */
+    void close(PartitionFeed feed) {
+        feed.queue().close();
+        feeds.remove(feed.partition(), feed);
+        if (feeds.isEmpty()) {
+            monitorThread.close();
+            consumerThread.close();
+        }
+        consumer.changed();
+    }
+
+    boolean isClosed() {
+        return consumerThread.isClosed();
+    }
+}

@@ -1,0 +1,50 @@
+package dev.gyre.kafka;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The serializers of one writer, or the deserializers of one reader. It configures them, and closes them together. */
+final class OpenSerdes implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(OpenSerdes.class);
+
+    private final ClientProperties properties;
+    private final List<Closeable> open = new ArrayList<>();
+
+    OpenSerdes(ClientProperties properties) {
+        this.properties = properties;
+    }
+
+    <V> Serializer<V> serializer(Supplier<? extends Serializer<V>> supplier, boolean isKey) {
+        Serializer<V> serializer = supplier.get();
+        open.add(serializer);
+        properties.serialization().ifPresent(all -> serializer.configure(all, isKey));
+        return serializer;
+    }
+
+    <V> Deserializer<V> deserializer(Supplier<? extends Deserializer<V>> supplier, boolean isKey) {
+        Deserializer<V> deserializer = supplier.get();
+        open.add(deserializer);
+        properties.serialization().ifPresent(all -> deserializer.configure(all, isKey));
+        return deserializer;
+    }
+
+    /** Closes all. A failure is logged, so that it does not keep the others open. */
+    @Override
+    public void close() {
+        for (var one : open) {
+            try {
+                one.close();
+            } catch (IOException | RuntimeException e) {
+                log.warn("{} could not be closed", one.getClass().getName(), e);
+            }
+        }
+        open.clear();
+    }
+}

@@ -1,0 +1,128 @@
+package dev.gyre.kafka;
+
+import dev.gyre.stream.connector.ReadAhead;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of one open partition that three threads share. The {@link PartitionMonitor} decides where to read from and
+ * observes the brokers, the {@link ConsumerThread} fills the queue, and the worker empties it.
+ */
+final class PartitionFeed {
+    /**
+     * After how many checks in a row a missing partition counts as deleted. A single broker may not know a new topic
+     * yet.
+     */
+    private static final int MISSES_UNTIL_GONE = 3;
+
+    private final TopicPartition partition;
+    private final ReadRequest request;
+    private final ReadAhead.Queue<FetchedBatch> queue;
+
+    private volatile Position.@Nullable At origin;
+    private volatile long outOfRange = -1;
+    private volatile long endOffset = -1;
+    private volatile long answeredNanos = System.nanoTime();
+    private volatile int misses;
+    private volatile Optional<String> warning = Optional.empty();
+    private volatile long lastPoll;
+
+    PartitionFeed(TopicPartition partition, ReadRequest request, ReadAhead.Queue<FetchedBatch> queue) {
+        this.partition = partition;
+        this.request = request;
+        this.queue = queue;
+    }
+
+    TopicPartition partition() {
+        return partition;
+    }
+
+    ReadRequest request() {
+        return request;
+    }
+
+    ReadAhead.Queue<FetchedBatch> queue() {
+        return queue;
+    }
+
+    /** Returns where the consumer last had to start, or null while that is unresolved. Each start is a new object. */
+    Position.@Nullable At origin() {
+        return origin;
+    }
+
+    /** Makes the consumer continue at {@code position}. */
+    void startAt(Position.At position) {
+        outOfRange = -1;
+        origin = position;
+    }
+
+    /** Returns the offset at which the consumer has stopped because the partition lacks it, or a negative number. */
+    long outOfRange() {
+        return outOfRange;
+    }
+
+    void setOutOfRange(long offset) {
+        outOfRange = offset;
+    }
+
+    /** Returns the latest known high watermark, or a negative number. */
+    long endOffset() {
+        return endOffset;
+    }
+
+    /** Notes that the partition's leader has reported its high watermark. */
+    void answered(long highWatermark) {
+        endOffset = highWatermark;
+        answeredNanos = System.nanoTime();
+    }
+
+    /** Notes that a fetch has shown the partition to reach at least to {@code offset}. */
+    void reaches(long offset) {
+        if (offset > endOffset) {
+            endOffset = offset;
+        }
+    }
+
+    /** Returns the time since the leader last answered, or since the partition was opened or reappeared. */
+    long silentNanos() {
+        return System.nanoTime() - answeredNanos;
+    }
+
+    /** Notes whether the brokers know the partition, and returns whether that has changed. */
+    boolean setExists(boolean exists) {
+        int before = misses;
+        if (!exists) {
+            endOffset = -1;
+            answeredNanos = System.nanoTime();
+        }
+        misses = exists ? 0 : Math.min(before + 1, MISSES_UNTIL_GONE);
+        return exists != (before == 0);
+    }
+
+    /** Returns whether the partition was missing at the last check. */
+    boolean isMissing() {
+        return misses > 0;
+    }
+
+    boolean isGone() {
+        return misses == MISSES_UNTIL_GONE;
+    }
+
+    Optional<String> warning() {
+        return warning;
+    }
+
+    void warn(String text) {
+        warning = Optional.of(text);
+    }
+
+    /** Returns the number that {@link ConsumerThread#polled} gave to the worker's last poll of this partition. */
+    long lastPoll() {
+        return lastPoll;
+    }
+
+    void setLastPoll(long number) {
+        lastPoll = number;
+    }
+}

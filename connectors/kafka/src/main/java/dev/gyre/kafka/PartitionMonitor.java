@@ -1,0 +1,216 @@
+package dev.gyre.kafka;
+
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.connector.BackgroundThread;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The task that asks the brokers, once a second, what a consumer does not reveal about a worker's partitions: whether
+ * they exist, which topic id they have, where they end, and whether their leaders answer at all. An empty poll looks
+ * the same in all these cases.
+ *
+ * <p>It also resolves the offset at which each partition is read: when it is opened, and when its position has become
+ * unusable. Nothing is fetched from a partition before its topic id has been checked. While the brokers do not answer,
+ * the monitor keeps trying.
+ */
+final class PartitionMonitor implements BackgroundThread.Task {
+    private static final Logger log = LoggerFactory.getLogger(PartitionMonitor.class);
+
+    /** The pause between two checks, which is how stale the lag and the status of a partition may be. */
+    static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    private final SourceSettings settings;
+    private final Collection<PartitionFeed> feeds;
+    private final Runnable onChange;
+
+    /** A partition that exists and has a leader. */
+    private record Online(PartitionFeed feed, String topicId) {
+        TopicPartition partition() {
+            return feed.partition();
+        }
+    }
+
+    /**
+     * Creates the monitor of a live view of a worker's partitions.
+     *
+     * @param onChange run when a partition has a new origin, or has disappeared or returned
+     */
+    PartitionMonitor(SourceSettings settings, Collection<PartitionFeed> feeds, Runnable onChange) {
+        this.settings = settings;
+        this.feeds = feeds;
+        this.onChange = onChange;
+    }
+
+    @Override
+    public void run(BackgroundThread self) throws InterruptedException {
+        try (var brokers = new Brokers(settings.properties())) {
+            while (!self.isClosed()) {
+                try {
+                    check(brokers, List.copyOf(feeds));
+                } catch (KafkaException e) {
+                    if (!KafkaErrors.isTransient(e)) {
+                        throw e;
+                    }
+                    log.debug("the brokers have not answered", e); // the partitions report their silence
+                }
+                self.pause(INTERVAL);
+            }
+        } catch (KafkaException e) {
+            throw KafkaErrors.of(settings.topics() + " cannot be read", settings.properties(), e);
+        }
+    }
+
+    private void check(Brokers brokers, List<PartitionFeed> open) {
+        var finder = new OffsetFinder(brokers, settings.properties());
+        var topics = brokers.describe(
+                open.stream().map(feed -> feed.partition().topic()).toList());
+        var online = new ArrayList<Online>();
+        var unresolved = new ArrayList<Online>();
+        for (var feed : open) {
+            var topic = topics.get(feed.partition().topic());
+            if (topic == null
+                    || feed.partition().partition() >= topic.partitions().size()) {
+                setExists(feed, false);
+            } else if (hasLeader(topic, feed.partition())) {
+                var one = new Online(feed, id(topic));
+                online.add(one);
+                if (!replaceIfUnusable(finder, one) && feed.origin() == null) {
+                    unresolved.add(one);
+                }
+            }
+        }
+        resolve(finder, unresolved);
+        // The high watermark includes open transactions: a partition that waits for one has not caught up.
+        var ends = brokers.offsets(
+                online.stream().map(Online::partition).toList(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
+        for (var one : online) {
+            Optional.ofNullable(ends.get(one.partition())).ifPresent(one.feed()::answered);
+        }
+    }
+
+    private static boolean hasLeader(TopicDescription topic, TopicPartition partition) {
+        var leader = topic.partitions().get(partition.partition()).leader();
+        return leader != null && !leader.isEmpty();
+    }
+
+    private static String id(TopicDescription topic) {
+        var id = topic.topicId();
+        return id == null || id.equals(Uuid.ZERO_UUID) ? Position.NO_ID : id.toString();
+    }
+
+    private void setExists(PartitionFeed feed, boolean exists) {
+        if (feed.setExists(exists)) {
+            onChange.run();
+        }
+    }
+
+    /** Finds the origins of partitions that have just been opened. */
+    private void resolve(OffsetFinder finder, List<Online> unresolved) {
+        var starts = find(finder, unresolved, request -> Optional.of(request.start()));
+        var ends = find(finder, unresolved, ReadRequest::end);
+        for (var one : unresolved) {
+            var request = one.feed().request();
+            long start = starts.getOrDefault(one.partition(), -1L);
+            long end = request.end().isEmpty() ? Position.NO_END : ends.getOrDefault(one.partition(), -1L);
+            if (start >= 0 && end >= 0) {
+                one.feed().startAt(new Position.At(one.topicId(), start, end));
+                onChange.run();
+            }
+        }
+    }
+
+    /** Resolves a place of each partition that has one, with one request for all that have the same. */
+    private static Map<TopicPartition, Long> find(
+            OffsetFinder finder, List<Online> partitions, Function<ReadRequest, Optional<Place>> place) {
+        var found = new HashMap<TopicPartition, Long>();
+        partitions.stream()
+                .collect(Collectors.groupingBy(
+                        one -> place.apply(one.feed().request()),
+                        Collectors.mapping(Online::partition, Collectors.toList())))
+                .forEach((shared, some) -> shared.ifPresent(where -> found.putAll(finder.find(where, some))));
+        return found;
+    }
+
+    /** Returns whether a partition's position is unusable, and if so, applies the source's {@code ifGone}. */
+    private boolean replaceIfUnusable(OffsetFinder finder, Online one) {
+        var feed = one.feed();
+        var origin = feed.origin();
+        var request = feed.request();
+        var position = origin == null ? request.position() : origin;
+        if (position instanceof Position.At at && at.isInOtherTopicThan(one.topicId())) {
+            var why = "the job's position is in the topic with id " + at.topicId() + ", but the topic has id "
+                    + one.topicId() + ": it was deleted and created again, or these brokers are another cluster";
+            replace(finder, one, "cannot be resumed, because " + why, settings.end());
+            return true;
+        }
+        setExists(feed, true);
+        long wanted = feed.outOfRange();
+        if (origin == null || wanted < 0) {
+            return false;
+        }
+        var first = offset(finder, Place.EARLIEST, one);
+        var last = offset(finder, Place.LATEST, one);
+        if (first.isPresent() && last.isPresent()) {
+            var why = wanted < first.get()
+                    ? "retention has deleted the " + (first.get() - wanted) + " offsets in between"
+                    : "the topic was re-created or has lost records";
+            var end = request.end()
+                    .<Place>map(place -> new Place.Offsets(Map.of(one.partition(), origin.end()), place));
+            replace(
+                    finder,
+                    one,
+                    "cannot be resumed at offset " + wanted + ", because the partition has offsets from " + first.get()
+                            + " to " + last.get() + ": " + why,
+                    end);
+        }
+        return true;
+    }
+
+    /**
+     * Continues a partition at the source's {@code ifGone}, unless its leader does not answer.
+     *
+     * @throws PermanentFailure if the source has none, because records would be skipped or repeated silently
+     */
+    private void replace(OffsetFinder finder, Online one, String problem, Optional<Place> until) {
+        var name = one.partition().toString();
+        var instead = settings.ifGone()
+                .orElseThrow(() -> new PermanentFailure(
+                        name,
+                        problem + ". To continue anyway, restart the job with ifGone(Start.earliest()) or another"
+                                + " start on its source"));
+        var start = offset(finder, instead, one);
+        var end = until.isEmpty() ? Optional.of(Position.NO_END) : offset(finder, until.get(), one);
+        if (start.isEmpty() || end.isEmpty()) {
+            return;
+        }
+        boolean isFixed = instead.uses(Place.Offsets.class) || instead.uses(Place.Committed.class);
+        if (isFixed && start.get() == one.feed().outOfRange()) {
+            throw new PermanentFailure(name, problem + ". ifGone(…) leads to the same offset: give it another start");
+        }
+        one.feed().warn(name + " " + problem + ". It continues at offset " + start.get() + ", as set by ifGone");
+        one.feed().startAt(new Position.At(one.topicId(), start.get(), end.get()));
+        one.feed().setExists(true);
+        onChange.run();
+    }
+
+    private static Optional<Long> offset(OffsetFinder finder, Place place, Online one) {
+        return Optional.ofNullable(
+                finder.find(place, List.of(one.partition())).get(one.partition()));
+    }
+}

@@ -1,0 +1,93 @@
+package dev.gyre.kafka;
+
+import dev.gyre.stream.api.PermanentFailure;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+
+/** The position of a reader in a partition, and its form in snapshots. */
+sealed interface Position {
+    /** The topic id of a position that has not been checked against the brokers, or whose brokers have no ids. */
+    String NO_ID = "";
+
+    /** The end of a position that has none, or whose end has not been determined. */
+    long NO_END = Long.MAX_VALUE;
+
+    /** Returns the value that a snapshot stores. */
+    Object stored();
+
+    /**
+     * An offset in a topic, stored as a list of the three components. A bare offset is accepted too.
+     *
+     * @param offset the offset of the next record to read
+     * @param end the offset at which a bounded source stops
+     */
+    record At(String topicId, long offset, long end) implements Position {
+        At withOffset(long next) {
+            return new At(topicId, next, end);
+        }
+
+        At withoutEnd() {
+            return new At(topicId, offset, NO_END);
+        }
+
+        boolean isAtEnd() {
+            return offset >= end;
+        }
+
+        /** Returns whether the topic with the given id is known to be another one than this position's. */
+        boolean isInOtherTopicThan(String id) {
+            return !topicId.equals(NO_ID) && !id.equals(NO_ID) && !topicId.equals(id);
+        }
+
+        @Override
+        public Object stored() {
+            return List.of(topicId, offset, end);
+        }
+    }
+
+    /** The source's start, which has not been resolved yet. */
+    record Initial() implements Position {
+        @Override
+        public Object stored() {
+            return -1L;
+        }
+    }
+
+    /** The start of a partition that appeared after the job's first listing, which has not been resolved yet. */
+    record Discovered() implements Position {
+        @Override
+        public Object stored() {
+            return "discovered";
+        }
+    }
+
+    /** An unresolved start at a time. It only comes from snapshots that predate topic ids. */
+    record Timed(Instant time) implements Position {
+        @Override
+        public Object stored() {
+            return -1 - time.toEpochMilli();
+        }
+    }
+
+    /** Returns the position that a snapshot has stored, or the initial one. */
+    static Position of(TopicPartition partition, Optional<Object> stored) {
+        return switch (stored.orElse(-1L)) {
+            case Long offset when offset >= 0 -> new At(NO_ID, offset, NO_END);
+            case Long unresolved ->
+                unresolved == -1 ? new Initial() : new Timed(Instant.ofEpochMilli(-1 - unresolved));
+            case String text when text.equals(new Discovered().stored()) -> new Discovered();
+            case List<?> parts
+            when parts.size() == 3
+                    && parts.get(0) instanceof String topicId
+                    && parts.get(1) instanceof Long offset
+                    && parts.get(2) instanceof Long end -> new At(topicId, offset, end);
+            case Object other ->
+                throw new PermanentFailure(
+                        partition.toString(),
+                        "cannot be resumed at " + other + ", which is the position of another kind of source."
+                                + " Rename this source, or start without the snapshot");
+        };
+    }
+}

@@ -1,0 +1,53 @@
+package dev.gyre.kafka;
+
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * The part of a partition that a reader was opened for.
+ *
+ * @param position the position until the {@link PartitionMonitor} has resolved and checked it
+ * @param start where to begin
+ * @param end where a bounded source stops
+ */
+record ReadRequest(Position position, Place start, Optional<Place> end) {
+    /**
+     * Combines a stored position with the source's settings.
+     *
+     * @param endsAtStart the end offsets when the job was started, if they are known. A partition that they lack has been
+     *     created since
+     */
+    static ReadRequest of(
+            TopicPartition partition,
+            Position position,
+            SourceSettings settings,
+            Optional<Map<TopicPartition, Long>> endsAtStart) {
+        var endAtStart = endsAtStart.map(ends -> ends.get(partition)).map(offset -> at(partition, offset));
+        var start =
+                switch (position) {
+                    case Position.Initial initial ->
+                        settings.start()
+                                .replaceLatest(
+                                        endAtStart.orElse(endsAtStart.isPresent() ? Place.EARLIEST : Place.LATEST));
+                    case Position.Discovered discovered -> settings.start().replaceLatest(Place.EARLIEST);
+                    case Position.Timed(var time) -> new Place.Time(time);
+                    case Position.At stored -> at(partition, stored.offset());
+                };
+        var latest = position instanceof Position.At stored && stored.end() != Position.NO_END
+                ? at(partition, stored.end())
+                : endAtStart.orElse(Place.LATEST);
+        // An offset that is known goes into the very first snapshot, even if no broker answers.
+        var known = start.known(partition);
+        return new ReadRequest(
+                known.isEmpty() || position instanceof Position.At
+                        ? position
+                        : new Position.At(Position.NO_ID, known.getAsLong(), Position.NO_END),
+                start,
+                settings.end().map(end -> end.replaceLatest(latest)));
+    }
+
+    private static Place at(TopicPartition partition, long offset) {
+        return new Place.Offsets(Map.of(partition, offset), Place.LATEST);
+    }
+}
