@@ -1,94 +1,142 @@
 package dev.gyre.kafka;
 
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.connector.BackgroundThread;
+import dev.gyre.stream.writeahead.RefusalHandler;
+import dev.gyre.stream.writeahead.StoredBatch;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A writer that sends records immediately. A snapshot does not wait for acknowledgements: it includes the
  * unacknowledged records, and a writer that resumes from it sends them again.
  */
 final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
-    /** The limit on unacknowledged bytes, which equals the producer's default buffer size. */
-    private static final long MAX_BYTES = 32L << 20;
+    private static final Logger log = LoggerFactory.getLogger(AtLeastOnceWriter.class);
 
+    /** How long closing waits for records in flight. The last snapshot contains those that remain unacknowledged. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+
+    private final String sink;
+    private final String name = Batches.unmarkedWriter();
+    private final String target;
+    private final long maxBytes;
     private final RecordEncoder<T> encoder;
-    private final String topic;
+    private final RefusalHandler<ProducerRecord<byte[], byte[]>> refusals;
     private final ProducerThread sender;
-    private final PackedRecords packed = new PackedRecords();
-    /** The batches in the order of sending. Acknowledged batches are removed from the head on demand. */
-    private final ArrayDeque<ProducerThread.Sent> sent = new ArrayDeque<>();
+    private final BackgroundThread thread;
+    /** The last batches that were queued, in order. Acknowledged ones are removed from the head on demand. */
+    private final ArrayDeque<StoredBatch> unacknowledged = new ArrayDeque<>();
 
-    private long sentBytes;
-    private long number;
-    /** The number of the last batch that a committed snapshot covers. */
-    private long committed;
+    private long unacknowledgedBytes;
+    /** The number of batches that have been queued. The next two fields are earlier values of it. */
+    private long queued;
 
     private long prepared;
+    private long committed;
 
-    /**
-     * Creates a writer that first sends the {@code restored} batches, which were unacknowledged at the last snapshot.
-     */
-    AtLeastOnceWriter(RecordEncoder<T> encoder, String topic, ProducerThread sender, Collection<OutputBatch> restored) {
+    private AtLeastOnceWriter(SinkSettings settings, SinkEnvironment environment, RecordEncoder<T> encoder) {
+        this.sink = environment.name();
+        this.target = Batches.target(settings.topic());
+        this.maxBytes = settings.options().bufferBytes();
         this.encoder = encoder;
-        this.topic = topic;
-        this.sender = sender;
-        restored.forEach(this::send);
-        committed = number;
+        this.refusals = new RefusalHandler<>(environment, settings.options(), KafkaErrors::name);
+        this.sender = new ProducerThread(settings, refusals);
+        this.thread = BackgroundThread.start("gyre-kafka-sender", sender);
+    }
+
+    /** Opens a writer that first sends the batches in the snapshot. It owns {@code encoder}. */
+    static <T> AtLeastOnceWriter<T> open(
+            SinkSettings settings, Sink.Context context, SinkEnvironment environment, RecordEncoder<T> encoder) {
+        var writer = new AtLeastOnceWriter<>(settings, environment, encoder);
+        try {
+            context.prepared().forEach(committable -> writer.resend(committable, environment.isFromSavepoint()));
+            return writer;
+        } catch (RuntimeException e) {
+            writer.close();
+            throw e;
+        }
+    }
+
+    private void resend(Object committable, boolean isFromSavepoint) {
+        for (var batch : StoredBatch.ofCommittable(sink, committable, Batches::migrate)) {
+            if (isFromSavepoint && !batch.target().equals(target)) {
+                log.warn(
+                        "\"{}\" writes to {}, and leaves the savepoint's {} records for {} to the job that took it",
+                        sink,
+                        target,
+                        batch.records(),
+                        batch.target());
+            } else {
+                send(batch);
+            }
+        }
+        committed = queued;
     }
 
     @Override
     public void write(T value, long time) {
-        packed.add(encoder.encode(value, time));
-        if (packed.size() >= PackedRecords.PIECE_BYTES) {
+        encoder.add(value, time);
+        if (encoder.bytes() >= PackedRecords.PIECE_BYTES) {
             flush();
         }
     }
 
     @Override
     public void flush() {
-        if (packed.count() > 0) {
-            send(packed.take("", 1, topic));
+        int count = encoder.count();
+        if (count > 0) {
+            // Each batch has a name of its own, so that an exactly-once writer does not compare it with a mark.
+            send(new StoredBatch(name + "/" + queued, 1, target, List.of(), count, encoder.take()));
         }
     }
 
-    private void send(OutputBatch batch) {
-        sentBytes += batch.bytes();
-        sent.add(sender.send(batch, ++number));
+    private void send(StoredBatch batch) {
+        queued++;
+        unacknowledged.add(batch);
+        unacknowledgedBytes += batch.bytes();
+        sender.send(batch);
+        thread.wake();
     }
 
-    /** Removes acknowledged batches, and returns the number up to which all batches are acknowledged. */
+    /** Forgets the acknowledged batches and returns their number, or throws the failure of the thread. */
     private long acknowledged() {
-        sender.check();
-        for (var first = sent.peek(); first != null && first.isAcknowledged(); first = sent.peek()) {
-            sentBytes -= first.batch().bytes();
-            sent.remove();
+        thread.check();
+        long acknowledged = sender.acknowledged();
+        while (queued - unacknowledged.size() < acknowledged) {
+            unacknowledgedBytes -= unacknowledged.remove().bytes();
         }
-        var first = sent.peek();
-        return first == null ? number : first.number() - 1;
+        return acknowledged;
     }
 
     @Override
     public boolean isReady() {
-        return acknowledged() >= 0 && sentBytes < MAX_BYTES;
+        return acknowledged() == queued || unacknowledgedBytes < maxBytes;
     }
 
     /** {@inheritDoc} Buffered records are sent by the next {@link #flush}. */
     @Override
     public boolean hasArrived() {
-        return acknowledged() == number && packed.count() == 0;
+        return acknowledged() == queued && encoder.count() == 0;
+    }
+
+    @Override
+    public Optional<SinkNotice> statusNotice() {
+        return refusals.notice();
     }
 
     @Override
     public Optional<Object> prepare(long snapshot) {
         flush();
-        prepared = number;
-        if (acknowledged() == number) {
-            return Optional.empty();
-        }
-        return Optional.of(OutputBatch.toState(
-                sent.stream().map(ProducerThread.Sent::batch).toList()));
+        prepared = queued;
+        return acknowledged() == queued ? Optional.empty() : Optional.of(StoredBatch.toCommittable(unacknowledged));
     }
 
     @Override
@@ -98,8 +146,7 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
 
     @Override
     public void commit(Object preparedElsewhere) {
-        OutputBatch.ofState(preparedElsewhere).forEach(this::send);
-        committed = number;
+        resend(preparedElsewhere, false);
     }
 
     @Override
@@ -109,6 +156,16 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
 
     @Override
     public void close() {
-        sender.close();
+        thread.close();
+        try {
+            if (!thread.join(CLOSE_TIMEOUT)) {
+                sender.abandon();
+            }
+        } catch (InterruptedException e) {
+            sender.abandon();
+            Thread.currentThread().interrupt();
+        } finally {
+            encoder.close();
+        }
     }
 }

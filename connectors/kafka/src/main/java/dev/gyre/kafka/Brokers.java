@@ -147,7 +147,7 @@ final class Brokers implements AutoCloseable {
             if (isDead) {
                 throw new IllegalStateException("Kafka's admin client has stopped: " + cause.getMessage());
             }
-            throw cause instanceof KafkaException known ? known : new KafkaException(cause);
+            throw KafkaErrors.unchecked(cause);
         } catch (java.util.concurrent.TimeoutException e) {
             throw new IllegalStateException("Kafka's admin client has not responded for " + timeout, e);
         } catch (InterruptedException e) {

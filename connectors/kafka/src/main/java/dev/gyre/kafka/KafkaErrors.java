@@ -1,25 +1,46 @@
 package dev.gyre.kafka;
 
 import dev.gyre.stream.api.PermanentFailure;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Translates exceptions of Kafka's client into messages that say what failed, why, and what to do. A transient failure
  * gets a {@link TimeoutException} as its cause, which makes the job retry it for longer.
  */
 final class KafkaErrors {
-    /** The number of characters of a key that a message quotes. */
-    private static final int KEY_CHARS = 60;
+    /** The number of characters of a key or a value that a message quotes. */
+    private static final int QUOTED_CHARS = 60;
+
+    /** The causes for which a deserializer fails whatever the record is, as when a schema registry does not answer. */
+    private static final List<Class<? extends Throwable>> UNRELATED_TO_RECORD = List.of(
+            SocketException.class,
+            SocketTimeoutException.class,
+            UnknownHostException.class,
+            HttpTimeoutException.class,
+            TimeoutException.class,
+            RetriableException.class,
+            AuthenticationException.class,
+            AuthorizationException.class,
+            PermanentFailure.class);
 
     private KafkaErrors() {}
 
@@ -30,17 +51,34 @@ final class KafkaErrors {
         return isWrapper && cause != null ? cause(cause) : thrown;
     }
 
+    static KafkaException unchecked(Throwable thrown) {
+        return thrown instanceof KafkaException known ? known : new KafkaException(thrown);
+    }
+
+    static boolean hasCause(Throwable thrown, Class<? extends Throwable> type) {
+        return find(thrown, type).isPresent();
+    }
+
+    private static <T extends Throwable> Optional<T> find(Throwable thrown, Class<T> type) {
+        for (var each = thrown; each != null; each = each.getCause()) {
+            if (type.isInstance(each)) {
+                return Optional.of(type.cast(each));
+            }
+        }
+        return Optional.empty();
+    }
+
     /**
      * Translates an exception.
      *
-     * @param what the operation that failed, such as {@code topic "a" cannot be read}
+     * @param what the operation that failed, such as {@code topic a cannot be read}
      */
-    static RuntimeException of(String what, ClientProperties brokers, Throwable thrown) {
+    static RuntimeException of(String what, ClientProperties properties, Throwable thrown) {
         var cause = cause(thrown);
         if (cause instanceof PermanentFailure known) {
             return known;
         }
-        var text = what + " at " + brokers.servers() + ": " + reason(cause);
+        var text = what + " at " + properties.servers() + ": " + reason(cause);
         if (isTransient(cause)) {
             var waited = new TimeoutException(String.valueOf(cause.getMessage()));
             waited.initCause(cause);
@@ -53,44 +91,61 @@ final class KafkaErrors {
      * Returns whether a failure is transient. Kafka marks a missing topic as retriable, but its client has already
      * retried.
      */
-    private static boolean isTransient(Throwable thrown) {
-        for (var each = thrown; each != null; each = each.getCause()) {
-            if (each instanceof UnknownTopicOrPartitionException) {
-                return false;
-            }
-            if (each instanceof RetriableException) {
-                return true;
-            }
-        }
-        return false;
+    static boolean isTransient(Throwable thrown) {
+        return hasCause(thrown, RetriableException.class) && !hasCause(thrown, UnknownTopicOrPartitionException.class);
     }
 
-    private static String reason(Throwable cause) {
+    /** Returns whether the exception of a deserializer says nothing about the record that it was given. */
+    static boolean isUnrelatedToRecord(Throwable thrown) {
+        return UNRELATED_TO_RECORD.stream().anyMatch(type -> hasCause(thrown, type));
+    }
+
+    /** Says why a request has failed, and what to do. The producer wraps the failures of a transaction. */
+    static String reason(Throwable thrown) {
+        var cause = Stream.of(AuthorizationException.class, AuthenticationException.class)
+                .<Throwable>flatMap(type -> find(thrown, type).stream())
+                .findFirst()
+                .orElse(thrown);
         return switch (cause) {
-            case UnknownTopicOrPartitionException unknown -> "there is no such topic: create it, or correct the name";
+            case UnknownTopicOrPartitionException unknown ->
+                "there is no such topic (" + unknown.getMessage() + "): create it, or correct the name";
             case AuthorizationException refused ->
-                "permission is denied (" + refused.getMessage() + "). Grant it to the job's user";
+                "permission is denied" + resource(refused) + " (" + refused.getMessage()
+                        + "). Grant it to the job's user";
             case AuthenticationException refused -> "authentication failed: " + refused.getMessage();
             case org.apache.kafka.common.errors.TimeoutException late ->
                 "no broker has answered in time (" + late.getMessage()
-                        + "). Start the brokers, or correct their addresses";
-            case RecordTooLargeException large ->
-                large.getMessage() + " Raise the topic's max.message.bytes and restart the job";
+                        + "). Start the brokers, or correct their addresses and security.protocol";
             default -> cause.getCause() == null ? cause.toString() : cause + ", caused by " + cause.getCause();
         };
     }
 
-    /** Describes a record for an error message. */
-    static String name(ProducerRecord<byte[], byte[]> sent) {
-        int bytes = sent.value() == null ? 0 : sent.value().length;
-        return "the record of " + bytes + " bytes " + key(sent.key()) + " for topic \"" + sent.topic() + "\"";
+    private static String resource(AuthorizationException refused) {
+        return switch (refused) {
+            case TopicAuthorizationException topic -> " on a topic";
+            case GroupAuthorizationException group -> " on a consumer group";
+            case TransactionalIdAuthorizationException id -> " on the transactional ids with the sink's prefix";
+            default -> "";
+        };
     }
 
-    private static String key(byte @Nullable [] key) {
-        if (key == null) {
-            return "without a key";
-        }
-        var text = new String(key, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", "?");
-        return "with key \"" + (text.length() > KEY_CHARS ? text.substring(0, KEY_CHARS) + "…" : text) + "\"";
+    static IllegalStateException deadLetterRefused(Exception cause) {
+        return new IllegalStateException(
+                "the dead-letter topic refuses a record as well: " + cause.getMessage()
+                        + " It must not be compacted, and needs a larger max.message.bytes than the sink's topic",
+                cause);
+    }
+
+    /** Describes a record for an error message: by its key, or if it has none, by its value. */
+    static String name(ProducerRecord<byte[], byte[]> sent) {
+        var value = sent.value() == null ? new byte[0] : sent.value();
+        var which = sent.key() == null ? "without a key and with value " + quote(value) : "with key " + quote(sent.key());
+        return "the record of " + value.length + " bytes " + which + " for topic \"" + sent.topic() + "\"";
+    }
+
+    private static String quote(byte[] bytes) {
+        var text = new String(bytes, 0, Math.min(bytes.length, 4 * QUOTED_CHARS), StandardCharsets.UTF_8)
+                .replaceAll("\\p{Cntrl}", "?");
+        return "\"" + (text.length() > QUOTED_CHARS ? text.substring(0, QUOTED_CHARS) + "…" : text) + "\"";
     }
 }

@@ -2,13 +2,16 @@ package dev.gyre.kafka;
 
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.Sink;
-import java.util.ArrayList;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.writeahead.RefusedRecord;
+import dev.gyre.stream.writeahead.WriteAheadWriter;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,21 +25,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Delivery.</b> By default the sink is exactly-once: a consumer with {@code isolation.level=read_committed} sees
  * each record once, after the snapshot that contains it has been committed. Until then the records are kept in memory
- * and in the snapshot. Each worker then writes its records in one transaction. A worker slows down when it holds 64 MiB
- * of such records, and fails at 256 MiB, so the job must take snapshots regularly. With {@link #atLeastOnce} records
- * are written immediately, and may be repeated after a failure.
+ * and in the snapshot. Each worker then writes its records in one transaction. The job takes a snapshot early, and then applies
+ * backpressure, when a worker's {@linkplain #bufferBytes buffer} fills up. With {@link #atLeastOnce} records are written
+ * immediately, and may be repeated after a failure.
+ *
+ * <p><b>Refused records.</b> Brokers refuse a record that is too large for its topic, has a timestamp out of the topic's
+ * range, or lacks the key that a compacted topic needs. The job then fails with an exception that shows the record,
+ * unless the sink has {@link #deadLetters} or {@link #onRefusal}, or follows {@link dev.gyre.stream.Stream#onError()}.
+ * A job that has failed continues when it is restarted with one of these.
  *
  * <p><b>Order.</b> Records with the same key are written in the order in which the job emitted them, and records of one
  * snapshot follow those of earlier snapshots. There is one exception: in the snapshot during which a rescale moves a
  * key to another worker, the key's records from the two workers may be written in either order.
  *
- * <p><b>Timestamps.</b> A record without a timestamp of its own gets its event time, or the producer's current time if
- * it has none.
+ * <p><b>Timestamps.</b> A record without a timestamp of its own gets its event time, but none in the future; see
+ * {@link #timestamps}.
  *
  * <p><b>Permissions.</b> Each time a worker opens the exactly-once sink, it creates a transactional id and a consumer
  * group of the same name, which begins with the {@linkplain #prefix prefix}. The group's offset records which snapshots
- * have been written. On a secured cluster, the job needs permission to write and read the topic, to describe and write
- * with these transactional ids, and to describe and read these groups.
+ * have been written, and the sink deletes the group when the job has finished with it. On a secured cluster, the job
+ * needs permission to write and read the topic, to write with these transactional ids, and to read and delete these
+ * groups.
  *
  * <p>A worker never blocks on a broker. While no broker answers, output accumulates until backpressure stops the job.
  *
@@ -45,27 +54,10 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the records that the job writes
  */
 public final class KafkaSink<T> implements Sink<T> {
-    private static final Map<String, String> OWNED = Map.of(
-            ProducerConfig.TRANSACTIONAL_ID_CONFIG, "call prefix(…)",
-            ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, "pass serializers to the factory method",
-            ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG, "pass serializers to the factory method");
+    private final SinkSettings settings;
+    private final RecordEncoder.Factory<T> converters;
 
-    /** The producer's default for {@code max.request.size}. */
-    private static final int MAX_REQUEST_SIZE = 1 << 20;
-
-    private final Settings settings;
-    private final Supplier<? extends Function<? super T, ProducerRecord<byte[], byte[]>>> converters;
-
-    /** The settings that do not depend on the record type. */
-    private record Settings(ClientProperties brokers, String topic, String prefix, boolean isExact, Unknown unknown) {
-        int maxBytes() {
-            var set = brokers.properties().get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG);
-            return set == null ? MAX_REQUEST_SIZE : Integer.parseInt(set.toString());
-        }
-    }
-
-    private KafkaSink(
-            Settings settings, Supplier<? extends Function<? super T, ProducerRecord<byte[], byte[]>>> converters) {
+    private KafkaSink(SinkSettings settings, RecordEncoder.Factory<T> converters) {
         this.settings = settings;
         this.converters = converters;
     }
@@ -75,12 +67,17 @@ public final class KafkaSink<T> implements Sink<T> {
      *
      * @param servers the brokers to contact first, in the format of {@code bootstrap.servers}
      * @param topic the topic to write to, which must exist
-     * @param serializers creates a serializer for each worker, such as {@code StringSerializer::new}
+     * @param serializers creates a serializer for each worker, such as {@code StringSerializer::new}. It is
+     *     {@linkplain #properties(Map) configured}, and closed with the worker's writer. Headers that it adds are written
      */
     public static <V> KafkaSink<V> values(String servers, String topic, Supplier<? extends Serializer<V>> serializers) {
-        return new KafkaSink<>(settings(servers, topic), () -> {
-            var serializer = serializers.get();
-            return value -> new ProducerRecord<>(topic, serializer.serialize(topic, value));
+        return new KafkaSink<V>(SinkSettings.of(servers, topic), serdes -> {
+            Serializer<V> serializer = serdes.serializer(serializers, false);
+            return value -> {
+                var headers = new RecordHeaders();
+                var bytes = serializer.serialize(topic, headers, value);
+                return new ProducerRecord<>(topic, null, null, null, bytes, headers);
+            };
         });
     }
 
@@ -127,9 +124,9 @@ public final class KafkaSink<T> implements Sink<T> {
             Supplier<? extends Serializer<K>> keys,
             Supplier<? extends Serializer<V>> values,
             Function<? super T, ProducerRecord<K, V>> function) {
-        return new KafkaSink<>(settings(servers, topic), () -> {
-            var key = keys.get();
-            var value = values.get();
+        return new KafkaSink<T>(SinkSettings.of(servers, topic), serdes -> {
+            Serializer<K> key = serdes.serializer(keys, true);
+            Serializer<V> value = serdes.serializer(values, false);
             return given -> {
                 var record = function.apply(given);
                 return new ProducerRecord<>(
@@ -148,18 +145,13 @@ public final class KafkaSink<T> implements Sink<T> {
         return value == null ? null : serializer.serialize(of.topic(), of.headers(), value);
     }
 
-    private static Settings settings(String servers, String topic) {
-        return new Settings(ClientProperties.at(servers), topic, "gyre-" + topic, true, Unknown.REFUSE);
-    }
-
     /**
      * Returns a sink that writes records immediately and without transactions. Consumers see them within milliseconds,
      * but may see some twice after a failure. Records that no broker has acknowledged are included in snapshots, so
      * none is lost.
      */
     public KafkaSink<T> atLeastOnce() {
-        return new KafkaSink<>(
-                new Settings(settings.brokers, settings.topic, settings.prefix, false, settings.unknown), converters);
+        return new KafkaSink<>(settings.atLeastOnce(), converters);
     }
 
     /**
@@ -167,8 +159,7 @@ public final class KafkaSink<T> implements Sink<T> {
      * match the cluster's access rules. The default is {@code "gyre-"} followed by the topic.
      */
     public KafkaSink<T> prefix(String start) {
-        return new KafkaSink<>(
-                new Settings(settings.brokers, settings.topic, start, settings.isExact, settings.unknown), converters);
+        return new KafkaSink<>(settings.withPrefix(start), converters);
     }
 
     /**
@@ -177,43 +168,123 @@ public final class KafkaSink<T> implements Sink<T> {
      * The default is {@link Unknown#REFUSE}.
      */
     public KafkaSink<T> ifUnknown(Unknown what) {
-        return new KafkaSink<>(
-                new Settings(settings.brokers, settings.topic, settings.prefix, settings.isExact, what), converters);
+        return new KafkaSink<>(settings.withUnknown(what), converters);
     }
 
     /**
-     * Returns a sink whose Kafka clients have the given producer property, such as {@code compression.type} or
-     * {@code security.protocol}.
+     * Returns a sink that gives the chosen timestamp to records that have none of their own. The default is
+     * {@link RecordTime#EVENT_TIME_UP_TO_NOW}.
+     */
+    public KafkaSink<T> timestamps(RecordTime choice) {
+        return new KafkaSink<>(settings.withTime(choice), converters);
+    }
+
+    /**
+     * Returns a sink that writes the records that brokers refuse to {@code topic}, and continues. A dead letter has the
+     * same delivery guarantee as the other records. It has the key, value and headers of the refused record, the current
+     * time, and these headers in UTF-8:
      *
-     * @throws IllegalArgumentException if the property is {@code transactional.id} or names a serializer, which the
-     *     sink sets itself
+     * <ul>
+     *   <li>{@code gyre.refused.id}: the {@linkplain RefusedRecord#id id} of the refusal
+     *   <li>{@code gyre.refused.topic}: the topic that has refused the record
+     *   <li>{@code gyre.refused.reason}: the broker's message
+     *   <li>{@code gyre.refused.timestamp}: the record's timestamp in milliseconds, if it had one
+     * </ul>
+     *
+     * <p>A record for which a serializer throws an exception, or that exceeds {@code max.request.size}, never reaches a
+     * broker. Use {@link dev.gyre.stream.Stream#onError(Consumer)} for those.
+     *
+     * @param topic an existing topic that accepts these records: it must not be compacted, and its
+     *     {@code max.message.bytes} should not be less than the sink's {@code max.request.size}
+     * @throws IllegalArgumentException if {@code topic} is the sink's own
+     */
+    public KafkaSink<T> deadLetters(String topic) {
+        if (topic.equals(settings.topic())) {
+            throw new IllegalArgumentException(
+                    "the dead letters of topic \"" + topic + "\" need another topic, which does not refuse them again");
+        }
+        return new KafkaSink<>(settings.withDeadLetters(topic), converters);
+    }
+
+    /**
+     * Returns a sink that passes each record that brokers refuse to {@code action}, and continues. After a failure, the
+     * action may receive a record again.
+     *
+     * @param action called on background threads of all workers, so it must be thread-safe; it may block
+     */
+    public KafkaSink<T> onRefusal(Consumer<? super RefusedRecord<ProducerRecord<byte[], byte[]>>> action) {
+        return new KafkaSink<>(settings.withOptions(settings.options().withRefusalHandler(action)), converters);
+    }
+
+    /**
+     * Returns a sink of which each worker holds about {@code bytes} of records that have not been written yet, in
+     * addition to its producer's {@code buffer.memory}. The default is 32 MiB, or a thirty-second of the heap if that is
+     * less.
+     *
+     * @throws IllegalArgumentException if {@code bytes} is less than 1 or more than 512 MiB
+     */
+    public KafkaSink<T> bufferBytes(long bytes) {
+        return new KafkaSink<>(settings.withOptions(settings.options().withBufferBytes(bytes)), converters);
+    }
+
+    /**
+     * Returns a sink that has one more of the {@linkplain #properties(Map) client properties}, such as
+     * {@code compression.type} or {@code security.protocol}.
+     *
+     * @throws IllegalArgumentException if the sink sets the property itself
      */
     public KafkaSink<T> property(String name, Object value) {
-        var brokers = settings.brokers.with(name, value, OWNED);
-        return new KafkaSink<>(
-                new Settings(brokers, settings.topic, settings.prefix, settings.isExact, settings.unknown), converters);
+        return properties(Map.of(name, value));
     }
 
     /**
-     * Returns the kind of connector, the topic and the prefix. The records in a snapshot are written to the topic and
-     * under the transactional id that they were prepared for. A copy of the job with another topic or prefix would
-     * therefore write to the original's topic, and fence its producers. Brokers and credentials may change.
+     * Returns a sink whose Kafka clients have the given producer properties, in addition to those set earlier. They may
+     * include interceptors, config providers and the settings of any other plugin. Interceptors and partitioners see
+     * keys and values as bytes.
+     *
+     * <p>If there is a property that Kafka's clients do not define, such as {@code schema.registry.url}, each serializer
+     * is {@linkplain Serializer#configure configured} with all properties. Otherwise it is used as its supplier returns
+     * it.
+     *
+     * @param properties the values by name, for example a {@link java.util.Properties}; they are copied
+     * @throws IllegalArgumentException if a property is {@code transactional.id} or names a serializer
+     */
+    public KafkaSink<T> properties(Map<?, ?> properties) {
+        var changed = settings.properties().with(properties, KafkaSink::checkProperty);
+        return new KafkaSink<>(settings.withProperties(changed), converters);
+    }
+
+    private static void checkProperty(String name, Object value) {
+        switch (name) {
+            case ProducerConfig.TRANSACTIONAL_ID_CONFIG -> throw ClientProperties.owned(name, value, "call prefix(…)");
+            case ProducerConfig.KEY_SERIALIZER_CLASS_CONFIG, ProducerConfig.VALUE_SERIALIZER_CLASS_CONFIG ->
+                throw ClientProperties.owned(name, value, "pass serializers to the factory method");
+            default -> {}
+        }
+    }
+
+    /**
+     * Returns only the kind of connector. The records in a snapshot carry the topic and the transactional id that they
+     * were prepared for, so the topic, the prefix, brokers and credentials may change.
      */
     @Override
     public Map<String, String> snapshotIdentity() {
-        return Map.of("connector", "kafka", "topic", settings.topic, "transactional id prefix", settings.prefix);
+        return Map.of("connector", "kafka");
     }
 
     @Override
     public Writer<T> open(Context context) {
-        var restored = new ArrayList<OutputBatch>();
-        context.prepared().forEach(one -> restored.addAll(OutputBatch.ofState(one)));
-        var encoder = new RecordEncoder<T>(converters.get(), settings.maxBytes());
-        if (!settings.isExact) {
-            return new AtLeastOnceWriter<>(encoder, settings.topic, new ProducerThread(settings.brokers), restored);
+        return open(context, SinkEnvironment.UNKNOWN);
+    }
+
+    @Override
+    public Writer<T> open(Context context, SinkEnvironment environment) {
+        var encoder = new RecordEncoder<>(converters, settings);
+        if (!settings.isExact()) {
+            return AtLeastOnceWriter.open(settings, context, environment, encoder);
         }
-        var name = settings.prefix + "-" + Uuid.randomUuid();
-        var committer = new CommitterThread(settings.brokers, settings.topic, name, settings.unknown, restored);
-        return new ExactlyOnceWriter<>(encoder, settings.topic, name, committer);
+        var names = new LedgerNames(settings.prefix(), environment.clusterId(), context.generation());
+        var destination = new KafkaDestination(settings, environment.name(), names);
+        return WriteAheadWriter.open(context, environment, settings.options(), encoder, destination);
     }
 }

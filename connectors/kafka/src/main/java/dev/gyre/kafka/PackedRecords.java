@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
@@ -21,29 +20,30 @@ final class PackedRecords {
     /** The size at which a piece is completed: large enough to keep pieces few, and small enough to copy. */
     static final int PIECE_BYTES = 1 << 18;
 
-    private static final int ABSENT = -1;
+    static final int ABSENT = -1;
 
     private final List<byte[]> pieces = new ArrayList<>();
     private ByteBuffer bytes = ByteBuffer.allocate(PIECE_BYTES / 8);
     private String topic = "";
     private long full;
-    private long count;
+    private int count;
 
     /** Returns the number of buffered bytes. */
     long size() {
         return full + bytes.position();
     }
 
-    long count() {
+    int count() {
         return count;
     }
 
-    void add(ProducerRecord<byte[], byte[]> record) {
+    /** Adds a record with the given timestamp, or with none if that is {@link #ABSENT}. */
+    void add(ProducerRecord<byte[], byte[]> record, long timestamp) {
         boolean isSame = record.topic().equals(topic);
         write(isSame ? null : record.topic().getBytes(StandardCharsets.UTF_8));
         topic = record.topic();
         room(Integer.BYTES).putInt(record.partition() == null ? ABSENT : record.partition());
-        room(Long.BYTES).putLong(record.timestamp() == null ? ABSENT : record.timestamp());
+        room(Long.BYTES).putLong(timestamp);
         write(record.key());
         write(record.value());
         var headers = record.headers().toArray();
@@ -81,20 +81,21 @@ final class PackedRecords {
         topic = "";
     }
 
-    /** Returns the buffered records as a batch, and empties the buffer. */
-    OutputBatch take(String ledger, long number, String markTopic) {
+    /** Returns the buffered records in pieces, and empties the buffer. */
+    List<byte[]> take() {
         if (bytes.position() > 0) {
             cut();
         }
-        var batch = new OutputBatch(ledger, number, markTopic, count, List.copyOf(pieces));
+        var taken = List.copyOf(pieces);
         pieces.clear();
         full = 0;
         count = 0;
-        return batch;
+        return taken;
     }
 
     /** Decodes the records of a piece in order. */
-    static void read(byte[] piece, Consumer<ProducerRecord<byte[], byte[]>> to) {
+    static List<ProducerRecord<byte[], byte[]>> read(byte[] piece) {
+        var records = new ArrayList<ProducerRecord<byte[], byte[]>>();
         var in = ByteBuffer.wrap(piece);
         var topic = "";
         try {
@@ -110,7 +111,7 @@ final class PackedRecords {
                     var name = readBytes(in);
                     headers.add(new String(name == null ? new byte[0] : name, StandardCharsets.UTF_8), readBytes(in));
                 }
-                to.accept(new ProducerRecord<>(
+                records.add(new ProducerRecord<>(
                         topic,
                         partition == ABSENT ? null : partition,
                         timestamp == ABSENT ? null : timestamp,
@@ -118,6 +119,7 @@ final class PackedRecords {
                         value,
                         headers));
             }
+            return records;
         } catch (BufferUnderflowException e) {
             throw new IllegalStateException("the Kafka records in a snapshot are truncated", e);
         }

@@ -1,0 +1,39 @@
+package dev.gyre.kafka;
+
+import java.util.OptionalLong;
+
+/**
+ * Deletes the groups of ledgers that a job has finished with, and keeps their marks as receipts.
+ *
+ * <p>Monitoring tools list every group as a consumer that lags. A group cannot simply be deleted, though, because the
+ * last snapshot or any savepoint may hold batches that have been written, and a missing mark would make their fate
+ * unknown. A receipt is an unused transactional id whose name consists of the ledger's name and its final mark. It needs
+ * no further permission, and the brokers delete it by themselves after {@code transactional.id.expiration.ms}, which by
+ * default is as long as they would have kept the group.
+ *
+ * <p>All methods block, and throw Kafka's own exceptions.
+ */
+record Receipts(Brokers brokers) {
+    private static final String INFIX = "-wrote-";
+
+    /** Replaces a ledger's group with a receipt. A ledger that has stopped within a batch is left to expire. */
+    void retire(String ledger) {
+        var mark = brokers.committed(ledger).values().stream().findAny();
+        if (mark.isEmpty() || mark.get() > Integer.MAX_VALUE) {
+            return;
+        }
+        if (mark.get() > 0) {
+            brokers.createTransactionalId(ledger + INFIX + mark.get());
+        }
+        brokers.deleteGroup(ledger);
+    }
+
+    /** Returns the final mark of a retired ledger, or empty if it has no receipt. */
+    OptionalLong find(String ledger) {
+        var start = ledger + INFIX;
+        return brokers.unusedTransactionalIds().stream()
+                .filter(id -> id.startsWith(start))
+                .mapToLong(id -> Long.parseLong(id.substring(start.length())))
+                .max();
+    }
+}
