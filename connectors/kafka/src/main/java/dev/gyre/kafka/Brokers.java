@@ -24,6 +24,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,8 @@ final class Brokers implements AutoCloseable {
                 found.put(name, await(description));
             } catch (UnknownTopicOrPartitionException e) {
                 log.debug("topic {} does not exist", name, e);
+            } catch (TopicAuthorizationException e) {
+                throw new TopicAuthorizationException(Set.of(name)); // the broker's message lacks the name
             }
         });
         return found;

@@ -14,10 +14,10 @@ import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.LongDeserializer;
@@ -35,9 +35,7 @@ class KafkaExamplesTest {
     private record Click(String user, String page, long millis) {}
 
     private static TestTopic create(String name) {
-        TestTopic.ask(admin ->
-                admin.createTopics(List.of(new NewTopic(name, 1, (short) 1))).all());
-        return new TestTopic(name, 1);
+        return new TestTopic(TestTopic.servers(), name, 1).create(Map.of());
     }
 
     private static <T> void write(Sink<T> sink, T record) throws InterruptedException {
@@ -116,13 +114,32 @@ class KafkaExamplesTest {
         TestTopic.ask(admin -> admin.alterConsumerGroupOffsets(
                         "old-consumer", Map.of(topic.partition(0), new OffsetAndMetadata(1)))
                 .all());
-        var latest = latestOrders();
-        topic.write(0, "new");
-        assertThat(readFirst(latest)).isEqualTo("new");
+        try (var latest = CollectingJob.start(latestOrders())) {
+            topic.write(0, "new");
+            latest.awaitExactly("new");
+        }
 
         var source =
                 KafkaSource.topics(servers, "orders").group("old-consumer").from(Start.committed(Start.earliest()));
         assertThat(readFirst(source.values(StringDeserializer::new))).isEqualTo("old");
+    }
+
+    @Test
+    void boundedSourceReadsAPeriod() throws InterruptedException {
+        var topic = create("payments");
+        var from = Instant.now().minusSeconds(60);
+        var to = from.plusSeconds(2);
+        try (var producer = TestTopic.producer(Map.of())) {
+            for (int second = -1; second <= 3; second++) {
+                long millis = from.plusSeconds(second).toEpochMilli();
+                TestTopic.send(producer, new ProducerRecord<>(topic.name(), 0, millis, "k", "at " + second));
+            }
+        }
+        var source = KafkaSource.topics(servers, "payments").from(Start.at(from)).until(End.at(to));
+        try (var job = CollectingJob.start(source.values(StringDeserializer::new))) {
+            job.running().await();
+            assertThat(job.records()).containsExactly("at 0", "at 1");
+        }
     }
 
     private Source<String> latestOrders() {

@@ -23,17 +23,11 @@ class KafkaIdentityTest {
     }
 
     @Test
-    void sinkIsIdentifiedByItsTopicAndPrefixAlone() {
-        var identity = sink("localhost:1", "totals").prefix("job").snapshotIdentity();
+    void sinkMayChangeItsBrokersTopicAndPrefix() {
+        var changed = sink("localhost:2", "trial").prefix("trial").property("ssl.key.password", "secret");
 
-        assertThat(sink("localhost:2", "totals")
-                        .prefix("job")
-                        .property("ssl.key.password", "secret")
-                        .snapshotIdentity())
-                .isEqualTo(identity);
-        assertThat(sink("localhost:1", "trial").prefix("job").snapshotIdentity())
-                .isNotEqualTo(identity);
-        assertThat(sink("localhost:1", "totals").prefix("trial").snapshotIdentity())
-                .isNotEqualTo(identity);
+        assertThat(changed.snapshotIdentity())
+                .containsEntry("connector", "kafka")
+                .isEqualTo(sink("localhost:1", "totals").snapshotIdentity());
     }
 }

@@ -75,11 +75,11 @@ class KafkaSinkTest {
 
         writer.committed(1);
         shown(writer);
-        assertThat(topic.values()).containsExactlyInAnyOrder("a", "b");
+        assertThat(topic.settledValues()).containsExactlyInAnyOrder("a", "b");
         assertThat(writer.prepare(2)).isPresent();
         writer.committed(2);
         shown(writer);
-        assertThat(topic.values()).containsExactlyInAnyOrder("a", "b", "c");
+        assertThat(topic.settledValues()).containsExactlyInAnyOrder("a", "b", "c");
         assertThat(writer.prepare(3)).isEmpty();
     }
 
@@ -103,7 +103,7 @@ class KafkaSinkTest {
         }
         shown(open(sink, prepared));
 
-        assertThat(topic.values()).containsExactlyInAnyOrder("a", "b");
+        assertThat(topic.settledValues()).containsExactlyInAnyOrder("a", "b");
     }
 
     @Test
@@ -116,7 +116,7 @@ class KafkaSinkTest {
         writer.close();
 
         shown(open(sink, prepared));
-        assertThat(topic.values()).containsExactlyInAnyOrder("a", "b");
+        assertThat(topic.settledValues()).containsExactlyInAnyOrder("a", "b");
     }
 
     @Test
@@ -126,19 +126,14 @@ class KafkaSinkTest {
         var prepared = prepare(writer, 1);
         writer.committed(1);
         shown(writer);
-        writer.close();
-        TestTopic.ask(admin -> admin.deleteConsumerGroups(
-                        TestTopic.ask(all -> all.listGroups().all()).stream()
-                                .map(group -> group.groupId())
-                                .filter(group -> group.startsWith("gyre-" + topic.name()))
-                                .toList())
-                .all());
+        assertThat(topic.settledValues()).containsExactly("a");
+        TestTopic.ask(admin -> admin.deleteConsumerGroups(topic.sinkGroups()).all());
 
         assertThatThrownBy(() -> shown(open(sink, prepared)))
                 .isInstanceOf(PermanentFailure.class)
                 .hasMessageContainingAll(topic.name(), "1 records", "ifUnknown(Unknown.LEAVE_OUT)");
         shown(open(sink.ifUnknown(Unknown.LEAVE_OUT), prepared));
-        assertThat(topic.values()).containsExactly("a");
+        assertThat(topic.settledValues()).containsExactly("a");
     }
 
     @Test
@@ -168,6 +163,7 @@ class KafkaSinkTest {
         writer.committed(1);
         shown(writer);
 
+        assertThat(topic.settledValues()).containsExactly("a");
         assertThat(topic.committed()).singleElement().satisfies(record -> {
             assertThat(record.partition()).isEqualTo(1);
             assertThat(record.timestamp()).isEqualTo(millis);
@@ -190,7 +186,7 @@ class KafkaSinkTest {
         refused.prepare(1);
         refused.committed(1);
         assertThatThrownBy(() -> shown(refused))
-                .hasMessageContainingAll("2000 bytes", small.name(), "max.message.bytes");
+                .hasMessageContainingAll("2000 bytes", small.name(), "larger than", "deadLetters");
     }
 
     @Test

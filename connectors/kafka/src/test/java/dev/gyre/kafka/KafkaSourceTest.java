@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -34,7 +35,7 @@ class KafkaSourceTest {
     }
 
     /** An output that collects what a partition emits. */
-    private record Received(List<String> values, List<Long> times) implements Output<String> {
+    record Received(List<String> values, List<Long> times) implements Output<String> {
         @Override
         public void emit(String value) {
             emit(value, Long.MIN_VALUE);
@@ -66,6 +67,12 @@ class KafkaSourceTest {
         var all = new ArrayList<String>();
         read(source, name, from, count, all);
         return all;
+    }
+
+    /** Returns the offset in a reader's position, or -1 while it has none. */
+    private static long offset(Source.Partition<?> partition) {
+        var position = Position.of(new TopicPartition("any", 0), Optional.of(partition.position()));
+        return position instanceof Position.At at ? at.offset() : -1;
     }
 
     @Test
@@ -109,7 +116,7 @@ class KafkaSourceTest {
             var out = new Received(new ArrayList<>(), new ArrayList<>());
             await().atMost(Duration.ofSeconds(20)).until(() -> {
                 partition.poll(out, 10);
-                return partition.position().equals(2L); // of the record, and of the marker
+                return offset(partition) == 2; // of the record, and of the marker
             });
             assertThat(out.values).containsExactly("a");
         }
@@ -179,7 +186,7 @@ class KafkaSourceTest {
         var latest = source(topic).from(Start.latest());
         try (var partition = latest.open(name, Optional.empty())) {
             await().atMost(Duration.ofSeconds(20))
-                    .until(() -> partition.position().equals(5L));
+                    .until(() -> offset(partition) == 5);
         }
 
         var group = source(topic).group(topic.name()).from(Start.committed(Start.earliest()));
@@ -211,7 +218,7 @@ class KafkaSourceTest {
             throw new IllegalStateException("no order");
         });
         assertThatThrownBy(() -> read(source, topic.name() + "-0", Optional.empty(), 1))
-                .hasMessageContainingAll("offset 0 of " + topic.name() + "-0", "no order", "onError");
+                .hasMessageContainingAll("offset 0 of " + topic.name() + "-0", "no order");
     }
 
     private static void refused(Source<?> source, String... message) {

@@ -10,8 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.common.Uuid;
@@ -19,17 +22,30 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.Feature;
 
-/** A broker that is its own controller, in this process: on the loopback interface, in a temporary folder. All test classes of a process share one. */
-final class TestBroker implements AutoCloseable {
-    private static final String LOOPBACK = "127.0.0.1";
+/**
+ * A broker that is its own controller, in this process: on the loopback interface, in a temporary folder. All test
+ * classes of a process share one.
+ *
+ * <p>Clients of {@link #servers} may do everything. Those of {@link #securedServers} must log in as a {@link TestUser},
+ * and may do only what has been granted.
+ */
+final class TestBroker {
+    static final String LOOPBACK = "127.0.0.1";
 
-    private final Path folder;
-    private final int port;
-    private final Properties properties;
-    private KafkaRaftServer server;
+    private final Path folder = temporary();
+    private final Ports ports = Ports.free();
+    private final int relayedPort = freePort();
+    private final Relay relay = new Relay(relayedPort);
+
+    /** The ports of one broker. */
+    record Ports(int plain, int secured, int controller) {
+        static Ports free() {
+            return new Ports(freePort(), freePort(), freePort());
+        }
+    }
 
     private static final class Shared {
-        static final TestBroker BROKER = new TestBroker(temporary());
+        static final TestBroker BROKER = new TestBroker();
 
         static {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(BROKER.folder)));
@@ -41,13 +57,13 @@ final class TestBroker implements AutoCloseable {
         return Shared.BROKER;
     }
 
-    /** Starts a broker. */
-    TestBroker(Path folder) {
-        this.folder = folder;
-        this.port = freePort();
-        this.properties = properties(folder, port, freePort());
-        format(folder);
-        this.server = start();
+    private TestBroker() {
+        var all = properties(folder, 1, List.of(ports));
+        var advertised = all.getProperty("listeners") + ",RELAYED://" + LOOPBACK + ":" + relay.port();
+        all.put("advertised.listeners", advertised);
+        all.put("listeners", all.getProperty("listeners") + ",RELAYED://" + LOOPBACK + ":" + relayedPort);
+        format(folder, 1, Uuid.randomUuid().toString());
+        new KafkaRaftServer(new KafkaConfig(all, false), Time.SYSTEM).startup();
     }
 
     private static Path temporary() {
@@ -76,23 +92,38 @@ final class TestBroker implements AutoCloseable {
         }
     }
 
-    private static Properties properties(Path folder, int port, int controllerPort) {
+    /** Returns the configuration of the broker with number {@code id}, counted from 1, in a cluster. */
+    static Properties properties(Path folder, int id, List<Ports> cluster) {
+        var own = cluster.get(id - 1);
         var all = new Properties();
+        var replicas = String.valueOf(cluster.size());
+        var inSync = String.valueOf(cluster.size() / 2 + 1);
+        var voters = IntStream.rangeClosed(1, cluster.size())
+                .mapToObj(node -> node + "@" + LOOPBACK + ":" + cluster.get(node - 1).controller())
+                .collect(Collectors.joining(","));
         all.putAll(Map.of(
                 "process.roles", "broker,controller",
-                "node.id", "1",
-                "controller.quorum.voters", "1@" + LOOPBACK + ":" + controllerPort,
+                "node.id", String.valueOf(id),
+                "controller.quorum.voters", voters,
                 "controller.listener.names", "CONTROLLER",
-                "listeners",
-                        "PLAINTEXT://" + LOOPBACK + ":" + port + ",CONTROLLER://" + LOOPBACK + ":" + controllerPort,
-                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "listeners", "PLAINTEXT://" + LOOPBACK + ":" + own.plain() + ",SECURED://" + LOOPBACK + ":" + own.secured()
+                        + ",CONTROLLER://" + LOOPBACK + ":" + own.controller(),
+                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,RELAYED:PLAINTEXT,SECURED:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
                 "log.dirs", folder.toString(),
-                "offsets.topic.replication.factor", "1",
-                "offsets.topic.num.partitions", "1"));
+                "default.replication.factor", replicas,
+                "offsets.topic.replication.factor", replicas,
+                "offsets.topic.num.partitions", replicas));
         all.putAll(Map.of(
-                "transaction.state.log.replication.factor", "1",
-                "transaction.state.log.min.isr", "1",
-                "transaction.state.log.num.partitions", "1",
+                "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users", "User:ANONYMOUS",
+                "listener.name.secured.sasl.enabled.mechanisms", "SCRAM-SHA-256",
+                "listener.name.secured.scram-sha-256.sasl.jaas.config", TestUser.LOGIN_MODULE + " required;",
+                "min.insync.replicas", inSync,
+                "log.index.size.max.bytes", "100000"));
+        all.putAll(Map.of(
+                "transaction.state.log.replication.factor", replicas,
+                "transaction.state.log.min.isr", inSync,
+                "transaction.state.log.num.partitions", replicas,
                 "log.cleaner.backoff.ms", "50",
                 "log.initial.task.delay.ms", "100",
                 "log.cleaner.dedupe.buffer.size", "2000000",
@@ -102,12 +133,12 @@ final class TestBroker implements AutoCloseable {
     }
 
     /** Formats the storage, as {@code kafka-storage.sh format} does. */
-    private static void format(Path folder) {
+    static void format(Path folder, int id, String cluster) {
         try {
             new Formatter()
                     .setPrintStream(new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8))
-                    .setNodeId(1)
-                    .setClusterId(Uuid.randomUuid().toString())
+                    .setNodeId(id)
+                    .setClusterId(cluster)
                     .addDirectory(folder.toString())
                     .setMetadataLogDirectory(folder.toString())
                     .setControllerListenerName("CONTROLLER")
@@ -118,26 +149,16 @@ final class TestBroker implements AutoCloseable {
         }
     }
 
-    private KafkaRaftServer start() {
-        var started = new KafkaRaftServer(new KafkaConfig(properties, false), Time.SYSTEM);
-        started.startup();
-        return started;
-    }
-
     String servers() {
-        return LOOPBACK + ":" + port;
+        return LOOPBACK + ":" + ports.plain();
     }
 
-    /** Stops the broker, and restarts it with its data intact. */
-    void restart() {
-        server.shutdown();
-        server.awaitShutdown();
-        server = start();
+    String securedServers() {
+        return LOOPBACK + ":" + ports.secured();
     }
 
-    @Override
-    public void close() {
-        server.shutdown();
-        server.awaitShutdown();
+    /** Returns the relay through which clients of its address reach this broker. Only one test may use it. */
+    Relay relay() {
+        return relay;
     }
 }

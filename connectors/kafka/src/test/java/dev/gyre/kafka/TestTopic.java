@@ -12,18 +12,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /** A topic with a unique name, for use by one test. */
-record TestTopic(String name, int partitions) {
+record TestTopic(String brokers, String name, int partitions) {
     private static final AtomicInteger LAST = new AtomicInteger();
 
     static TestTopic create(String what, int partitions) {
@@ -31,11 +34,46 @@ record TestTopic(String name, int partitions) {
     }
 
     static TestTopic create(String what, int partitions, Map<String, String> settings) {
-        var name = what + "-" + LAST.incrementAndGet();
-        ask(admin -> admin.createTopics(
-                        List.of(new NewTopic(name, Optional.of(partitions), Optional.empty()).configs(settings)))
-                .all());
-        return new TestTopic(name, partitions);
+        return create(servers(), what, partitions, settings);
+    }
+
+    static TestTopic create(String brokers, String what, int partitions, Map<String, String> settings) {
+        return new TestTopic(brokers, what + "-" + LAST.incrementAndGet() + "x", partitions).create(settings);
+    }
+
+    /** Creates this topic, and waits until its partitions have leaders. */
+    TestTopic create(Map<String, String> settings) {
+        var topic = new NewTopic(name, Optional.of(partitions), Optional.empty()).configs(settings);
+        ask(brokers, admin -> admin.createTopics(List.of(topic)).all());
+        try (var admin = new Brokers(ClientProperties.at(brokers))) {
+            var all = IntStream.range(0, partitions).mapToObj(this::partition).toList();
+            Eventually.holds(() -> !admin.describe(List.of(name)).isEmpty()
+                    && admin.offsets(all, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED).size() == partitions);
+        }
+        return this;
+    }
+
+    void delete() {
+        ask(brokers, admin -> admin.deleteTopics(List.of(name)).all());
+        try (var admin = new Brokers(ClientProperties.at(brokers))) {
+            Eventually.holds(() -> admin.describe(List.of(name)).isEmpty());
+        }
+    }
+
+    /** Returns the groups of the sinks of this topic. */
+    List<String> sinkGroups() {
+        return ask(brokers, admin -> admin.listGroups().all()).stream()
+                .map(GroupListing::groupId)
+                .filter(group -> group.startsWith("gyre-" + name))
+                .toList();
+    }
+
+    KafkaSource<String> source() {
+        return KafkaSource.topics(brokers, name).values(StringDeserializer::new);
+    }
+
+    KafkaSink<String> sink() {
+        return KafkaSink.values(brokers, name, StringSerializer::new);
     }
 
     static String servers() {
@@ -43,7 +81,11 @@ record TestTopic(String name, int partitions) {
     }
 
     static <R> R ask(Function<Admin, KafkaFuture<R>> question) {
-        try (var admin = Admin.create(Map.of("bootstrap.servers", servers()))) {
+        return ask(servers(), question);
+    }
+
+    static <R> R ask(String brokers, Function<Admin, KafkaFuture<R>> question) {
+        try (var admin = Admin.create(Map.of("bootstrap.servers", brokers))) {
             return question.apply(admin).get();
         } catch (InterruptedException | ExecutionException e) {
             throw new IllegalStateException(e);
@@ -52,7 +94,7 @@ record TestTopic(String name, int partitions) {
 
     static KafkaProducer<String, String> producer(Map<String, Object> settings) {
         var all = new HashMap<>(settings);
-        all.put("bootstrap.servers", servers());
+        all.putIfAbsent("bootstrap.servers", servers());
         return new KafkaProducer<>(all, new StringSerializer(), new StringSerializer());
     }
 
@@ -71,7 +113,7 @@ record TestTopic(String name, int partitions) {
 
     /** Writes values to a partition, each with itself as its key. */
     void write(int partition, String... values) {
-        try (var producer = producer(Map.of())) {
+        try (var producer = producer(Map.of("bootstrap.servers", brokers))) {
             for (var value : values) {
                 send(producer, record(partition, value));
             }
@@ -85,7 +127,7 @@ record TestTopic(String name, int partitions) {
 
     <V> List<ConsumerRecord<String, V>> committed(org.apache.kafka.common.serialization.Deserializer<V> values) {
         var all = new ArrayList<ConsumerRecord<String, V>>();
-        Map<String, Object> settings = Map.of("bootstrap.servers", servers(), "isolation.level", "read_committed");
+        Map<String, Object> settings = Map.of("bootstrap.servers", brokers, "isolation.level", "read_committed", "fetch.max.wait.ms", 1, "enable.metrics.push", false);
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), values)) {
             var here = IntStream.range(0, partitions).mapToObj(this::partition).toList();
             consumer.assign(here);
@@ -96,6 +138,24 @@ record TestTopic(String name, int partitions) {
             }
         }
         return all;
+    }
+
+    /**
+     * Returns the committed values once no transaction is open. The brokers confirm a commit before they have written its
+     * markers to the partitions.
+     */
+    List<String> settledValues() {
+        var all = IntStream.range(0, partitions).mapToObj(this::partition).toList();
+        try (var admin = new Brokers(ClientProperties.at(brokers))) {
+            Eventually.holds(() -> admin.offsets(all, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED)
+                    .equals(admin.offsets(all, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED)));
+        }
+        return values();
+    }
+
+    /** Returns {@code prefix0}, {@code prefix1} and so on. */
+    static String[] numbered(String prefix, int count) {
+        return IntStream.range(0, count).mapToObj(i -> prefix + i).toArray(String[]::new);
     }
 
     List<String> values() {

@@ -1,0 +1,140 @@
+package dev.gyre.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.testing.SinkKit;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tests the sink's groups and transactional ids through recoveries, copies and changes of the program. */
+@Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
+class KafkaLedgersTest {
+    private final TestTopic topic = TestTopic.create("ledgers", 1);
+    private final KafkaSink<String> sink = topic.sink().properties(Map.of("retry.backoff.ms", 5));
+
+    @Test
+    void sinkIsExactlyOnce() {
+        SinkKit.checkExactlyOnce(sink, number -> "record " + number, topic::settledValues);
+    }
+
+    @Test
+    void onlyTheGroupsOfRunningWritersRemain() {
+        try (var kit = SinkKit.of(sink, 2)) {
+            kit.write(0, "a"); // the other writer's ledger is in no snapshot
+            kit.snapshot();
+            kit.crash();
+            kit.write(1, "b");
+            kit.rescale(1);
+            assertThat(topic.sinkGroups()).hasSize(4);
+
+            for (int i = 0; i < 3; i++) {
+                kit.snapshot();
+            }
+            Eventually.passes(() -> assertThat(topic.sinkGroups()).hasSize(1));
+        }
+        Eventually.passes(() -> assertThat(topic.sinkGroups()).isEmpty());
+        assertThat(topic.settledValues()).containsExactly("a", "b");
+    }
+
+    @Test
+    void savepointIsUsableAfterItsGroupHasBeenDeleted() {
+        var kit = SinkKit.of(sink);
+        try (kit) {
+            kit.write("a");
+            kit.snapshot();
+        }
+        Eventually.passes(() -> assertThat(topic.sinkGroups()).isEmpty());
+
+        try (var copy = kit.copyFromSavepoint(sink)) {
+            copy.write("b");
+            copy.snapshot();
+        }
+        assertThat(topic.settledValues()).containsExactly("a", "b");
+    }
+
+    @Test
+    void trialCopyNeitherFencesTheOriginalNorWritesToItsTopic() {
+        var trial = TestTopic.create("trial", 1);
+        try (var kit = SinkKit.of(sink)) {
+            kit.write("a");
+            kit.prepare();
+            kit.commit();
+            for (var other : List.of(trial.sink(), trial.sink().atLeastOnce())) {
+                try (var copy = kit.copyFromSavepoint(other)) {
+                    copy.write("b");
+                    copy.snapshot();
+                    copy.settle();
+                }
+            }
+            kit.tell();
+        }
+        assertThat(topic.settledValues()).containsExactly("a");
+        assertThat(trial.settledValues()).containsExactly("b", "b");
+    }
+
+    @Test
+    void waitingRecordsGoToTheTopicThatTheyWerePreparedFor() {
+        var next = TestTopic.create("next", 1);
+        try (var kit = SinkKit.of(sink)) {
+            kit.write("a");
+            kit.prepare();
+            kit.commit();
+            kit.restart(next.sink());
+            kit.write("b");
+            kit.snapshot();
+        }
+        assertThat(topic.settledValues()).containsExactly("a");
+        assertThat(next.settledValues()).containsExactly("b");
+    }
+
+    @Test
+    void unacknowledgedBatchesOfFormat1AreWrittenInEitherMode() {
+        var name = HexFormat.of().formatHex(topic.name().getBytes(UTF_8));
+        // The topic, no partition, no timestamp, no key, the value "a", no headers.
+        var piece = HexFormat.of()
+                .parseHex("%08x".formatted(topic.name().length()) + name + "ff".repeat(16) + "0000000161" + "00000000");
+        var batch = List.of(1L, "", 1L, topic.name(), 1L, List.of(piece));
+        for (var mode : List.of(sink, sink.atLeastOnce())) {
+            try (var writer = mode.open(new Sink.Context(0, 2, List.of(List.of(batch, batch))))) {
+                Eventually.holds(writer::hasShown);
+            }
+        }
+        assertThat(topic.settledValues()).containsExactly("a", "a", "a", "a");
+    }
+
+    @Test
+    void timestampIsAChoice() {
+        long before = System.currentTimeMillis();
+        long past = before - Duration.ofHours(1).toMillis();
+        long future = before + Duration.ofDays(1).toMillis();
+
+        assertThat(timestamps(RecordTime.EVENT_TIME, past, future)).containsExactly(past, future);
+        assertThat(timestamps(RecordTime.WRITE_TIME, past, future)).containsExactly(null, null);
+        var limited = timestamps(SinkSettings.of("", "").time(), past, future);
+        assertThat(limited.getFirst()).isEqualTo(past);
+        assertThat(limited.getLast()).isBetween(before, System.currentTimeMillis());
+    }
+
+    private static List<Long> timestamps(RecordTime choice, long... eventMillis) {
+        var encoder = new RecordEncoder<byte[]>(
+                serdes -> value -> new ProducerRecord<>("t", value),
+                SinkSettings.of("", "t").withTime(choice));
+        for (long millis : eventMillis) {
+            encoder.add(new byte[0], EventTime.ofMillis(millis));
+        }
+        return PackedRecords.read(encoder.take().getFirst()).stream()
+                .map(ProducerRecord::timestamp)
+                .toList();
+    }
+}

@@ -1,0 +1,217 @@
+package dev.gyre.kafka;
+
+import static dev.gyre.kafka.TestTopic.numbered;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.stream.Job;
+import dev.gyre.stream.JobException;
+import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.testing.SourceKit;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Tests where a source starts and ends, and what it does when topics change while the job is stopped. */
+@Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
+class KafkaPositionsTest {
+    @TempDir
+    private Path folder;
+
+    private static void writeAt(TestTopic topic, Instant time, String value) {
+        try (var producer = TestTopic.producer(Map.of())) {
+            TestTopic.send(producer, new ProducerRecord<>(topic.name(), 0, time.toEpochMilli(), value, value));
+        }
+    }
+
+    @Test
+    void latestGoesByOffsetsAndReadsLaterPartitionsFromTheirBeginning() throws InterruptedException {
+        var topic = TestTopic.create("latest", 1);
+        writeAt(topic, Instant.now().plusSeconds(1_800), "old, from a fast clock");
+        try (var job = CollectingJob.start(topic.source().from(Start.latest()), folder)) {
+            writeAt(topic, Instant.now().minusSeconds(1_800), "new, with an old event time");
+            job.awaitExactly("new, with an old event time");
+            job.snapshot();
+        }
+        TestTopic.ask(admin -> admin.createPartitions(Map.of(topic.name(), NewPartitions.increaseTo(2)))
+                .all());
+        topic.write(0, "while stopped");
+        topic.write(1, "in the new partition");
+        try (var job = CollectingJob.start(topic.source().from(Start.latest()), folder)) {
+            job.awaitExactly("while stopped", "in the new partition");
+        }
+    }
+
+    @Test
+    void latestReadsATopicThatAppearsWhileTheJobRunsFromItsBeginning() throws InterruptedException {
+        var source = KafkaSource.topicsLike(TestTopic.servers(), Pattern.compile("appearing-.*"))
+                .values(StringDeserializer::new)
+                .from(Start.latest())
+                .lookEvery(Duration.ofMillis(200));
+        var staged = TestTopic.create("appearing", 1);
+        staged.write(0, "history");
+        try (var job = CollectingJob.start(source)) {
+            writeAt(TestTopic.create("appearing", 1), Instant.now().minusSeconds(60), "first");
+            job.awaitExactly("first");
+        }
+    }
+
+    @Test
+    void topicThatIsCreatedAgainFailsTheJobUnlessItHasIfGone() throws InterruptedException {
+        var topic = TestTopic.create("again", 1);
+        topic.write(0, numbered("old", 2));
+        try (var job = CollectingJob.start(topic.source(), folder)) {
+            job.awaitExactly(numbered("old", 2));
+            job.snapshot();
+        }
+        topic.delete();
+        topic.create(Map.of()).write(0, numbered("new", 3));
+
+        assertThatThrownBy(() -> {
+                    try (var job = CollectingJob.start(topic.source(), folder)) {
+                        job.running().await();
+                    }
+                })
+                .isInstanceOf(JobException.class)
+                .hasMessageContainingAll(topic.name() + "-0", "created again", "ifGone");
+        try (var job = CollectingJob.start(topic.source().ifGone(Start.earliest()), folder)) {
+            job.awaitExactly(numbered("new", 3));
+            job.awaitNotice("created again", "continues at offset 0");
+        }
+    }
+
+    @Test
+    void topicThatIsCreatedAgainIsNoticedByARunningJob() throws InterruptedException {
+        var topic = TestTopic.create("running", 1);
+        topic.write(0, "old");
+        try (var job = CollectingJob.start(topic.source())) {
+            job.awaitExactly("old");
+            topic.delete();
+            topic.create(Map.of()).write(0, numbered("new", 3));
+            assertThat(job.awaitFailure()).hasMessageContainingAll(topic.name() + "-0", "ifGone");
+        }
+    }
+
+    @Test
+    void topicThatIsTakenOutIsNotReadAndResumesWhenItIsPutBack() throws InterruptedException {
+        var live = TestTopic.create("live", 1);
+        var trial = TestTopic.create("trial", 1);
+        var both = KafkaSource.topics(TestTopic.servers(), live.name(), trial.name())
+                .values(StringDeserializer::new);
+        trial.write(0, "t1");
+        try (var job = CollectingJob.start(both, folder)) {
+            job.awaitExactly("t1");
+            job.snapshot();
+        }
+        trial.write(0, "t2");
+        live.write(0, "l1");
+        try (var job = CollectingJob.start(live.source(), folder)) {
+            job.awaitExactly("l1");
+            job.snapshot();
+        }
+        try (var job = CollectingJob.start(both, folder)) {
+            job.awaitExactly("t2");
+        }
+    }
+
+    @Test
+    void retentionThatPassesThePositionIsCounted() throws InterruptedException {
+        var topic = TestTopic.create("retained", 1);
+        topic.write(0, "a");
+        try (var job = CollectingJob.start(topic.source(), folder)) {
+            job.awaitExactly("a");
+            job.snapshot();
+        }
+        topic.write(0, "b", "c", "d");
+        TestTopic.ask(admin -> admin.deleteRecords(Map.of(topic.partition(0), RecordsToDelete.beforeOffset(3)))
+                .all());
+        try (var job = CollectingJob.start(topic.source().ifGone(Start.earliest()), folder)) {
+            job.awaitExactly("d");
+            job.awaitNotice("retention has deleted the 2 offsets");
+        }
+    }
+
+    @Test
+    void offsetsBoundEachPartition() {
+        var topic = TestTopic.create("offsets", 3);
+        topic.write(0, numbered("a", 4));
+        topic.write(1, numbered("b", 2));
+        var source = topic.source()
+                .from(Start.offsets(Map.of(topic.partition(0), 1L), Start.earliest()))
+                .until(End.offsets(Map.of(topic.partition(0), 3L), End.latest()));
+        try (var kit = SourceKit.of(source)) {
+            assertThat(kit.run()).containsExactlyInAnyOrder("a1", "a2", "b0", "b1");
+            assertThat(kit.isFinished()).isTrue();
+        }
+    }
+
+    @Test
+    void offsetOfAnUnknownPartitionIsRefused() {
+        var topic = TestTopic.create("misspelt", 1);
+        for (var wrong : List.of(topic.partition(1), new TopicPartition("other", 0))) {
+            var source = topic.source().from(Start.offsets(Map.of(wrong, 0L), Start.earliest()));
+            assertThatThrownBy(source::checkInput).hasMessageContainingAll(wrong.toString(), "from(…)");
+        }
+    }
+
+    @Test
+    void latestEndSurvivesARestartAndMovesForACompletedJob() throws InterruptedException {
+        var topic = TestTopic.create("bounded", 1);
+        topic.write(0, "a", "b");
+        try (var kit = SourceKit.of(topic.source().until(End.latest()))) {
+            kit.step();
+            topic.write(0, "c");
+            assertThat(kit.run()).containsExactly("a", "b");
+            assertThat(kit.isFinished()).isTrue();
+        }
+
+        for (var expected : List.of(List.of("a", "b", "c"), List.of("d"))) {
+            try (var job = CollectingJob.start(topic.source().until(End.latest()), folder)) {
+                topic.write(0, "d");
+                job.running().await();
+                assertThat(job.records()).containsExactlyElementsOf(expected);
+            }
+        }
+    }
+
+    @Test
+    void jobStartsOnceItsMissingTopicIsCreated() throws InterruptedException {
+        var topic = new TestTopic(TestTopic.servers(), "created-late", 1);
+        var job = Job.named("j", flow -> flow.source("in", topic.source()).discard());
+        assertThatThrownBy(() -> LocalJob.start(job, LocalJob.Settings.workers(1)))
+                .hasMessageContaining("no such topic");
+
+        topic.create(Map.of());
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+            assertThat(running.failure()).isEmpty();
+        }
+    }
+
+    @Test
+    void positionsWithoutATopicIdAreUnderstood() {
+        var partition = new TopicPartition("orders", 0);
+
+        assertThat(Position.of(partition, Optional.of(7L)))
+                .isEqualTo(new Position.At(Position.NO_ID, 7, Position.NO_END));
+        assertThat(Position.of(partition, Optional.of(-1L))).isEqualTo(new Position.Initial());
+        assertThat(Position.of(partition, Optional.of(-1_001L)))
+                .isEqualTo(new Position.Timed(Instant.ofEpochSecond(1)));
+        assertThatThrownBy(() -> Position.of(partition, Optional.of("line 3")))
+                .hasMessageContainingAll("orders-0", "another kind of source");
+    }
+}
