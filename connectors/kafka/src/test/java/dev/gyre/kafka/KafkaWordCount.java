@@ -1,15 +1,12 @@
 package dev.gyre.kafka;
 
 import dev.gyre.stream.Job;
-import dev.gyre.stream.LocalJob;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Counts words, from one topic to another: the job with which the manual's page begins. */
+/** Counts words, from one topic to another: the example of the package's Javadoc. */
 final class KafkaWordCount {
     private KafkaWordCount() {}
 
@@ -24,14 +21,5 @@ final class KafkaWordCount {
                         .sink(
                                 "counts",
                                 KafkaSink.entries(servers, counts, StringSerializer::new, LongSerializer::new)));
-    }
-
-    public static void main(String... args) throws InterruptedException {
-        var settings = LocalJob.Settings.workers(2)
-                .snapshotEvery(Duration.ofSeconds(1))
-                .durableIn(Path.of("word-count"));
-        try (var running = LocalJob.start(job("localhost:9092", "lines", "counts"), settings)) {
-            running.await();
-        }
     }
 }
