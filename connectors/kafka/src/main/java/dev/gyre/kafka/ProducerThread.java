@@ -102,10 +102,10 @@ final class ProducerThread implements BackgroundThread.Task {
             } finally {
                 producer.close(Duration.ZERO);
             }
-        } catch (KafkaException e) {
+        } catch (RuntimeException e) {
             if (!isAbandoned) {
-                throw KafkaErrors.of(
-                        Batches.target(settings.topic()) + " cannot be written", settings.properties(), e);
+                var what = Batches.target(settings.topic()) + " cannot be written";
+                throw e instanceof KafkaException ? KafkaErrors.of(what, settings.properties(), e) : e;
             }
             log.debug("the remaining records are left to the next writer", e);
         }
