@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -103,8 +104,17 @@ final class Brokers implements AutoCloseable {
 
     /** Returns the offsets that a group has committed, without waiting for open transactions. */
     Map<TopicPartition, Long> committed(String group) {
+        return committed(group, new ListConsumerGroupOffsetsOptions());
+    }
+
+    /** Returns the offsets that a group has committed, except those that a transaction may still change. */
+    Map<TopicPartition, Long> stable(String group) {
+        return committed(group, new ListConsumerGroupOffsetsOptions().requireStable(true));
+    }
+
+    private Map<TopicPartition, Long> committed(String group, ListConsumerGroupOffsetsOptions options) {
         var offsets = new HashMap<TopicPartition, Long>();
-        await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+        await(admin.listConsumerGroupOffsets(group, options).partitionsToOffsetAndMetadata())
                 .forEach((partition, offset) ->
                         Optional.ofNullable(offset).ifPresent(known -> offsets.put(partition, known.offset())));
         return offsets;

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -179,11 +180,17 @@ final class ConsumerThread implements BackgroundThread.Task {
         }
         var offsets = Map.copyOf(toCommit);
         offsets.forEach(toCommit::remove);
-        consumer.commitAsync(
-                offsets,
-                (committed, failure) -> commitWarning = Optional.ofNullable(failure)
-                        .map(cause -> "offsets are not committed to the consumer group, so tools show a wrong lag: "
-                                + KafkaErrors.reason(cause)));
+        try {
+            consumer.commitAsync(offsets, (committed, failure) -> noteCommit(failure));
+        } catch (GroupAuthorizationException e) { // from the search for the group's coordinator
+            noteCommit(e);
+        }
+    }
+
+    private void noteCommit(@Nullable Exception failure) {
+        commitWarning = Optional.ofNullable(failure)
+                .map(cause -> "offsets are not committed to the consumer group, so tools show a wrong lag: "
+                        + KafkaErrors.reason(cause));
     }
 
     /** Assigns the partitions that are wanted. The consumer discards what it has fetched for the others. */

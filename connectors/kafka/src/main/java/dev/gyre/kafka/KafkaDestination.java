@@ -255,7 +255,11 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
                 var ledger = own) {
             closeOther();
             if (isComplete && admin != null && ledger != null) {
-                retire(name);
+                cleanUp(() -> {
+                    if (ledger.readMark().isPresent()) { // waits for the last transaction
+                        new Receipts(admin).retire(name);
+                    }
+                });
             }
         }
     }

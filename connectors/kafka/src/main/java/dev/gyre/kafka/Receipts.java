@@ -16,9 +16,13 @@ import java.util.OptionalLong;
 record Receipts(Brokers brokers) {
     private static final String INFIX = "-wrote-";
 
-    /** Replaces a ledger's group with a receipt. A ledger that has stopped within a batch is left to expire. */
+    /**
+     * Replaces a ledger's group with a receipt. It leaves a ledger that has stopped within a batch, or whose last
+     * transaction has not reached the group yet: brokers confirm a commit before that, and the earlier mark would make a
+     * wrong receipt.
+     */
     void retire(String ledger) {
-        var mark = brokers.committed(ledger).values().stream().findAny();
+        var mark = brokers.stable(ledger).values().stream().findAny();
         if (mark.isEmpty() || mark.get() > Integer.MAX_VALUE) {
             return;
         }
