@@ -153,7 +153,7 @@ record TestTopic(String brokers, String name, int partitions) {
         return values();
     }
 
-    /** Returns {@code prefix0}, {@code prefix1} and so on. */
+    /** Returns the numbers from 0 on, each after {@code prefix}. */
     static String[] numbered(String prefix, int count) {
         return IntStream.range(0, count).mapToObj(i -> prefix + i).toArray(String[]::new);
     }
