@@ -99,7 +99,8 @@ record ClientProperties(TreeMap<String, Object> properties) {
 
     private Optional<String> text(String name) {
         return properties.containsKey(name)
-                ? Optional.ofNullable(resolved().get(name)).map(value -> value.toString().trim())
+                ? Optional.ofNullable(resolved().get(name))
+                        .map(value -> value.toString().trim())
                 : Optional.empty();
     }
 

@@ -235,8 +235,9 @@ final class ConsumerThread implements BackgroundThread.Task {
         } catch (WakeupException e) {
             log.trace("the poll was interrupted to apply changes", e);
         } catch (OffsetOutOfRangeException e) {
-            e.offsetOutOfRangePartitions().forEach((partition, offset) -> Optional.ofNullable(assigned.get(partition))
-                    .ifPresent(cursor -> cursor.stopOutOfRange(offset)));
+            e.offsetOutOfRangePartitions()
+                    .forEach((partition, offset) -> Optional.ofNullable(assigned.get(partition))
+                            .ifPresent(cursor -> cursor.stopOutOfRange(offset)));
             hasChanged.set(true);
             onOutOfRange.run();
         }
@@ -249,7 +250,8 @@ final class ConsumerThread implements BackgroundThread.Task {
             var next = nextOffsets.get(partition);
             if (next != null || withRecords.contains(partition)) {
                 var some = records.records(partition);
-                long last = some.isEmpty() ? cursor.fetchedOffset() : some.getLast().offset() + 1;
+                long last =
+                        some.isEmpty() ? cursor.fetchedOffset() : some.getLast().offset() + 1;
                 accept(cursor, some, next == null ? last : next.offset());
             }
         });
@@ -282,7 +284,10 @@ final class ConsumerThread implements BackgroundThread.Task {
             try {
                 accept(cursor, List.of(), consumer.position(cursor.feed().partition(), Duration.ZERO));
             } catch (TimeoutException e) {
-                log.trace("the consumer is validating its position in {}", cursor.feed().partition(), e);
+                log.trace(
+                        "the consumer is validating its position in {}",
+                        cursor.feed().partition(),
+                        e);
             }
         }
     }

@@ -177,9 +177,7 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
      * {@code transactional.id.expiration.ms}, and the ledger is then opened again.
      */
     private boolean commitOwn(
-            List<ProducerRecord<byte[], byte[]>> records,
-            List<ProducerRecord<byte[], byte[]>> deadLetters,
-            long mark) {
+            List<ProducerRecord<byte[], byte[]>> records, List<ProducerRecord<byte[], byte[]>> deadLetters, long mark) {
         var ledger = Objects.requireNonNull(own, "the destination is not open");
         try {
             ledger.commit(records, deadLetters, mark);
@@ -225,7 +223,8 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
     @Override
     public void retireEarlierGenerations() {
         if (names.clusterId().isPresent()) {
-            cleanUp(() -> brokers().groups().stream().filter(names::isEarlier).forEach(new Receipts(brokers())::retire));
+            cleanUp(() ->
+                    brokers().groups().stream().filter(names::isEarlier).forEach(new Receipts(brokers())::retire));
         }
     }
 

@@ -139,7 +139,8 @@ final class KafkaErrors {
     /** Describes a record for an error message: by its key, or if it has none, by its value. */
     static String name(ProducerRecord<byte[], byte[]> sent) {
         var value = sent.value() == null ? new byte[0] : sent.value();
-        var which = sent.key() == null ? "without a key and with value " + quote(value) : "with key " + quote(sent.key());
+        var which =
+                sent.key() == null ? "without a key and with value " + quote(value) : "with key " + quote(sent.key());
         return "the record of " + value.length + " bytes " + which + " for topic \"" + sent.topic() + "\"";
     }
 

@@ -74,7 +74,8 @@ public final class KafkaJson {
             try {
                 value = reader.readValue(bytes);
             } catch (IOException e) {
-                throw new SerializationException("not the JSON of a " + type.getSimpleName() + ": " + e.getMessage(), e);
+                throw new SerializationException(
+                        "not the JSON of a " + type.getSimpleName() + ": " + e.getMessage(), e);
             }
             if (value == null) {
                 throw new SerializationException("not the JSON of a " + type.getSimpleName() + ", but null");

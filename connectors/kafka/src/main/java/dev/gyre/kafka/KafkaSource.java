@@ -262,16 +262,14 @@ public final class KafkaSource<T> implements Source<T> {
 
     private static void checkProperty(String name, Object value) {
         var text = value.toString().trim();
-        var instead =
-                switch (name) {
-                    case ConsumerConfig.AUTO_OFFSET_RESET_CONFIG ->
-                        text.equals("none") ? "" : "call from(…), and ifGone(…)";
-                    case ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG ->
-                        text.equalsIgnoreCase("false") ? "" : "offsets are stored in the job's snapshots";
-                    case ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG ->
-                        "call values(…) or records(…)";
-                    default -> "";
-                };
+        var instead = switch (name) {
+            case ConsumerConfig.AUTO_OFFSET_RESET_CONFIG -> text.equals("none") ? "" : "call from(…), and ifGone(…)";
+            case ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG ->
+                text.equalsIgnoreCase("false") ? "" : "offsets are stored in the job's snapshots";
+            case ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG ->
+                "call values(…) or records(…)";
+            default -> "";
+        };
         if (!instead.isEmpty()) {
             throw ClientProperties.owned(name, value, instead);
         }

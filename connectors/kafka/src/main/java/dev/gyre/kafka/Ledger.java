@@ -121,9 +121,7 @@ final class Ledger implements AutoCloseable {
      * @throws RefusalException if a broker refuses one of {@code records}; the ledger remains usable
      */
     void commit(
-            List<ProducerRecord<byte[], byte[]>> records,
-            List<ProducerRecord<byte[], byte[]>> deadLetters,
-            long mark) {
+            List<ProducerRecord<byte[], byte[]>> records, List<ProducerRecord<byte[], byte[]>> deadLetters, long mark) {
         var refusal = new FirstRefusal();
         try {
             producer.beginTransaction();

@@ -107,7 +107,8 @@ final class PartitionLister {
             if (known == null || e.getCause() instanceof Error) {
                 throw failure(e);
             }
-            warnings = List.of("new partitions are not found, because " + failure(e).getMessage());
+            warnings = List.of(
+                    "new partitions are not found, because " + failure(e).getMessage());
         }
         return known;
     }

@@ -170,8 +170,8 @@ final class PartitionMonitor implements BackgroundThread.Task {
             var why = wanted < first.get()
                     ? "retention has deleted the " + (first.get() - wanted) + " offsets in between"
                     : "the topic was re-created or has lost records";
-            var end = request.end()
-                    .<Place>map(place -> new Place.Offsets(Map.of(one.partition(), origin.end()), place));
+            var end =
+                    request.end().<Place>map(place -> new Place.Offsets(Map.of(one.partition(), origin.end()), place));
             replace(
                     finder,
                     one,
@@ -210,7 +210,6 @@ final class PartitionMonitor implements BackgroundThread.Task {
     }
 
     private static Optional<Long> offset(OffsetFinder finder, Place place, Online one) {
-        return Optional.ofNullable(
-                finder.find(place, List.of(one.partition())).get(one.partition()));
+        return Optional.ofNullable(finder.find(place, List.of(one.partition())).get(one.partition()));
     }
 }

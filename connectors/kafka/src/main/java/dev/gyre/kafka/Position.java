@@ -75,8 +75,7 @@ sealed interface Position {
     static Position of(TopicPartition partition, Optional<Object> stored) {
         return switch (stored.orElse(-1L)) {
             case Long offset when offset >= 0 -> new At(NO_ID, offset, NO_END);
-            case Long unresolved ->
-                unresolved == -1 ? new Initial() : new Timed(Instant.ofEpochMilli(-1 - unresolved));
+            case Long unresolved -> unresolved == -1 ? new Initial() : new Timed(Instant.ofEpochMilli(-1 - unresolved));
             case String text when text.equals(new Discovered().stored()) -> new Discovered();
             case List<?> parts
             when parts.size() == 3

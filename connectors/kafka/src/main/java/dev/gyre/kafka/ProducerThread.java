@@ -88,8 +88,8 @@ final class ProducerThread implements BackgroundThread.Task {
                 brokers.require(settings.topics()); // the producer would wait for a minute
             }
             // A producer completes every record within its delivery timeout, unless its own thread has died.
-            timeoutMillis =
-                    2L * settings.properties().number(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, DELIVERY_TIMEOUT_MILLIS);
+            timeoutMillis = 2L
+                    * settings.properties().number(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, DELIVERY_TIMEOUT_MILLIS);
             var producer = new KafkaProducer<>(
                     settings.properties().producer(), new ByteArraySerializer(), new ByteArraySerializer());
             open = producer;

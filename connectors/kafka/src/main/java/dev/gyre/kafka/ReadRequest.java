@@ -24,16 +24,14 @@ record ReadRequest(Position position, Place start, Optional<Place> end) {
             SourceSettings settings,
             Optional<Map<TopicPartition, Long>> endsAtStart) {
         var endAtStart = endsAtStart.map(ends -> ends.get(partition)).map(offset -> at(partition, offset));
-        var start =
-                switch (position) {
-                    case Position.Initial initial ->
-                        settings.start()
-                                .replaceLatest(
-                                        endAtStart.orElse(endsAtStart.isPresent() ? Place.EARLIEST : Place.LATEST));
-                    case Position.Discovered discovered -> settings.start().replaceLatest(Place.EARLIEST);
-                    case Position.Timed(var time) -> new Place.Time(time);
-                    case Position.At stored -> at(partition, stored.offset());
-                };
+        var start = switch (position) {
+            case Position.Initial initial ->
+                settings.start()
+                        .replaceLatest(endAtStart.orElse(endsAtStart.isPresent() ? Place.EARLIEST : Place.LATEST));
+            case Position.Discovered discovered -> settings.start().replaceLatest(Place.EARLIEST);
+            case Position.Timed(var time) -> new Place.Time(time);
+            case Position.At stored -> at(partition, stored.offset());
+        };
         var latest = position instanceof Position.At stored && stored.end() != Position.NO_END
                 ? at(partition, stored.end())
                 : endAtStart.orElse(Place.LATEST);

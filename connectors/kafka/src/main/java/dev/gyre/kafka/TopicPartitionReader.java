@@ -39,8 +39,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     private int idle;
     private boolean isFinished;
 
-    TopicPartitionReader(
-            SourceSettings settings, Fetcher fetcher, PartitionFeed feed, RecordDecoder<T> decoder) {
+    TopicPartitionReader(SourceSettings settings, Fetcher fetcher, PartitionFeed feed, RecordDecoder<T> decoder) {
         this.settings = settings;
         this.fetcher = fetcher;
         this.feed = feed;
@@ -167,7 +166,8 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     public List<String> warnings() {
         var all = new ArrayList<String>();
         if (feed.isGone()) {
-            all.add(feed.partition() + " does not exist. If its topic was deleted on purpose, take it out of the source");
+            all.add(feed.partition()
+                    + " does not exist. If its topic was deleted on purpose, take it out of the source");
         } else if (feed.silentNanos() > OVERDUE_NANOS) {
             all.add("the leader of " + feed.partition() + " has not answered for "
                     + Duration.ofNanos(feed.silentNanos()).toSeconds() + " s. Check the brokers at "

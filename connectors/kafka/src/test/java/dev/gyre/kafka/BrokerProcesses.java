@@ -69,9 +69,13 @@ final class BrokerProcesses implements AutoCloseable {
     /** Waits until all brokers serve, and all replicas are in sync. */
     void awaitHealthy() {
         Eventually.within(Duration.ofMinutes(3)).ignoreExceptions().until(() -> {
-            var nodes = TestTopic.ask(servers(), admin -> admin.describeCluster().nodes());
+            var nodes =
+                    TestTopic.ask(servers(), admin -> admin.describeCluster().nodes());
             try (var brokers = new Brokers(ClientProperties.at(servers()))) {
-                var names = TestTopic.ask(servers(), admin -> admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+                var names = TestTopic.ask(
+                        servers(),
+                        admin -> admin.listTopics(new ListTopicsOptions().listInternal(true))
+                                .names());
                 return nodes.size() == ports.size()
                         && brokers.describe(names).values().stream()
                                 .flatMap(topic -> topic.partitions().stream())

@@ -135,7 +135,8 @@ class KafkaExamplesTest {
                 TestTopic.send(producer, new ProducerRecord<>(topic.name(), 0, millis, "k", "at " + second));
             }
         }
-        var source = KafkaSource.topics(servers, "payments").from(Start.at(from)).until(End.at(to));
+        var source =
+                KafkaSource.topics(servers, "payments").from(Start.at(from)).until(End.at(to));
         try (var job = CollectingJob.start(source.values(StringDeserializer::new))) {
             job.running().await();
             assertThat(job.records()).containsExactly("at 0", "at 1");

@@ -39,7 +39,16 @@ class KafkaJsonTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "null", "{", "{\"pages\":1}", "{\"time\":0}", "{\"time\":0,\"pages\":1.5}", "{\"time\":0,\"pages\":1} 2"})
+    @ValueSource(
+            strings = {
+                "",
+                "null",
+                "{",
+                "{\"pages\":1}",
+                "{\"time\":0}",
+                "{\"time\":0,\"pages\":1.5}",
+                "{\"time\":0,\"pages\":1} 2"
+            })
     void anythingElseIsAnError(String json) {
         assertThatThrownBy(() -> read(json))
                 .isInstanceOf(SerializationException.class)
@@ -52,7 +61,12 @@ class KafkaJsonTest {
         var purchases = new TestTopic(servers, "purchases", 1).create(Map.of());
         var spending = new TestTopic(servers, "spending", 1).create(Map.of());
         var bad = new TestTopic(servers, "bad-purchases", 1).create(Map.of());
-        purchases.write(0, "{\"customer\":\"ann\",\"cents\":3}", "{\"cents\":", "{\"cents\":1}", "{\"customer\":\"ann\",\"cents\":4}");
+        purchases.write(
+                0,
+                "{\"customer\":\"ann\",\"cents\":3}",
+                "{\"cents\":",
+                "{\"cents\":1}",
+                "{\"customer\":\"ann\",\"cents\":4}");
 
         var settings = LocalJob.Settings.workers(1).snapshotEvery(Duration.ofMillis(100));
         try (var running = LocalJob.start(KafkaPurchases.job(servers), settings)) {

@@ -143,7 +143,8 @@ class KafkaPropertiesTest {
         var defaults = new Properties();
         defaults.putAll(user.login());
         var hosted = new Properties(defaults);
-        hosted.putAll(fromFile(folder.resolve("secrets"), "sasl.jaas.config", defaults.getProperty("sasl.jaas.config")));
+        hosted.putAll(
+                fromFile(folder.resolve("secrets"), "sasl.jaas.config", defaults.getProperty("sasl.jaas.config")));
         hosted.putAll(Map.of("request.timeout.ms", "30000", "session.timeout.ms", "45000", "acks", "all"));
         hosted.putAll(Map.of("enable.auto.commit", "false", "group.id", "not-granted"));
 

@@ -75,7 +75,8 @@ class KafkaRefusalsTest {
                     .isInstanceOf(PermanentFailure.class)
                     .hasMessageContainingAll("\"keyless 2\"", topic.name(), "deadLetters");
 
-            kit.restart(sink().onRefusal(one -> refused.add(new String(one.record().value(), UTF_8))));
+            kit.restart(
+                    sink().onRefusal(one -> refused.add(new String(one.record().value(), UTF_8))));
         }
         assertThat(topic.settledValues()).containsExactlyInAnyOrder("good 1", "good 3");
         assertThat(refused).containsExactly("keyless 2");

@@ -108,7 +108,9 @@ class KafkaSoakTest {
     }
 
     private List<String> transactionalIds() {
-        return TestTopic.ask(brokers.servers(), admin -> admin.listTransactions().all()).stream()
+        return TestTopic.ask(
+                        brokers.servers(), admin -> admin.listTransactions().all())
+                .stream()
                 .map(listing -> listing.transactionalId())
                 .filter(id -> id.startsWith("gyre-" + out.name()))
                 .toList();

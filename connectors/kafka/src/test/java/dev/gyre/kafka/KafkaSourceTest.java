@@ -185,8 +185,7 @@ class KafkaSourceTest {
 
         var latest = source(topic).from(Start.latest());
         try (var partition = latest.open(name, Optional.empty())) {
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> offset(partition) == 5);
+            await().atMost(Duration.ofSeconds(20)).until(() -> offset(partition) == 5);
         }
 
         var group = source(topic).group(topic.name()).from(Start.committed(Start.earliest()));

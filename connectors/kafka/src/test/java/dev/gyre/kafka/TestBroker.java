@@ -99,20 +99,31 @@ final class TestBroker {
         var replicas = String.valueOf(cluster.size());
         var inSync = String.valueOf(cluster.size() / 2 + 1);
         var voters = IntStream.rangeClosed(1, cluster.size())
-                .mapToObj(node -> node + "@" + LOOPBACK + ":" + cluster.get(node - 1).controller())
+                .mapToObj(node ->
+                        node + "@" + LOOPBACK + ":" + cluster.get(node - 1).controller())
                 .collect(Collectors.joining(","));
         all.putAll(Map.of(
-                "process.roles", "broker,controller",
-                "node.id", String.valueOf(id),
-                "controller.quorum.voters", voters,
-                "controller.listener.names", "CONTROLLER",
-                "listeners", "PLAINTEXT://" + LOOPBACK + ":" + own.plain() + ",SECURED://" + LOOPBACK + ":" + own.secured()
+                "process.roles",
+                "broker,controller",
+                "node.id",
+                String.valueOf(id),
+                "controller.quorum.voters",
+                voters,
+                "controller.listener.names",
+                "CONTROLLER",
+                "listeners",
+                "PLAINTEXT://" + LOOPBACK + ":" + own.plain() + ",SECURED://" + LOOPBACK + ":" + own.secured()
                         + ",CONTROLLER://" + LOOPBACK + ":" + own.controller(),
-                "listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,RELAYED:PLAINTEXT,SECURED:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
-                "log.dirs", folder.toString(),
-                "default.replication.factor", replicas,
-                "offsets.topic.replication.factor", replicas,
-                "offsets.topic.num.partitions", replicas));
+                "listener.security.protocol.map",
+                "PLAINTEXT:PLAINTEXT,RELAYED:PLAINTEXT,SECURED:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+                "log.dirs",
+                folder.toString(),
+                "default.replication.factor",
+                replicas,
+                "offsets.topic.replication.factor",
+                replicas,
+                "offsets.topic.num.partitions",
+                replicas));
         all.putAll(Map.of(
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "super.users", "User:ANONYMOUS",

@@ -31,9 +31,8 @@ final class TestCluster implements AutoCloseable {
     }
 
     TestCluster(Path folder, Duration snapshotInterval, Supplier<Job> job) {
-        var settings = ClusterJob.Settings.workers(3)
-                .snapshotEvery(snapshotInterval)
-                .heartbeatTimeout(Duration.ofSeconds(2));
+        var settings =
+                ClusterJob.Settings.workers(3).snapshotEvery(snapshotInterval).heartbeatTimeout(Duration.ofSeconds(2));
         this.host = LocalHost.of(3, LocalSettings.defaults().dataIn(folder));
         this.factory = node -> {
             ClusterJob.embed(node, RaftGroups.embed(node), job.get(), settings);
@@ -66,9 +65,8 @@ final class TestCluster implements AutoCloseable {
     /** Sends a request until the job accepts it. */
     void ask(JobControl request) {
         Eventually.within(TIMEOUT)
-                .untilAsserted(() -> assertThat(
-                                client.call("n0", request, TIMEOUT).join())
-                        .isInstanceOf(Outcome.Ok.class));
+                .untilAsserted(() ->
+                        assertThat(client.call("n0", request, TIMEOUT).join()).isInstanceOf(Outcome.Ok.class));
     }
 
     JobControl.JobStatusOk awaitStatus(Predicate<JobControl.JobStatusOk> condition) {

@@ -48,7 +48,9 @@ record TestTopic(String brokers, String name, int partitions) {
         try (var admin = new Brokers(ClientProperties.at(brokers))) {
             var all = IntStream.range(0, partitions).mapToObj(this::partition).toList();
             Eventually.holds(() -> !admin.describe(List.of(name)).isEmpty()
-                    && admin.offsets(all, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED).size() == partitions);
+                    && admin.offsets(all, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED)
+                                    .size()
+                            == partitions);
         }
         return this;
     }
@@ -127,7 +129,15 @@ record TestTopic(String brokers, String name, int partitions) {
 
     <V> List<ConsumerRecord<String, V>> committed(org.apache.kafka.common.serialization.Deserializer<V> values) {
         var all = new ArrayList<ConsumerRecord<String, V>>();
-        Map<String, Object> settings = Map.of("bootstrap.servers", brokers, "isolation.level", "read_committed", "fetch.max.wait.ms", 1, "enable.metrics.push", false);
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                brokers,
+                "isolation.level",
+                "read_committed",
+                "fetch.max.wait.ms",
+                1,
+                "enable.metrics.push",
+                false);
         try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), values)) {
             var here = IntStream.range(0, partitions).mapToObj(this::partition).toList();
             consumer.assign(here);

@@ -38,7 +38,8 @@ record TestUser(String brokers, String name) {
         return Map.of(
                 "security.protocol", "SASL_PLAINTEXT",
                 "sasl.mechanism", "SCRAM-SHA-256",
-                "sasl.jaas.config", LOGIN_MODULE + " required username=\"" + name + "\" password=\"" + password + "\";");
+                "sasl.jaas.config",
+                        LOGIN_MODULE + " required username=\"" + name + "\" password=\"" + password + "\";");
     }
 
     /** Grants operations on all resources whose names begin with {@code prefix}. */
