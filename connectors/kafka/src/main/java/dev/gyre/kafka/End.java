@@ -28,7 +28,7 @@ public final class End {
      * records that have been written since.
      */
     public static End latest() {
-        return new End(Place.LATEST);
+        return new End(new Place.Latest());
     }
 
     /**

@@ -109,7 +109,9 @@ public final class KafkaSource<T> implements Source<T> {
     public <V> KafkaSource<V> values(Supplier<? extends Deserializer<V>> deserializers) {
         return new KafkaSource<V>(settings, serdes -> {
             Deserializer<V> deserializer = serdes.deserializer(deserializers, false);
-            return record -> read(deserializer, record.topic(), record.headers(), record.value());
+            Function<ConsumerRecord<byte[], byte[]>, @Nullable V> function =
+                    record -> read(deserializer, record.topic(), record.headers(), record.value());
+            return function;
         });
     }
 

@@ -51,7 +51,7 @@ final class PartitionLister {
 
     private Map<TopicPartition, Long> findEnds(Brokers brokers, List<TopicPartition> partitions) {
         var finder = new OffsetFinder(brokers, settings.properties());
-        var ends = finder.find(Place.LATEST, partitions);
+        var ends = finder.find(new Place.Latest(), partitions);
         var missing = partitions.stream().filter(one -> !ends.containsKey(one)).toList();
         if (!missing.isEmpty()) {
             throw new TimeoutException("the end offsets of " + missing + " are unknown");

@@ -164,8 +164,8 @@ final class PartitionMonitor implements BackgroundThread.Task {
         if (origin == null || wanted < 0) {
             return false;
         }
-        var first = offset(finder, Place.EARLIEST, one);
-        var last = offset(finder, Place.LATEST, one);
+        var first = offset(finder, new Place.Earliest(), one);
+        var last = offset(finder, new Place.Latest(), one);
         if (first.isPresent() && last.isPresent()) {
             var why = wanted < first.get()
                     ? "retention has deleted the " + (first.get() - wanted) + " offsets in between"

@@ -8,9 +8,6 @@ import org.apache.kafka.common.TopicPartition;
 
 /** The query behind a {@link Start} or an {@link End}, which an {@link OffsetFinder} resolves to offsets. */
 sealed interface Place {
-    Place EARLIEST = new Earliest();
-    Place LATEST = new Latest();
-
     /** The oldest record that the brokers retain. */
     record Earliest() implements Place {}
 

@@ -27,14 +27,14 @@ record ReadRequest(Position position, Place start, Optional<Place> end) {
         var start = switch (position) {
             case Position.Initial initial ->
                 settings.start()
-                        .replaceLatest(endAtStart.orElse(endsAtStart.isPresent() ? Place.EARLIEST : Place.LATEST));
-            case Position.Discovered discovered -> settings.start().replaceLatest(Place.EARLIEST);
+                        .replaceLatest(endAtStart.orElse(endsAtStart.isPresent() ? new Place.Earliest() : new Place.Latest()));
+            case Position.Discovered discovered -> settings.start().replaceLatest(new Place.Earliest());
             case Position.Timed(var time) -> new Place.Time(time);
             case Position.At stored -> at(partition, stored.offset());
         };
         var latest = position instanceof Position.At stored && stored.end() != Position.NO_END
                 ? at(partition, stored.end())
-                : endAtStart.orElse(Place.LATEST);
+                : endAtStart.orElse(new Place.Latest());
         // An offset that is known goes into the very first snapshot, even if no broker answers.
         var known = start.known(partition);
         return new ReadRequest(
@@ -46,6 +46,6 @@ record ReadRequest(Position position, Place start, Optional<Place> end) {
     }
 
     private static Place at(TopicPartition partition, long offset) {
-        return new Place.Offsets(Map.of(partition, offset), Place.LATEST);
+        return new Place.Offsets(Map.of(partition, offset), new Place.Latest());
     }
 }

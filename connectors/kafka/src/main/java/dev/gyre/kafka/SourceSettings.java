@@ -27,7 +27,7 @@ record SourceSettings(
         return new SourceSettings(
                 ClientProperties.at(servers),
                 topics,
-                Place.EARLIEST,
+                new Place.Earliest(),
                 Optional.empty(),
                 Optional.empty(),
                 Duration.ofSeconds(30),

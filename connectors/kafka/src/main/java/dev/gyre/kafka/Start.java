@@ -24,7 +24,7 @@ public final class Start {
 
     /** Returns a start at the oldest record that the brokers retain. */
     public static Start earliest() {
-        return new Start(Place.EARLIEST);
+        return new Start(new Place.Earliest());
     }
 
     /**
@@ -36,7 +36,7 @@ public final class Start {
      * includes the partitions of a topic that is added to the program.
      */
     public static Start latest() {
-        return new Start(Place.LATEST);
+        return new Start(new Place.Latest());
     }
 
     /**
