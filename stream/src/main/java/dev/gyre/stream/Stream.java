@@ -484,6 +484,7 @@ public final class Stream<T> {
      * }</pre>
      */
     public void discard() {
-        graph.sink("discard " + vertex.id(), (Sink<T>) context -> (value, time) -> {}, OnError.FAIL, unguarded("discard"));
+        graph.sink(
+                "discard " + vertex.id(), (Sink<T>) context -> (value, time) -> {}, OnError.FAIL, unguarded("discard"));
     }
 }

@@ -29,15 +29,18 @@ class ChangingPartitionsTest {
     private final Queue<Long> windows = new ConcurrentLinkedQueue<>();
 
     /** Counts records, which are minutes, in windows of a minute. */
-    private final Job job = Job.named("minutes", 16, flow -> flow.source("in", source)
-            .inspect(read::add)
-            .assignMillis(minute -> 1_700_000_040_000L + 60_000 * minute)
-            .inOrder()
-            .keyBy("all", minute -> 0)
-            .window(Windows.tumbling(Duration.ofMinutes(1)))
-            .count("count")
-            .values()
-            .sink("out", Sinks.forEach(window -> windows.add(window.value()))));
+    private final Job job = Job.named(
+            "minutes",
+            16,
+            flow -> flow.source("in", source)
+                    .inspect(read::add)
+                    .assignMillis(minute -> 1_700_000_040_000L + 60_000 * minute)
+                    .inOrder()
+                    .keyBy("all", minute -> 0)
+                    .window(Windows.tumbling(Duration.ofMinutes(1)))
+                    .count("count")
+                    .values()
+                    .sink("out", Sinks.forEach(window -> windows.add(window.value()))));
 
     private LocalJob start(Job program, String state) throws InterruptedException {
         read.clear();

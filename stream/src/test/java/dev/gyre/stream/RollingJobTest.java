@@ -1,6 +1,7 @@
 package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
@@ -8,27 +9,26 @@ import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
-import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.io.FileSink;
+import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import dev.gyre.stream.io.FileSink;
-import dev.gyre.stream.io.Sources;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests whole jobs that write with a {@link FileSink}. */
@@ -123,6 +123,7 @@ class RollingJobTest {
             running.await();
         }
         assertThat(numbers())
-                .containsExactlyInAnyOrderElementsOf(LongStream.range(0, 100).boxed().toList());
+                .containsExactlyInAnyOrderElementsOf(
+                        LongStream.range(0, 100).boxed().toList());
     }
 }

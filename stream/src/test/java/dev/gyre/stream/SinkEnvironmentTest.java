@@ -68,8 +68,9 @@ class SinkEnvironmentTest {
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
             running.await();
             Awaitility.await()
-                    .untilAsserted(() -> assertThat(((Answer.Standing) running.status().join()).notices())
-                            .contains("6 records of \"plain\" were left out, as a test"));
+                    .untilAsserted(
+                            () -> assertThat(((Answer.Standing) running.status().join()).notices())
+                                    .contains("6 records of \"plain\" were left out, as a test"));
         }
         assertThat(of("plain").onError()).isEqualTo(OnError.FAIL);
         assertThat(of("skipping").onError()).isEqualTo(OnError.SKIP);

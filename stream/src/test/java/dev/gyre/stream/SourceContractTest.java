@@ -59,11 +59,13 @@ class SourceContractTest {
             var name = request + " at " + seconds;
             var client = run.client(JobControl.class);
             pending.add(name);
-            at(seconds, () -> client.call(node, request, Duration.ofSeconds(5)).whenDone(outcome -> {
-                assertThat(outcome).isInstanceOf(Outcome.Ok.class);
-                check.accept(outcome.orThrow());
-                done(name);
-            }));
+            at(
+                    seconds,
+                    () -> client.call(node, request, Duration.ofSeconds(5)).whenDone(outcome -> {
+                        assertThat(outcome).isInstanceOf(Outcome.Ok.class);
+                        check.accept(outcome.orThrow());
+                        done(name);
+                    }));
         }
 
         void statusOfEachNode(double seconds, Consumer<JobControl.JobStatusOk> check) {
@@ -82,16 +84,19 @@ class SourceContractTest {
 
     /** Counts records, which are minutes, in windows of a minute. */
     private Job job(UnaryOperator<Timestamps<Long>> options) {
-        return Job.named("minutes", 16, flow -> options.apply(flow.source("in", source)
-                        .inspect(read::add)
-                        .assignMillis(minute -> EPOCH_MILLIS + 60_000 * minute))
-                .inOrder()
-                .keyBy("all", minute -> 0)
-                .window(Windows.tumbling(Duration.ofMinutes(1)))
-                .lateTo(tooLate -> tooLate.values().sink("late", Sinks.forEach(late::add)))
-                .count("count")
-                .values()
-                .sink("out", Sinks.forEach(window -> windows.add(window.value()))));
+        return Job.named(
+                "minutes",
+                16,
+                flow -> options.apply(flow.source("in", source)
+                                .inspect(read::add)
+                                .assignMillis(minute -> EPOCH_MILLIS + 60_000 * minute))
+                        .inOrder()
+                        .keyBy("all", minute -> 0)
+                        .window(Windows.tumbling(Duration.ofMinutes(1)))
+                        .lateTo(tooLate -> tooLate.values().sink("late", Sinks.forEach(late::add)))
+                        .count("count")
+                        .values()
+                        .sink("out", Sinks.forEach(window -> windows.add(window.value()))));
     }
 
     private static void simulate(Job job, Consumer<Script> script) {
@@ -155,22 +160,27 @@ class SourceContractTest {
         source.append("a-0", 0L, 1L);
         source.append("a-1", 0L);
         simulate(job(time -> time), script -> {
-            script.at(0, () -> source.shards.forEach((name, shard) -> {
-                shard.statusAtEnd = ReadStatus.UNREACHABLE;
-                shard.warnings = List.of("no answer for " + name);
-                source.append(name, 2L, 3L);
-            }));
+            script.at(
+                    0,
+                    () -> source.shards.forEach((name, shard) -> {
+                        shard.statusAtEnd = ReadStatus.UNREACHABLE;
+                        shard.warnings = List.of("no answer for " + name);
+                        source.append(name, 2L, 3L);
+                    }));
             script.statusOfEachNode(2, status -> {
                 assertThat(onlySource(status)).isEqualTo(SourceStatus.of("in", 2, 2, 3, 0, Lag.ofRecords(4)));
                 assertThat(status.notices())
-                        .anyMatch(text -> text.matches(
-                                "source \"in\": partition \"a-.\" cannot be read at the moment \\(and 1 more like it\\)"))
+                        .anyMatch(
+                                text -> text.matches(
+                                        "source \"in\": partition \"a-.\" cannot be read at the moment \\(and 1 more like it\\)"))
                         .anyMatch(text -> text.matches("source \"in\": no answer for a-. \\(and 1 more like it\\)"));
             });
-            script.at(2.5, () -> source.shards.values().forEach(shard -> {
-                shard.statusAtEnd = ReadStatus.CAUGHT_UP;
-                shard.warnings = List.of();
-            }));
+            script.at(
+                    2.5,
+                    () -> source.shards.values().forEach(shard -> {
+                        shard.statusAtEnd = ReadStatus.CAUGHT_UP;
+                        shard.warnings = List.of();
+                    }));
             for (int i = 0; i < 40; i++) {
                 script.at(3 + i / 10.0, () -> source.append("a-0", 4L));
             }
@@ -224,10 +234,11 @@ class SourceContractTest {
     void onlyPartitionsAfterTheFirstListingAreOpenedAsDiscovered(int first) {
         source.startsAtEnd = true;
         LongStream.range(0, first).forEach(i -> source.append("old-" + i, 0L));
-        simulate(Job.named("j", 16, flow -> flow.source("in", source).sink("out", Sinks.forEach(read::add))), script -> {
-            script.at(0, () -> source.append("new", 1L, 2L));
-            script.at(0.5, () -> assertThat(read).containsExactly(1L, 2L));
-        });
+        simulate(
+                Job.named("j", 16, flow -> flow.source("in", source).sink("out", Sinks.forEach(read::add))), script -> {
+                    script.at(0, () -> source.append("new", 1L, 2L));
+                    script.at(0.5, () -> assertThat(read).containsExactly(1L, 2L));
+                });
     }
 
     @Test
@@ -237,8 +248,7 @@ class SourceContractTest {
         source.append("a", 0L);
         simulate(job(time -> time), script -> {
             script.statusOfEachNode(
-                    0,
-                    status -> assertThat(status.notices()).containsExactly("source \"in\": no broker answers"));
+                    0, status -> assertThat(status.notices()).containsExactly("source \"in\": no broker answers"));
             script.at(0.5, () -> assertThat(read).isEmpty());
             script.at(0.6, () -> source.canList = true);
             script.at(0.8, () -> assertThat(read).containsExactly(0L));

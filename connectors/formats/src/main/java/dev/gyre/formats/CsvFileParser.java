@@ -163,7 +163,8 @@ final class CsvFileParser<T> implements FileFormat.Parser<T> {
             return true;
         }
         if (rows.isReordering(cells)) {
-            throw corrupt(text.origin() + " is a second header, with the columns in another order; split the file there");
+            throw corrupt(
+                    text.origin() + " is a second header, with the columns in another order; split the file there");
         }
         return false;
     }

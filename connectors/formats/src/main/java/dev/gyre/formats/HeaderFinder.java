@@ -65,7 +65,10 @@ final class HeaderFinder {
     }
 
     private static Optional<Candidate> better(Optional<Candidate> first, Optional<Candidate> second) {
-        return second.map(Candidate::found).orElse(-1) > first.map(Candidate::found).orElse(-1) ? second : first;
+        return second.map(Candidate::found).orElse(-1)
+                        > first.map(Candidate::found).orElse(-1)
+                ? second
+                : first;
     }
 
     /** Returns the longest row that ends with the last line. A title may have a stray quote, so each start is tried. */

@@ -105,7 +105,8 @@ public final class JsonLines<T> implements FileFormat<T> {
         try {
             return writer.writeValueAsString(record);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("a " + type.getName() + " cannot be written as JSON: " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "a " + type.getName() + " cannot be written as JSON: " + e.getMessage(), e);
         }
     }
 }

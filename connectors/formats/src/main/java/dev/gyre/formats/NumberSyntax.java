@@ -35,7 +35,8 @@ enum NumberSyntax {
     private static final Pattern GROUPED =
             Pattern.compile("[-+]?[1-9]\\d{0,2}([.,'\u2019 \u00a0\u202f])\\d{3}(?:\\1\\d{3})*([.,]\\d*)?");
 
-    private static final String CHOOSE = "specify decimalPoint() for numbers like 1,234.5, or decimalComma() for 1.234,5";
+    private static final String CHOOSE =
+            "specify decimalPoint() for numbers like 1,234.5, or decimalComma() for 1.234,5";
 
     private final char decimalMark;
 

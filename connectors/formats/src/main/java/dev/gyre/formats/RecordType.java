@@ -81,8 +81,7 @@ final class RecordType<T> {
         }
     }
 
-    @Nullable
-    Object get(T record, int column) {
+    @Nullable Object get(T record, int column) {
         try {
             return accessors.get(column).invoke(record);
         } catch (ReflectiveOperationException e) {

@@ -135,7 +135,8 @@ final class TimeSyntax {
         int offsets = in.getRules().getValidOffsets(local).size();
         if (offsets != 1) {
             throw ofValue(
-                    text, (offsets == 0 ? "does not exist" : "occurs twice") + " in " + in + ", where the clocks change");
+                    text,
+                    (offsets == 0 ? "does not exist" : "occurs twice") + " in " + in + ", where the clocks change");
         }
         return local.atZone(in);
     }

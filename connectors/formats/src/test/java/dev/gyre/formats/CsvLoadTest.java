@@ -104,7 +104,8 @@ class CsvLoadTest {
                 long cents = 100 + id * 7919 % 100_000;
                 var amount = cents / 100 + (cents % 100 < 10 ? ".0" : ".") + cents % 100;
                 var customer = "\"Müller; no. " + id % 1000 + "\"";
-                var note = "deliver to the back door, ".repeat((int) (id % 24)) + (id % 10 == 0 ? "then\nring" : "ring");
+                var note =
+                        "deliver to the back door, ".repeat((int) (id % 24)) + (id % 10 == 0 ? "then\nring" : "ring");
                 switch ((int) (id % FAULT_PERIOD)) {
                     case 1000 -> {
                         amount = "about 5";

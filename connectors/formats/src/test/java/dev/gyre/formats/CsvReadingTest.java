@@ -94,7 +94,8 @@ class CsvReadingTest {
 
     @Test
     void badRowsAreRejectedWithLineAndCause() throws IOException {
-        var reading = read(HEADER + "1,\"two\nlines\",\nx,b,\n3,c\n4,Smith, John,\n5,\"e\"e,\n-6,f,\n7,5\" disk,\n8,h,\r9,i,\n");
+        var reading = read(
+                HEADER + "1,\"two\nlines\",\nx,b,\n3,c\n4,Smith, John,\n5,\"e\"e,\n-6,f,\n7,5\" disk,\n8,h,\r9,i,\n");
         assertThat(reading.records()).containsExactly(item(1, "two\nlines"), item(7, "5\" disk"));
         assertThat(reading.rejections())
                 .containsExactly(
@@ -154,7 +155,8 @@ class CsvReadingTest {
                 .containsExactly(item(1, " a "));
     }
 
-    record Price(@JsonProperty("Price (€)") @JsonAlias("Preis") int euros) {}
+    record Price(
+            @JsonProperty("Price (€)") @JsonAlias("Preis") int euros) {}
 
     @Test
     void annotationsNameColumns() throws IOException {

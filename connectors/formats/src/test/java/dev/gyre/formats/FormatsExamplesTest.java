@@ -47,7 +47,8 @@ class FormatsExamplesTest {
         var orders = TextFiles.in(input).matching("*.csv").as(Csv.of(Order.class));
         try (var kit = SourceKit.of(orders)) {
             assertThat(kit.run())
-                    .containsExactlyInAnyOrder(new Order(1, "Ann", BigDecimal.TEN), new Order(2, "Bob", BigDecimal.ONE));
+                    .containsExactlyInAnyOrder(
+                            new Order(1, "Ann", BigDecimal.TEN), new Order(2, "Bob", BigDecimal.ONE));
         }
     }
 

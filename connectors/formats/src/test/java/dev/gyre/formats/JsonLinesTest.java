@@ -20,12 +20,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 class JsonLinesTest {
     record Part(String partName) {}
 
-    record Event(int id, Instant at, List<Part> parts, Optional<String> note, @Nullable Boolean paid) {}
+    record Event(
+            int id,
+            Instant at,
+            List<Part> parts,
+            Optional<String> note,
+            @Nullable Boolean paid) {}
 
     record Dated(@JsonFormat(pattern = "dd.MM.yyyy") LocalDate day) {}
 
     private static final JsonLines<Event> JSON = JsonLines.of(Event.class);
-    private static final String GOOD = "{\"id\":1,\"at\":\"1970-01-01 01:00:00+01\",\"parts\":[{\"partName\":\"a\"}]}\n";
+    private static final String GOOD =
+            "{\"id\":1,\"at\":\"1970-01-01 01:00:00+01\",\"parts\":[{\"partName\":\"a\"}]}\n";
     private static final Event EVENT = new Event(1, Instant.EPOCH, List.of(new Part("a")), Optional.empty(), null);
 
     private final Path folder;
@@ -41,11 +47,7 @@ class JsonLinesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     {"at":"1970-01-01T00:00:00Z","parts":[]}                 | field "id": the value is missing
                     {"id":1,"parts":[]}                                      | field "at": the value is missing
                     {"id":1,"at":"1970-01-01T00:00:00Z","parts":[{}]}        | field "parts[0].partName": the value is missing

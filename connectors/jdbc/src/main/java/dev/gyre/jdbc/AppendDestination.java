@@ -78,7 +78,8 @@ final class AppendDestination implements Destination<Row> {
     public List<Row> decode(StoredBatch batch, byte[] piece) {
         var stored = storedLayout(batch);
         var used = stored.hasColumnsOf(layout) ? layout : stored;
-        int[] order = used.columns().stream().mapToInt(stored.columns()::indexOf).toArray();
+        int[] order =
+                used.columns().stream().mapToInt(stored.columns()::indexOf).toArray();
         var rows = new ArrayList<Row>();
         for (var values : SerializedRows.decode(piece)) {
             if (values.size() != order.length) {

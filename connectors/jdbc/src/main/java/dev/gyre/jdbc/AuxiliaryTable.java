@@ -41,8 +41,8 @@ record AuxiliaryTable(TableName name, String purpose, String columns, String pri
         if (notCreated.isPresent() && RowWriter.isMissing(unusable.get()) && !isColumnMissing(connection)) {
             throw new PermanentFailure(
                     name.toString(),
-                    needed + "created (" + notCreated.get().getMessage()
-                            + "). Run this as a user with the permission: " + create + "; " + grant,
+                    needed + "created (" + notCreated.get().getMessage() + "). Run this as a user with the permission: "
+                            + create + "; " + grant,
                     notCreated.get());
         }
         throw new PermanentFailure(

@@ -20,12 +20,11 @@ record DeadLetterTable(TableName name, String sink) {
     /** Creates the table if it does not exist, as {@link AuxiliaryTable#require} does. */
     void require(Connection connection) throws SQLException {
         var dialect = Dialect.of(connection);
-        var text =
-                switch (dialect) {
-                    case POSTGRESQL, SQLITE -> "TEXT";
-                    case MYSQL -> "LONGTEXT CHARACTER SET utf8mb4";
-                    case OTHER -> "CLOB";
-                };
+        var text = switch (dialect) {
+            case POSTGRESQL, SQLITE -> "TEXT";
+            case MYSQL -> "LONGTEXT CHARACTER SET utf8mb4";
+            case OTHER -> "CLOB";
+        };
         var time = dialect == Dialect.POSTGRESQL ? "TIMESTAMPTZ" : "TIMESTAMP";
         var table = name.quoted(connection);
         new AuxiliaryTable(
@@ -73,7 +72,8 @@ record DeadLetterTable(TableName name, String sink) {
 
     private static String reason(RefusedRecord<Row> letter, boolean hasUnicode) {
         var reason = (letter.record().isDeletion() ? "cannot be deleted: " : "") + letter.reason();
-        var shortened = reason.substring(0, Math.min(reason.length(), MAX_REASON)).replace("\0", "\\0");
+        var shortened =
+                reason.substring(0, Math.min(reason.length(), MAX_REASON)).replace("\0", "\\0");
         return hasUnicode ? shortened : shortened.replaceAll("\\P{ASCII}", "?");
     }
 }

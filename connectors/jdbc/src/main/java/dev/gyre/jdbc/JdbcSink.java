@@ -241,8 +241,8 @@ public final class JdbcSink<T> implements Sink<T> {
     @Override
     public Writer<T> open(Context context, SinkEnvironment environment) {
         var sink = environment.name();
-        var output =
-                new TableOutput(mapper.layout(), deadLetters.map(name -> new DeadLetterTable(table().beside(name), sink)));
+        var output = new TableOutput(
+                mapper.layout(), deadLetters.map(name -> new DeadLetterTable(table().beside(name), sink)));
         if (isAppending()) {
             var destination = new AppendDestination(sink, database, output);
             return WriteAheadWriter.open(context, environment, options, new SerializedRows<>(mapper), destination);

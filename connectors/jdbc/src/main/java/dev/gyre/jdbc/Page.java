@@ -18,8 +18,7 @@ record Page<T>(List<Row<T>> rows, Cursor end, long bytes, Next next) {
         long value();
 
         /** Returns the key, if the rows of this value are read in the order of their keys. */
-        @Nullable
-        RowKey key();
+        @Nullable RowKey key();
     }
 
     /** A row that has been converted into a record. */

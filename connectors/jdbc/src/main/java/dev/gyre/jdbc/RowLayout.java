@@ -44,7 +44,9 @@ record RowLayout(TableName table, List<String> columns, int keys, Optional<Strin
 
     /** Returns whether both layouts have the same table and the same columns, in any order. */
     boolean hasColumnsOf(RowLayout other) {
-        return table.equals(other.table) && columns.size() == other.columns.size() && columns.containsAll(other.columns);
+        return table.equals(other.table)
+                && columns.size() == other.columns.size()
+                && columns.containsAll(other.columns);
     }
 
     /** Returns the statement that writes a row. */
@@ -57,7 +59,11 @@ record RowLayout(TableName table, List<String> columns, int keys, Optional<Strin
         return keys == 0
                 ? insert
                 : UpsertDialect.of(connection)
-                        .upsert(table.quoted(connection), names.subList(0, keys), names.subList(keys, names.size()), insert);
+                        .upsert(
+                                table.quoted(connection),
+                                names.subList(0, keys),
+                                names.subList(keys, names.size()),
+                                insert);
     }
 
     /** Returns a statement for MySQL that inserts nothing, but needs the table, its columns and the privilege. */

@@ -39,7 +39,9 @@ record RowMapper<T>(
 
     RowMapper<T> withStatement(String sql) {
         return new RowMapper<>(
-                new RowLayout(layout.table(), layout.columns(), layout.keys(), Optional.of(sql)), functions, isDeletion);
+                new RowLayout(layout.table(), layout.columns(), layout.keys(), Optional.of(sql)),
+                functions,
+                isDeletion);
     }
 
     RowMapper<T> withDeletions(Predicate<? super T> predicate) {
@@ -59,8 +61,8 @@ record RowMapper<T>(
             var column = layout.columns().get(i);
             var value = ColumnValues.of(column, functions.get(i).apply(record));
             if (value == null && i < layout.keys()) {
-                throw new IllegalArgumentException(
-                        "column \"" + column + "\" of " + layout.table() + " is part of the key, but its value is null");
+                throw new IllegalArgumentException("column \"" + column + "\" of " + layout.table()
+                        + " is part of the key, but its value is null");
             }
             values.add(value);
         }

@@ -118,7 +118,8 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
         @Override
         public Boolean in(Connection connection) throws SQLException {
             var target = mapper.layout().table().toString();
-            if (!refusals.write(id, target, rows, done, (part, letters, end) -> commit(connection, part, letters, end))) {
+            if (!refusals.write(
+                    id, target, rows, done, (part, letters, end) -> commit(connection, part, letters, end))) {
                 throw failure.orElseThrow();
             }
             return true;

@@ -37,7 +37,8 @@ record ValueBinder(Dialect dialect, boolean hasUuids, Optional<ZoneId> textZone)
     static ValueBinder of(Connection connection) throws SQLException {
         var dialect = Dialect.of(connection);
         var about = connection.getMetaData();
-        boolean hasUuids = dialect == Dialect.POSTGRESQL || about.getDatabaseProductName().equals("H2");
+        boolean hasUuids =
+                dialect == Dialect.POSTGRESQL || about.getDatabaseProductName().equals("H2");
         if (dialect == Dialect.SQLITE) { // it has no types for times, and its functions expect UTC
             return new ValueBinder(dialect, hasUuids, Optional.of(ZoneOffset.UTC));
         }

@@ -181,8 +181,8 @@ class AppendsTest {
     @Test
     void statementIsExecutedOnceForEachRecord() throws SQLException {
         tables.run("INSERT INTO rows VALUES (100)");
-        var sink = JdbcSink.<Long>appends(tables.database(), "rows", "n", n -> n)
-                .statement("UPDATE rows SET n = n + ?");
+        var sink =
+                JdbcSink.<Long>appends(tables.database(), "rows", "n", n -> n).statement("UPDATE rows SET n = n + ?");
         try (var kit = SinkKit.of(sink)) {
             kit.write(1L);
             kit.write(2L);
@@ -212,7 +212,9 @@ class AppendsTest {
                 new Case("timestamptz[]", List.of(instant), "ARRAY['" + instant + "'::timestamptz]"),
                 new Case("bytea[]", List.of(new byte[] {0, -1}), "ARRAY['\\x00ff'::bytea]"),
                 new Case(
-                        "text[]", Arrays.asList("a\"b\\", "NULL", null, "{,}"), "ARRAY['a\"b\\', 'NULL', NULL, '{,}']"));
+                        "text[]",
+                        Arrays.asList("a\"b\\", "NULL", null, "{,}"),
+                        "ARRAY['a\"b\\', 'NULL', NULL, '{,}']"));
         var sink = JdbcSink.<Long>appends(tables.database(), "rows", "n", n -> n);
         for (int i = 0; i < cases.size(); i++) {
             var value = cases.get(i).value();

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the sinks against each supported database and driver. */
 @Timeout(120)
 class SinkDatabasesTest {
-    private static final String STOCK = "CREATE TABLE stock (item VARCHAR(20) PRIMARY KEY, n INT NOT NULL CHECK (n < 10))";
+    private static final String STOCK =
+            "CREATE TABLE stock (item VARCHAR(20) PRIMARY KEY, n INT NOT NULL CHECK (n < 10))";
 
     private record Change(String item, @Nullable Integer n) {}
 
@@ -51,11 +52,17 @@ class SinkDatabasesTest {
         var sink = JdbcSink.appends(tables.database(), "stock", "item", Change::item)
                 .column("n", Change::n);
         try (var kit = SinkKit.of(sink, 1, SinkEnvironment.UNKNOWN.withName("out"))) {
-            List.of(new Change("a", 1), new Change("b", 11), new Change("c", 3), new Change("a", 4), new Change("d", null))
+            List.of(
+                            new Change("a", 1),
+                            new Change("b", 11),
+                            new Change("c", 3),
+                            new Change("a", 4),
+                            new Change("d", null))
                     .forEach(kit::write);
             assertThatThrownBy(kit::snapshot)
                     .isInstanceOf(PermanentFailure.class)
-                    .hasMessageStartingWith("\"out\" cannot write to table stock, which refuses the row item = 'b', n = 11");
+                    .hasMessageStartingWith(
+                            "\"out\" cannot write to table stock, which refuses the row item = 'b', n = 11");
             kit.restart(sink.deadLetters("refused"));
             kit.crash();
         }
@@ -85,7 +92,9 @@ class SinkDatabasesTest {
         write(sink, changes);
         assertThat(tables.rows("SELECT * FROM stock ORDER BY item")).containsExactly("back 2", "kept 3");
 
-        write(sink.deadLetters("refused"), List.of(new Change("kept", 4), new Change("kept", 44), new Change("back", null)));
+        write(
+                sink.deadLetters("refused"),
+                List.of(new Change("kept", 4), new Change("kept", 44), new Change("back", null)));
         assertThat(tables.rows("SELECT * FROM stock")).containsExactly("kept 4");
         assertThat(tables.rows("SELECT record FROM refused")).containsExactly("{\"item\":\"kept\",\"n\":44}");
     }
@@ -108,7 +117,8 @@ class SinkDatabasesTest {
         var tables = database.fresh();
         tables.run("CREATE TABLE t (a DATETIME(6), b DATETIME(6), c DATETIME(6), d DATE, e TEXT, f TEXT, g DOUBLE)");
         var instant = Instant.parse("2026-01-02T03:04:05.123456Z");
-        var sink = JdbcSink.<Double>appends(tables.database(), "t", "a", n -> LocalDateTime.parse("2026-01-02T03:04:05.5"))
+        var sink = JdbcSink.<Double>appends(
+                        tables.database(), "t", "a", n -> LocalDateTime.parse("2026-01-02T03:04:05.5"))
                 .column("b", n -> instant)
                 .column("c", n -> Timestamp.from(instant))
                 .column("d", n -> LocalDate.of(2026, 1, 2))
@@ -124,7 +134,8 @@ class SinkDatabasesTest {
                 .singleElement()
                 .asString()
                 .endsWith(":05.123456");
-        assertThat(tables.rows("SELECT reason FROM refused")).containsExactly("the database cannot store the number NaN");
+        assertThat(tables.rows("SELECT reason FROM refused"))
+                .containsExactly("the database cannot store the number NaN");
     }
 
     @Test

@@ -42,11 +42,13 @@ class SinkJobsTest {
         Files.write(
                 input.resolve("payments.jsonl"),
                 List.of("{\"payer\":\"Ann\",\"cents\":5}", "{\"payer\":", "{\"payer\":\"Bob\",\"cents\":-1}"));
-        PaymentLoader.main(new String[] {Tables.server().url(tables.name(), "gyre"), input.toString(), state.toString()});
+        PaymentLoader.main(
+                new String[] {Tables.server().url(tables.name(), "gyre"), input.toString(), state.toString()});
 
         assertThat(tables.rows("SELECT * FROM payments")).containsExactly("Ann 5");
         assertThat(tables.rows("SELECT line FROM bad_lines")).containsExactly("{\"payer\":");
-        assertThat(tables.rows("SELECT record::json ->> 'payer' FROM refused_rows WHERE reason LIKE '%check constraint%'"))
+        assertThat(tables.rows(
+                        "SELECT record::json ->> 'payer' FROM refused_rows WHERE reason LIKE '%check constraint%'"))
                 .containsExactly("Bob");
     }
 
@@ -83,7 +85,8 @@ class SinkJobsTest {
             assertThat(((Answer.Standing) running.status().join()).notices())
                     .anyMatch(notice -> notice.startsWith("1 records of \"out\" were refused and skipped"));
         }
-        assertThat(tables.rows("SELECT count(*), count(DISTINCT note) FROM notes")).containsExactly("19 19");
+        assertThat(tables.rows("SELECT count(*), count(DISTINCT note) FROM notes"))
+                .containsExactly("19 19");
     }
 
     @Test
@@ -142,6 +145,7 @@ class SinkJobsTest {
     }
 
     private static void assertCount(Tables tables, String table) throws SQLException {
-        assertThat(tables.rows("SELECT count(*), count(DISTINCT n) FROM " + table)).containsExactly("2000 2000");
+        assertThat(tables.rows("SELECT count(*), count(DISTINCT n) FROM " + table))
+                .containsExactly("2000 2000");
     }
 }

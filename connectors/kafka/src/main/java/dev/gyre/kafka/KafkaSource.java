@@ -321,7 +321,7 @@ public final class KafkaSource<T> implements Source<T> {
     }
 
     @Override
-    public List<String> warnings() {
+    public List<String> sourceWarnings() {
         return lister.warnings();
     }
 

@@ -27,7 +27,8 @@ record ReadRequest(Position position, Place start, Optional<Place> end) {
         var start = switch (position) {
             case Position.Initial initial ->
                 settings.start()
-                        .replaceLatest(endAtStart.orElse(endsAtStart.isPresent() ? new Place.Earliest() : new Place.Latest()));
+                        .replaceLatest(
+                                endAtStart.orElse(endsAtStart.isPresent() ? new Place.Earliest() : new Place.Latest()));
             case Position.Discovered discovered -> settings.start().replaceLatest(new Place.Earliest());
             case Position.Timed(var time) -> new Place.Time(time);
             case Position.At stored -> at(partition, stored.offset());

@@ -124,7 +124,8 @@ final class JobClient {
         boolean isRefused =
                 List.of("refused", "failed").contains(answer.path("type").asText());
         if (answer instanceof ObjectNode status && status.path("type").asText().equals("standing")) {
-            // A server has this field in its status. A node has it in another reply, unless it is of an earlier release.
+            // A server has this field in its status. A node has it in another reply, unless it is of an earlier
+            // release.
             var sources = parsed(askNode(Json.body("job_status")).body).path("sources");
             if (sources.isArray()) {
                 status.set("sources", sources);

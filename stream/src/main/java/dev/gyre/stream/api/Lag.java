@@ -49,7 +49,10 @@ public record Lag(OptionalLong records, OptionalLong bytes, Optional<Duration> t
      * that only one of them knows is taken from that one, so this also combines the units of a single partition.
      */
     public Lag plus(Lag other) {
-        var longer = time.isEmpty() || other.time.filter(its -> its.compareTo(time.get()) > 0).isPresent()
+        var longer = time.isEmpty()
+                        || other.time
+                                .filter(its -> its.compareTo(time.get()) > 0)
+                                .isPresent()
                 ? other.time
                 : time;
         return new Lag(sum(records, other.records), sum(bytes, other.bytes), longer);
@@ -70,7 +73,9 @@ public record Lag(OptionalLong records, OptionalLong bytes, Optional<Duration> t
 
     /** Returns whether the lag is above zero in at least one unit. */
     public boolean isPositive() {
-        return records.orElse(0) > 0 || bytes.orElse(0) > 0 || time.filter(Duration::isPositive).isPresent();
+        return records.orElse(0) > 0
+                || bytes.orElse(0) > 0
+                || time.filter(Duration::isPositive).isPresent();
     }
 
     /** Returns a text for people, such as {@code "120 records, 3 s"} or {@code "unknown"}. */

@@ -143,8 +143,8 @@ final class ControlEntryPlanner {
 
     /** Returns the pause before the next snapshot that no user has requested, or empty if none is planned. */
     private Optional<Duration> snapshotInterval() {
-        var regular = settings.snapshotInterval().or(() -> Optional.of(INTERVAL_FOR_SINKS)
-                .filter(interval -> heard.isSnapshotWanted()));
+        var regular = settings.snapshotInterval()
+                .or(() -> Optional.of(INTERVAL_FOR_SINKS).filter(interval -> heard.isSnapshotWanted()));
         if (!heard.isSnapshotUrgent()) {
             return regular;
         }

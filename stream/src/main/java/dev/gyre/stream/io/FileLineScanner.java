@@ -501,14 +501,14 @@ final class FileLineScanner implements AutoCloseable {
 
     private String decode(int from) {
         int begin = afterMark(from);
-        var text = new String(bytes, begin, lineEnd - begin, Objects.requireNonNull(encoding).charset());
+        var text = new String(
+                bytes, begin, lineEnd - begin, Objects.requireNonNull(encoding).charset());
         // Concatenated files can have a byte order mark at the start of any line.
         return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
     }
 
     /** Returns why the current record is not valid text, given its decoded form, or null if it is valid. */
-    @Nullable
-    CharConversionException malformation(String decoded) {
+    @Nullable CharConversionException malformation(String decoded) {
         var text = Objects.requireNonNull(encoding);
         int begin = afterMark(next);
         if (text.width() == 1 && lineEnd > begin && bytes[begin] == 0) {

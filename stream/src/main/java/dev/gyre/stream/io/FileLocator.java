@@ -88,7 +88,8 @@ final class FileLocator {
         if (current.isPresent() && isAlias(position)) {
             return new Alias();
         }
-        var direct = current.filter(file -> isEvident(position, file.stat())).flatMap(file -> open(file, position, true));
+        var direct =
+                current.filter(file -> isEvident(position, file.stat())).flatMap(file -> open(file, position, true));
         if (direct.isPresent()) {
             return direct.get();
         }
@@ -127,11 +128,15 @@ final class FileLocator {
         if (position.cursor().isAtStart()) {
             boolean isSame = position.file().mayBe(current);
             return position.hasTime()
-                    ? isSame && (folder.isPresent() || current.modified() == position.file().modified())
+                    ? isSame
+                            && (folder.isPresent()
+                                    || current.modified() == position.file().modified())
                     : isSame || position.file().id() == 0;
         }
         boolean hasNothingNew = folder.isPresent() && !position.isRotated() && current.size() == position.offset();
-        return position.identifies(current) || hasNothingNew || !position.cursor().hasPrint();
+        return position.identifies(current)
+                || hasNothingNew
+                || !position.cursor().hasPrint();
     }
 
     private Optional<Opened> open(FoundFile file, FilePosition position, boolean isCurrent) {
@@ -205,9 +210,8 @@ final class FileLocator {
             boolean isCurrent = files.isCurrent(file);
             boolean isOtherInput = !isCurrent && isInput(file);
             // Another input file that merely has the same header, or the same inode by chance, is not a copy.
-            boolean isCopy = !position.cursor().isAmbiguous()
-                    && position.hasTime()
-                    && RotatedNames.isCompressed(file.name());
+            boolean isCopy =
+                    !position.cursor().isAmbiguous() && position.hasTime() && RotatedNames.isCompressed(file.name());
             var opened = isOtherInput && !isCopy ? Optional.<Opened>empty() : open(file, position, isCurrent);
             if (opened.isPresent() && isOtherInput) {
                 opened.get().lines().close();
@@ -246,7 +250,8 @@ final class FileLocator {
             }
             return new Passed(position, later);
         }
-        boolean isLog = files.hasRotatedFiles() || (options.isSingleFile() && options.following().isPresent());
+        boolean isLog = files.hasRotatedFiles()
+                || (options.isSingleFile() && options.following().isPresent());
         if (isLog && isTruncated(position, files)) {
             warnTruncated();
         } else if (options.skipsLostLines()) {

@@ -49,7 +49,8 @@ final class FileNameFilter {
 
     FileNameFilter matching(List<String> globs) {
         var all = with(included, "matching", globs);
-        return new FileNameFilter(fileSystem, all, excluded, isRecursive || all.stream().anyMatch(Glob::isPath));
+        return new FileNameFilter(
+                fileSystem, all, excluded, isRecursive || all.stream().anyMatch(Glob::isPath));
     }
 
     FileNameFilter excluding(List<String> globs) {

@@ -74,7 +74,8 @@ public final class FileSink<T> implements Sink<T> {
      * @throws IllegalArgumentException unless {@code prefix} consists of ASCII letters, digits and underscores
      */
     public FileSink<T> prefix(String prefix) {
-        return new FileSink<>(new OutputFolder(output.path(), new PartFileNames(prefix), output.disk()), layout, policy);
+        return new FileSink<>(
+                new OutputFolder(output.path(), new PartFileNames(prefix), output.disk()), layout, policy);
     }
 
     /**

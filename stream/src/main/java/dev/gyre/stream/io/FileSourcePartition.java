@@ -243,8 +243,12 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
         if (lines.isCut()) {
             current = Optional.empty(); // its last line is never due
         }
-        boolean isOnlyFile = options.isSingleFile() && before.id() != 0 && before.id() == mark.file().id();
-        if (!isOnlyFile || lines.isCompressed() || (predecessor != null && lines.cursor().isAtStart())) {
+        boolean isOnlyFile = options.isSingleFile()
+                && before.id() != 0
+                && before.id() == mark.file().id();
+        if (!isOnlyFile
+                || lines.isCompressed()
+                || (predecessor != null && lines.cursor().isAtStart())) {
             close();
         }
         return await(ReadStatus.CAUGHT_UP, List.of(new Watch(path, Optional.of(before))));
@@ -289,7 +293,9 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
         }
         var later = found.later();
         boolean isCompressed = !lines.isCut()
-                && found.file().filter(file -> RotatedNames.isCompressed(file.name())).isPresent();
+                && found.file()
+                        .filter(file -> RotatedNames.isCompressed(file.name()))
+                        .isPresent();
         boolean hasGrown = mark.seen() != lines.end();
         mark = mark.withEnd(lines.end());
         // Some of several writers may still have the file open, unless it has been superseded twice.
@@ -339,7 +345,9 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
         var now = FileStat.at(path);
         long size = now.map(FileStat::size).orElse(0L);
         if (!watched.isEmpty()) {
-            var before = watched.getFirst().stat().filter(stat -> now.filter(stat::mayBe).isPresent());
+            var before = watched.getFirst()
+                    .stat()
+                    .filter(stat -> now.filter(stat::mayBe).isPresent());
             return Lag.ofBytes(size - before.map(FileStat::size).orElse(0L));
         }
         boolean isCurrent = !mark.isRotated() && now.filter(mark.file()::mayBe).isPresent();

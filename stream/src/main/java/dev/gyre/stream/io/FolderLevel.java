@@ -40,7 +40,9 @@ interface FolderLevel<T> {
                 }
                 long current = Math.floorDiv(time, 1_000_000_000L);
                 if (current != second) {
-                    folder = Arrays.stream(formatter.format(Instant.ofEpochSecond(current)).split("/"))
+                    folder = Arrays.stream(formatter
+                                    .format(Instant.ofEpochSecond(current))
+                                    .split("/"))
                             .map(FolderLevel::escape)
                             .collect(Collectors.joining("/"));
                     second = current;

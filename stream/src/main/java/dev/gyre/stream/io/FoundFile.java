@@ -39,7 +39,11 @@ record FoundFile(Path path, FileStat stat) {
             }
         });
         var lines = new FileLineScanner(path, source, charset, skipsHole);
-        return keepIf(lines, opened -> FileStat.at(path).filter(now -> now.id() == stat.id()).isPresent())
+        return keepIf(
+                        lines,
+                        opened -> FileStat.at(path)
+                                .filter(now -> now.id() == stat.id())
+                                .isPresent())
                 .orElseThrow(Moving::new);
     }
 

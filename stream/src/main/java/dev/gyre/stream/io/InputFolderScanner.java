@@ -149,7 +149,8 @@ final class InputFolderScanner {
                 if (FileNameFilter.isUpload(TextFiles.name(file))
                         && filter.selects(relative)
                         && FileStat.of(attributes).quiet().compareTo(STALLED_UPLOAD) > 0) {
-                    warnAbout(file, "it has the name of an unfinished upload; rename it, or select it with matching(…)");
+                    warnAbout(
+                            file, "it has the name of an unfinished upload; rename it, or select it with matching(…)");
                 }
             } else if (attributes.isRegularFile()) {
                 var name = partitionName(file, relative);
@@ -158,7 +159,9 @@ final class InputFolderScanner {
             } else if (attributes.isDirectory()) {
                 warnAbout(file, "it is a folder; use recursive() to read it");
             } else {
-                warnAbout(file, attributes.isSymbolicLink() ? "it is a broken symbolic link" : "it is a pipe or a device");
+                warnAbout(
+                        file,
+                        attributes.isSymbolicLink() ? "it is a broken symbolic link" : "it is a pipe or a device");
             }
             return FileVisitResult.CONTINUE;
         }

@@ -29,7 +29,8 @@ record OutputFolder(Path path, PartFileNames names, SinkFileSystem disk) {
             return;
         }
         SinkFileSystem.change(claim.get(), "created", () -> {
-            var output = continuesOutput(context, environment) ? Optional.<Path>empty() : findOutput(path, hasSubfolders);
+            var output =
+                    continuesOutput(context, environment) ? Optional.<Path>empty() : findOutput(path, hasSubfolders);
             // Another worker of this job may have claimed the folder and written to it meanwhile.
             if (output.isPresent() && !Files.exists(claim.get())) {
                 throw new PermanentFailure(

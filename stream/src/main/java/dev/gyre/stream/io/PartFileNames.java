@@ -32,8 +32,8 @@ final class PartFileNames {
         this.prefix = prefix;
         this.writing = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})(-\\d+)?\\.writing");
         this.prepared = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})-(\\d{1,18})\\.prepared");
-        this.pending = Pattern.compile(
-                "\\." + prefix + "-(\\d{1,18})-\\d+-\\d+-\\d+\\.pending(\\.\\d+\\.(copy|replaced))?");
+        this.pending =
+                Pattern.compile("\\." + prefix + "-(\\d{1,18})-\\d+-\\d+-\\d+\\.pending(\\.\\d+\\.(copy|replaced))?");
         this.part = Pattern.compile(prefix + "-\\d{12,}-\\d{5,}(-\\d{5,}(\\..+)?)?");
     }
 

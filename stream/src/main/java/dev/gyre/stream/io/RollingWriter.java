@@ -59,8 +59,7 @@ final class RollingWriter<T> implements Sink.Writer<T> {
         final long createdNanos;
         String name;
         /** The final path, or null until a snapshot covers the file. */
-        @Nullable
-        String target;
+        @Nullable String target;
 
         boolean isFinished;
         /** The first snapshot that lists the file as finished. */

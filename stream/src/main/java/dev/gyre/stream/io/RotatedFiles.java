@@ -88,7 +88,10 @@ final class RotatedFiles {
         var target = log.toAbsolutePath();
         try {
             for (int i = 0; i < MAX_LINKS && Files.isSymbolicLink(target); i++) {
-                target = folderOf(target).toRealPath().resolve(Files.readSymbolicLink(target)).normalize();
+                target = folderOf(target)
+                        .toRealPath()
+                        .resolve(Files.readSymbolicLink(target))
+                        .normalize();
             }
         } catch (NoSuchFileException e) {
             throw new FoundFile.Moving();
@@ -210,18 +213,22 @@ final class RotatedFiles {
      */
     List<FoundFile> after(FoundFile file) {
         var inTransit = rotated.get(target.resolveSibling(TextFiles.name(target) + IN_TRANSIT));
-        if (inTransit != null && !inTransit.equals(file) && inTransit.stat().quiet().compareTo(MAX_TRANSIT) < 0) {
+        if (inTransit != null
+                && !inTransit.equals(file)
+                && inTransit.stat().quiet().compareTo(MAX_TRANSIT) < 0) {
             throw new FoundFile.Moving();
         }
         // Late writes must not make this file look newer than its successor.
-        long time = position.hasTime() ? Math.min(position.file().modified(), file.stat().modified()) : file.stat().modified();
+        long time = position.hasTime()
+                ? Math.min(position.file().modified(), file.stat().modified())
+                : file.stat().modified();
         var own = new FoundFile(file.path(), new FileStat(0, 0, time, 0));
         var series = names.oldestFirst(rotated.values().stream()
                 .filter(other -> isSameSeries(file, other))
                 .map(other -> other.equals(file) ? own : other)
                 .toList());
-        return withCurrent(series.subList(series.indexOf(own) + 1, series.size()).stream()
-                .filter(this::isBeforeCurrent));
+        return withCurrent(
+                series.subList(series.indexOf(own) + 1, series.size()).stream().filter(this::isBeforeCurrent));
     }
 
     /** Returns false for a file that has been created for the next period, before the link is pointed at it. */
@@ -248,9 +255,11 @@ final class RotatedFiles {
     /** Returns the files with content that have been written since the position's, for when that is not found. */
     List<FoundFile> writtenSince(Predicate<FoundFile> isEligible) {
         return withCurrent(closestInTime().stream()
-                .filter(file -> position.hasTime() && file.stat().modified() > position.file().modified())
+                .filter(file -> position.hasTime()
+                        && file.stat().modified() > position.file().modified())
                 .filter(file -> names.isConventional(file.name()) && isEligible.test(file))
-                .filter(file -> !RotatedNames.isCompressed(file.name()) || file.name().endsWith(".gz")));
+                .filter(file ->
+                        !RotatedNames.isCompressed(file.name()) || file.name().endsWith(".gz")));
     }
 
     private List<FoundFile> withCurrent(Stream<FoundFile> files) {

@@ -109,7 +109,8 @@ final class RotatedNames {
      * reopen its log, or a copy, changes modification times.
      */
     List<FoundFile> oldestFirst(List<FoundFile> series) {
-        Comparator<FoundFile> byTime = Comparator.comparingLong(file -> file.stat().modified());
+        Comparator<FoundFile> byTime =
+                Comparator.comparingLong(file -> file.stat().modified());
         Comparator<FoundFile> byNumbers = Comparator.comparing(this::numbers, Arrays::compare);
         var ascending = series.stream().sorted(byNumbers).toList();
         if (series.stream().allMatch(file -> isDate(stamp(file)))) {

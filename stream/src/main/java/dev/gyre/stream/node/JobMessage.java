@@ -47,7 +47,8 @@ public sealed interface JobMessage {
      * @param sources in a cluster, the condition of the sources at all workers, for the receiver's status
      */
     @Requires(Role.MEMBER)
-    record Solicited(Solicitation solicitation, Optional<String> notice, Optional<SourceReport> sources) implements JobMessage {}
+    record Solicited(Solicitation solicitation, Optional<String> notice, Optional<SourceReport> sources)
+            implements JobMessage {}
 
     /** A client's request. {@link Request.Status} requires the read role, and all others the admin role. */
     record Asked(Request request) implements JobMessage {}

@@ -327,7 +327,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         if (settings.startsTogether()) {
             return sourceBoard.sum();
         }
-        sourceBoard.retain(worker -> worker == supervisor.id() || (isLeader() && state.alive().contains(worker)));
+        sourceBoard.retain(worker ->
+                worker == supervisor.id() || (isLeader() && state.alive().contains(worker)));
         return leadersSources.filter(report -> !isLeader()).orElseGet(sourceBoard::sum);
     }
 
@@ -504,7 +505,10 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             if (worker == supervisor.id()) {
                 node.signals().send(new Signal.Repeat());
             } else if (worker < node.nodeIds().size()) {
-                node.network().send(node.nodeIds().get(worker), new JobMessage.Solicited(solicitation, coordinator.notice(), sources));
+                node.network()
+                        .send(
+                                node.nodeIds().get(worker),
+                                new JobMessage.Solicited(solicitation, coordinator.notice(), sources));
             }
         }
     }

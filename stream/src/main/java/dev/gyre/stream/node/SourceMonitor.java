@@ -93,8 +93,8 @@ final class SourceMonitor {
             var sample = source.partitions().sample(asksSources);
             var counter = counter(name);
             double rate = counter.advanceTo(source.emitted()) / seconds;
-            statuses.add(
-                    SourceStatus.of(name, sample.partitions(), sample.unreachable(), counter.total, rate, sample.lag()));
+            statuses.add(SourceStatus.of(
+                    name, sample.partitions(), sample.unreachable(), counter.total, rate, sample.lag()));
             sample.warnings().forEach(text -> warnings.add(new Warning(name, DisplayText.of(text, MAX_WARNING), 0)));
         }
         publish(SourceReport.of(statuses, warnings));

@@ -56,10 +56,7 @@ public record SourceReport(List<SourceStatus> sources, List<Warning> warnings) {
             if (!byKind.containsKey(kind) && kinds.size() < MAX_KINDS) {
                 kinds.add(kind);
             }
-            byKind.merge(
-                    kinds.contains(kind) ? kind : kinds.getLast(),
-                    warning,
-                    Warning::plus);
+            byKind.merge(kinds.contains(kind) ? kind : kinds.getLast(), warning, Warning::plus);
         }
         return new SourceReport(List.copyOf(sources), List.copyOf(byKind.values()));
     }

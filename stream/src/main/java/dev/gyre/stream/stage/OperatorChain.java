@@ -310,7 +310,8 @@ public record OperatorChain(
                     yield operator;
                 }
                 case Vertex.Part.Writes(var sink, var onError) -> open(vertex, sink, onError, chain);
-                case Vertex.Part.WritesNumbers(var sink) -> new NumberSinkOperator(open(vertex, sink, OnError.FAIL, chain));
+                case Vertex.Part.WritesNumbers(var sink) ->
+                    new NumberSinkOperator(open(vertex, sink, OnError.FAIL, chain));
                 case Vertex.Part.Exchanges exchange -> exchange(consumer, chain);
                 case Vertex.Part.Unites union ->
                     outlet(ExchangeOutlet.local(site.worker(), plan.edge(consumer), transport), chain);
@@ -320,7 +321,8 @@ public record OperatorChain(
         }
 
         private SinkOperator open(Vertex vertex, Sink<?> sink, OnError onError, OperatorChain chain) {
-            var end = new SinkOperator(vertex.name(), callUserCode(vertex, () -> opener.open(vertex.name(), sink, onError)));
+            var end = new SinkOperator(
+                    vertex.name(), callUserCode(vertex, () -> opener.open(vertex.name(), sink, onError)));
             chain.sinks.add(end);
             chain.names.put(end, vertex.name());
             return end;

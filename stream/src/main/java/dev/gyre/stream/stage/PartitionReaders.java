@@ -300,7 +300,9 @@ public final class PartitionReaders {
 
     /** Returns whether this worker reads a partition or keeps its position. */
     boolean has(String name) {
-        return finished.containsKey(name) || deselected.containsKey(name) || open.stream().anyMatch(reader -> reader.name.equals(name));
+        return finished.containsKey(name)
+                || deselected.containsKey(name)
+                || open.stream().anyMatch(reader -> reader.name.equals(name));
     }
 
     /**

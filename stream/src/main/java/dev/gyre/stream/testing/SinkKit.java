@@ -355,7 +355,9 @@ public final class SinkKit<T> implements AutoCloseable {
 
     /** Returns the {@linkplain Sink.Writer#statusNotice notices} of the current writers, in the order of their workers. */
     public List<SinkNotice> notices() {
-        return writers.stream().flatMap(writer -> writer.statusNotice().stream()).toList();
+        return writers.stream()
+                .flatMap(writer -> writer.statusNotice().stream())
+                .toList();
     }
 
     /** Returns the writers of the current generation. */

@@ -192,7 +192,9 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
                 "the narrower source does not list partition " + name
                         + ", but selects it, so a job that resumes from a snapshot would open it");
         for (var other : listed) {
-            require(narrower.selects(other), "the narrower source lists partition " + other + ", but does not select it");
+            require(
+                    narrower.selects(other),
+                    "the narrower source lists partition " + other + ", but does not select it");
         }
     }
 
@@ -218,7 +220,8 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
         patience()
                 .await(
                         () -> heldBytes.getAsLong() == 0,
-                        () -> "the source holds " + heldBytes.getAsLong() + " bytes, although all partitions are closed");
+                        () -> "the source holds " + heldBytes.getAsLong()
+                                + " bytes, although all partitions are closed");
     }
 
     void threadFailure(Runnable kill) {

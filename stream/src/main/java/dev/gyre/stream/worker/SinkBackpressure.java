@@ -36,8 +36,9 @@ final class SinkBackpressure {
 
     SinkBackpressure(Stages stages) {
         this.stages = stages;
-        this.gates =
-                stages.exchanges().stream().map(stage -> new Gate(stage.chain())).toList();
+        this.gates = stages.exchanges().stream()
+                .map(stage -> new Gate(stage.chain()))
+                .toList();
         stages.sinks().forEach(sink -> sink.setWaitsForSnapshots(true));
     }
 

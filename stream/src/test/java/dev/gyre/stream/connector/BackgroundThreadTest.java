@@ -26,7 +26,9 @@ class BackgroundThreadTest {
             throw error;
         });
         assertThat(thread.hasFailed()).isTrue();
-        assertThatThrownBy(thread::check).hasMessageContaining("\"helper\" has died").hasCause(error);
+        assertThatThrownBy(thread::check)
+                .hasMessageContaining("\"helper\" has died")
+                .hasCause(error);
         assertThatThrownBy(ended(self -> {
                     throw new IOException("reset");
                 })::check)

@@ -38,7 +38,8 @@ class JobServerTest {
             assertThat(job.get("/status").body())
                     .contains("\"sources\":[{\"source\":\"numbers\",\"partitions\":0,", "\"records\":100000,");
             var metrics = job.get("/metrics");
-            assertThat(metrics.headers().firstValue("Content-Type").orElseThrow()).contains("version=0.0.4");
+            assertThat(metrics.headers().firstValue("Content-Type").orElseThrow())
+                    .contains("version=0.0.4");
             assertThat(metrics.body()).contains("gyre_source_records_total{of=\"numbers\"} 100000\n");
         }
     }

@@ -41,7 +41,9 @@ class FileSinkCrashTest {
             this.losesPower = seed % 2 == 0;
             var sink = FileSink.<String>lines(folder).rollAtBytes(12).on(disk);
             if (seed % 4 >= 2) {
-                sink = sink.compressed(Compression.gzip()).foldersBy(line -> "k" + line.hashCode() % 3).maxOpenFiles(2);
+                sink = sink.compressed(Compression.gzip())
+                        .foldersBy(line -> "k" + line.hashCode() % 3)
+                        .maxOpenFiles(2);
             }
             this.kit = SinkKit.of(sink, workers);
         }
@@ -140,7 +142,8 @@ class FileSinkCrashTest {
                     operation++;
                 }
             } catch (AssertionError | IOException | RuntimeException e) {
-                throw new AssertionError("-Dfiles.seed=" + seed + " -Dfiles.seeds=1 fails at operation " + operation, e);
+                throw new AssertionError(
+                        "-Dfiles.seed=" + seed + " -Dfiles.seeds=1 fails at operation " + operation, e);
             }
             assertThat(operation).isGreaterThan(10);
         }

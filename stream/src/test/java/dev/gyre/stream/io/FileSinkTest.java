@@ -37,7 +37,9 @@ class FileSinkTest {
                 if (!name.startsWith(".")) {
                     try (var raw = Files.newInputStream(file);
                             var in = name.endsWith(".gz") ? new GZIPInputStream(raw) : raw) {
-                        all.put(name, new String(in.readAllBytes(), UTF_8).lines().toList());
+                        all.put(
+                                name,
+                                new String(in.readAllBytes(), UTF_8).lines().toList());
                     }
                 }
             }

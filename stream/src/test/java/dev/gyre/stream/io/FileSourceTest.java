@@ -77,7 +77,8 @@ class FileSourceTest {
     @Test
     void patternsSelectAmongTheFilesOfAllSubfolders() throws IOException {
         create("a.csv", "a.txt", "2026/03/b.csv", "drafts/c.csv", ".git/d.csv", "_temporary/e.csv");
-        Source<String> exports = TextFiles.in(inbox).recursive().matching("*.csv", "*.csv.gz").excluding("drafts");
+        Source<String> exports =
+                TextFiles.in(inbox).recursive().matching("*.csv", "*.csv.gz").excluding("drafts");
         assertThat(SourceKit.of(exports).run()).containsExactlyInAnyOrder("a.csv", "2026/03/b.csv");
         assertThat(TextFiles.in(inbox).matching("2026/**").partitions()).containsExactly("2026/03/b.csv");
         SourceKit.of(exports).checkDeselection("2026/03/b.csv", TextFiles.in(inbox));
@@ -109,7 +110,8 @@ class FileSourceTest {
             Files.delete(file);
             append(inbox.resolve("b.txt"), "id\n1\n");
             long id = FileStat.at(inbox.resolve("b.txt")).orElseThrow().id();
-            run.position = Optional.of(stored.withFile(new FileStat(id, 0, 1, 0)).stored());
+            run.position =
+                    Optional.of(stored.withFile(new FileStat(id, 0, 1, 0)).stored());
             assertThat(run.read()).isEmpty();
         }
     }
@@ -133,7 +135,10 @@ class FileSourceTest {
     @Test
     void formatResumesBetweenRecordsWithItsHeaderAndLineNumbers() throws IOException {
         append(file, "id\titem\n1\tap\\\nple\nbad\n2\tpe\\\n");
-        var kit = SourceKit.of(TextFiles.file(file).following(SECOND).as(TableParser::new).withOrigin())
+        var kit = SourceKit.of(TextFiles.file(file)
+                        .following(SECOND)
+                        .as(TableParser::new)
+                        .withOrigin())
                 .batch(3);
         assertThat(kit.run()).containsExactly(new FileRecord<>(Map.of("id", "1", "item", "apple"), file.toString(), 2));
         assertThat(kit.rejected()).extracting(bad -> bad.record().origin()).containsExactly("line 4 of " + file);
@@ -148,7 +153,8 @@ class FileSourceTest {
         var kit = SourceKit.of(TextFiles.file(file).as(TableParser::new));
         assertThat(kit.run()).containsExactly(Map.of("id", "1"));
         assertThat(kit.rejected()).extracting(bad -> bad.record().text()).containsExactly("2\\", "3\\");
-        assertThat(SharedFolders.input(TextFiles.in(inbox).as(TableParser::new))).isPresent();
+        assertThat(SharedFolders.input(TextFiles.in(inbox).as(TableParser::new)))
+                .isPresent();
     }
 
     @Test

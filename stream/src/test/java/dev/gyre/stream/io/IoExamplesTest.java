@@ -72,7 +72,8 @@ class IoExamplesTest {
         var job = Job.named(
                 "failures",
                 flow -> flow.source("log", TextFiles.file(log).withOrigin())
-                        .onError(failed -> failed.map(bad -> bad.record().line() + ": " + bad.record().value())
+                        .onError(failed -> failed.map(bad -> bad.record().line() + ": "
+                                        + bad.record().value())
                                 .sink("dead letters", TextFiles.transactional(rejected)))
                         .map(line -> read(json, line.value()))
                         .filter(request -> request.status() >= 500)

@@ -82,7 +82,7 @@ class LogrotateTest {
         }
 
         String configuration() {
-            return file + " {\nrotate " + (SECONDS + 5) + "\nmissingok\n" + mode.replace(';', '\n') 
+            return file + " {\nrotate " + (SECONDS + 5) + "\nmissingok\n" + mode.replace(';', '\n')
                     + "\npostrotate\nwhile [ -e " + writing + " ]; do sleep 0.01; done\nendscript\n}\n";
         }
     }
@@ -115,7 +115,8 @@ class LogrotateTest {
                 assertThat(log.ofJob.poll(60, TimeUnit.SECONDS)).isEqualTo(line(0));
             }
             int count = writeAndRotate(logs, Files.writeString(folder.resolve("logrotate.conf"), configuration));
-            var written = IntStream.range(0, count).mapToObj(LogrotateTest::line).toList();
+            var written =
+                    IntStream.range(0, count).mapToObj(LogrotateTest::line).toList();
             var softly = new SoftAssertions();
             for (var log : logs) {
                 var ofJob = new ArrayList<>(List.of(line(0)));

@@ -142,7 +142,8 @@ class TransactionalCrashTest {
         run.commit();
         run.kit.tell();
         run.check();
-        assertThat(new SinkFileSystem().list(folder)).allMatch(name -> name.startsWith("part-") || name.endsWith(".job"));
+        assertThat(new SinkFileSystem().list(folder))
+                .allMatch(name -> name.startsWith("part-") || name.endsWith(".job"));
         return hasCrashed;
     }
 }

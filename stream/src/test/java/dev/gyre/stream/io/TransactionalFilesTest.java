@@ -186,7 +186,8 @@ class TransactionalFilesTest {
             kit.write("a");
             kit.snapshot();
             try (var files = Files.list(none)) {
-                assertThat(files.filter(file -> !file.toString().endsWith(".job"))).hasSize(1);
+                assertThat(files.filter(file -> !file.toString().endsWith(".job")))
+                        .hasSize(1);
             }
         }
         Files.writeString(folder.resolve("file"), "");

@@ -108,7 +108,8 @@ class JobMessageTest {
         messages.add(new JobMessage.Reported(2, new Report.Alive(2, 77), Optional.of(SOURCES)));
         REQUESTS.forEach(request -> messages.add(new JobMessage.Asked(request)));
         ANSWERS.forEach(answer -> messages.add(new JobMessage.Answered(answer)));
-        messages.add(new JobMessage.Solicited(new Solicitation(3, List.of(0, 1)), Optional.of("slow"), Optional.of(SOURCES)));
+        messages.add(new JobMessage.Solicited(
+                new Solicitation(3, List.of(0, 1)), Optional.of("slow"), Optional.of(SOURCES)));
         messages.add(new JobMessage.Woken());
         OBSERVATIONS.forEach(observation -> messages.add(new JobMessage.Observed(2, observation)));
         for (var message : messages) {
@@ -124,12 +125,22 @@ class JobMessageTest {
     void statusOfANodeOfAnEarlierVersionIsUnderstood() {
         var json = JsonRecords.of(JobControl.class);
         var status = new JobControl.JobStatusOk(
-                "running", "n0", List.of("n0"), List.of("n0"), 1, 2, 7L, 5, List.of("no snapshot works"), SOURCES.sources());
+                "running",
+                "n0",
+                List.of("n0"),
+                List.of("n0"),
+                1,
+                2,
+                7L,
+                5,
+                List.of("no snapshot works"),
+                SOURCES.sources());
         assertThat(json.decode(json.encode(status))).isEqualTo(status);
         var old = "{\"type\":\"job_status_ok\",\"phase\":\"running\",\"workers\":[],\"alive\":[],"
                 + "\"generation\":1,\"version\":1,\"records\":5}";
         assertThat(json.decode(old.getBytes(StandardCharsets.UTF_8)))
-                .isEqualTo(new JobControl.JobStatusOk("running", null, List.of(), List.of(), 1, 1, null, 5, null, null));
+                .isEqualTo(
+                        new JobControl.JobStatusOk("running", null, List.of(), List.of(), 1, 1, null, 5, null, null));
     }
 
     @Test

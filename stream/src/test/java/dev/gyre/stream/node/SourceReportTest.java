@@ -39,6 +39,7 @@ class SourceReportTest {
         assertThat(notices)
                 .hasSize(11)
                 .endsWith(
-                        "source \"files\": j.log was truncated (and 16 more like it)", "source \"table\": a row is ahead");
+                        "source \"files\": j.log was truncated (and 16 more like it)",
+                        "source \"table\": a row is ahead");
     }
 }

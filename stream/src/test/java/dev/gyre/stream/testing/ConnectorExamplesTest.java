@@ -210,7 +210,8 @@ class ConnectorExamplesTest {
 
     @Test
     void sinkPassesTheCheckOfTheKit() {
-        SinkKit.<String>checkExactlyOnce(context -> new LedgerWriter(ledger, context), n -> "row " + n, ledger::visible);
+        SinkKit.<String>checkExactlyOnce(
+                context -> new LedgerWriter(ledger, context), n -> "row " + n, ledger::visible);
     }
 
     @Test

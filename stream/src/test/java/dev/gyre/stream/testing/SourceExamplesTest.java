@@ -27,7 +27,8 @@ class SourceExamplesTest {
     private final Queue<Long> results = new ConcurrentLinkedQueue<>();
 
     private static LocalJob start(Consumer<Job.Flow> flow) throws InterruptedException {
-        return LocalJob.start(Job.named("journal", flow), LocalJob.Settings.workers(2).restarts(0));
+        return LocalJob.start(
+                Job.named("journal", flow), LocalJob.Settings.workers(2).restarts(0));
     }
 
     @Test
@@ -53,7 +54,8 @@ class SourceExamplesTest {
             Stream<Long> numbers = flow.onError().source("numbers", source);
             numbers.sink("results", Sinks.collecting(results));
         })) {
-            await().untilAsserted(() -> assertThat(((Answer.Standing) running.status().join()).notices())
+            await().untilAsserted(() -> assertThat(
+                            ((Answer.Standing) running.status().join()).notices())
                     .singleElement()
                     .asString()
                     .startsWith("1 records of \"numbers\" failed and were skipped, most recently \"entry 1 of a: two\","
@@ -65,18 +67,23 @@ class SourceExamplesTest {
     @Test
     void malformedInputFailsAJobWithoutOnErrorAndSaysWhatToDo() {
         assertThatThrownBy(() -> {
-                    try (var running = start(flow -> flow.source("numbers", source).discard())) {
+                    try (var running =
+                            start(flow -> flow.source("numbers", source).discard())) {
                         running.await();
                     }
                 })
                 .isInstanceOf(JobException.class)
                 .hasMessageContainingAll(
-                        "\"numbers\"", "entry 1 of a cannot be read", "The input is \"two\"", "flow.onError(…).source(…)");
+                        "\"numbers\"",
+                        "entry 1 of a cannot be read",
+                        "The input is \"two\"",
+                        "flow.onError(…).source(…)");
     }
 
     @Test
     void errorOnTheBackgroundThreadFailsTheJob() throws InterruptedException {
-        try (var running = start(flow -> flow.onError().source("numbers", source).discard())) {
+        try (var running =
+                start(flow -> flow.onError().source("numbers", source).discard())) {
             journal.breakClient();
             assertThatThrownBy(running::await)
                     .hasMessageContaining("thread \"journal-a\" has died")

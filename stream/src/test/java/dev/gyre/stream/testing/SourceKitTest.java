@@ -166,7 +166,10 @@ class SourceKitTest {
 
     @Test
     void positionMustNotBeAppliedToAnotherInput() {
-        var other = new FakeJournal().create("b", "4", "5").create("a", "6", "7", "8").source();
+        var other = new FakeJournal()
+                .create("b", "4", "5")
+                .create("a", "6", "7", "8")
+                .source();
         passes(journal.source(), kit -> kit.checkOtherInput(other));
         var careless = ignoringShardIds(other);
         fails(journal.source(), kit -> kit.checkOtherInput(careless), "the same snapshotIdentity()");
@@ -220,7 +223,10 @@ class SourceKitTest {
                 })
                 .when(spy)
                 .poll(any(), anyInt()));
-        fails(unsupervised, kit -> impatient(kit).checkThreadFailure(journal::breakClient), "would run on without reading");
+        fails(
+                unsupervised,
+                kit -> impatient(kit).checkThreadFailure(journal::breakClient),
+                "would run on without reading");
         var second = new FakeJournal().create("a", "1");
         passes(second.source(), kit -> kit.checkThreadFailure(second::breakClient));
     }

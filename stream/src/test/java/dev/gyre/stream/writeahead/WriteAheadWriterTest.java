@@ -173,7 +173,8 @@ class WriteAheadWriterTest {
 
     @Test
     void onErrorSkipsAndCountsRefusedRecords() {
-        try (var kit = SinkKit.of(new LineSink(store, DEFAULTS), 1, SinkEnvironment.UNKNOWN.withOnError(OnError.SKIP))) {
+        try (var kit =
+                SinkKit.of(new LineSink(store, DEFAULTS), 1, SinkEnvironment.UNKNOWN.withOnError(OnError.SKIP))) {
             write(kit, "bad 1", "a", "bad 2");
             kit.snapshot();
             assertThat(kit.notices())
