@@ -396,6 +396,11 @@
         <joblife.seeds>20000</joblife.seeds>
         <eventtime.seeds>500</eventtime.seeds>
         <types.seeds>2000</types.seeds>
+        <files.seeds>500</files.seeds>
+        <logrotate.seconds>120</logrotate.seconds>
+        <csv.load.megabytes>2048</csv.load.megabytes>
+        <jdbc.slow>true</jdbc.slow>
+        <kafka.soak>true</kafka.soak>
         <job.kills.stride>1</job.kills.stride>
         <stream.count.seeds>1000</stream.count.seeds>
         <workload.seeds>200</workload.seeds>
@@ -428,6 +433,11 @@
                 <joblife.seeds>${joblife.seeds}</joblife.seeds>
                 <eventtime.seeds>${eventtime.seeds}</eventtime.seeds>
                 <types.seeds>${types.seeds}</types.seeds>
+                <files.seeds>${files.seeds}</files.seeds>
+                <logrotate.seconds>${logrotate.seconds}</logrotate.seconds>
+                <csv.load.megabytes>${csv.load.megabytes}</csv.load.megabytes>
+                <jdbc.slow>${jdbc.slow}</jdbc.slow>
+                <kafka.soak>${kafka.soak}</kafka.soak>
                 <job.kills.stride>${job.kills.stride}</job.kills.stride>
                 <stream.count.seeds>${stream.count.seeds}</stream.count.seeds>
                 <workload.seeds>${workload.seeds}</workload.seeds>

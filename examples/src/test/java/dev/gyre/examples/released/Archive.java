@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.zip.ZipEntry;
@@ -18,12 +19,14 @@ public final class Archive {
 
     private Archive() {}
 
-    /** The folders with stored data, whose names are numbers: one for each format. */
+    /** Returns the folders with stored data, oldest first. Each is named after the number of its format. */
     public static List<Path> releases() throws IOException, URISyntaxException {
         var all = Path.of(
                 Objects.requireNonNull(Archive.class.getResource("/released")).toURI());
         try (var folders = Files.list(all)) {
-            return folders.sorted().toList();
+            return folders.sorted(Comparator.comparingInt(
+                            folder -> Integer.parseInt(folder.getFileName().toString())))
+                    .toList();
         }
     }
 
