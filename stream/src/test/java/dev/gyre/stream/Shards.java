@@ -49,12 +49,12 @@ final class Shards implements Source<Long> {
     @Override
     public List<String> partitions() {
         return shards.keySet().stream()
-                .filter(name -> shard(name).isListed && selects(name))
+                .filter(name -> shard(name).isListed && selectsPartition(name))
                 .toList();
     }
 
     @Override
-    public boolean canList() {
+    public boolean canListPartitions() {
         return canList;
     }
 
@@ -69,7 +69,7 @@ final class Shards implements Source<Long> {
     }
 
     @Override
-    public boolean selects(String name) {
+    public boolean selectsPartition(String name) {
         return !deselected.contains(name);
     }
 
@@ -108,17 +108,17 @@ final class Shards implements Source<Long> {
         }
 
         @Override
-        public ReadStatus status() {
+        public ReadStatus statusAfterPoll() {
             return shard.statusAtEnd;
         }
 
         @Override
-        public Lag lag() {
+        public Lag inputLag() {
             return Lag.ofRecords(shard.records.size() - next);
         }
 
         @Override
-        public List<String> warnings() {
+        public List<String> partitionWarnings() {
             return shard.warnings;
         }
 

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * @param records the number of records, which may be an estimate such as a difference of offsets
  * @param bytes the number of bytes
  * @param time how far the last record emitted is behind the newest one; zero if there is no further record
- * @see Source.Partition#lag
+ * @see Source.Partition#inputLag
  */
 public record Lag(OptionalLong records, OptionalLong bytes, Optional<Duration> time) {
     /** The lag of a partition that cannot measure it, or has not done so yet. */

@@ -2,7 +2,7 @@ package dev.gyre.stream.api;
 
 /**
  * The reason why a source partition has no more records to emit at the moment, as returned by
- * {@link Source.Partition#status}. It decides whether the watermark waits for the partition.
+ * {@link Source.Partition#statusAfterPoll}. It decides whether the watermark waits for the partition.
  *
  * <p>A partition that is silent because it cannot be read must not be taken for an idle one: the watermark would pass
  * its backlog, and all those records would be late.

@@ -59,12 +59,12 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>Name in each {@linkplain Partition#position position} what it points into, and check that on resuming.
- *   <li>Distinguish "no records" from "cannot read" in {@link Partition#status}, and report its {@link Partition#lag}.
+ *   <li>Distinguish "no records" from "cannot read" in {@link Partition#statusAfterPoll}, and report its {@link Partition#inputLag}.
  *   <li>Report a partition that has been deleted as {@link ReadStatus#GONE}, and one that the program has stopped
- *       asking for through {@link #selects}.
+ *       asking for through {@link #selectsPartition}.
  *   <li>Bound what it fetches ahead with one {@link dev.gyre.stream.connector.ReadAhead} for all partitions.
  *   <li>Do blocking work on a {@link dev.gyre.stream.connector.BackgroundThread}, whose death fails the job.
- *   <li>Pass malformed input to {@link Output#reject}, and report other trouble in {@link Partition#warnings}.
+ *   <li>Pass malformed input to {@link Output#reject}, and report other trouble in {@link Partition#partitionWarnings}.
  * </ul>
  *
  * <p>A source or a partition that wraps another must forward all methods, including those that have a default.
@@ -89,6 +89,11 @@ public interface Source<T> {
      * the result is false, asks again shortly. A source that lists its partitions in the background starts to do so
      * here, and returns false until it has a result. The default implementation returns true.
      */
+    default boolean canListPartitions() {
+        return canList();
+    }
+
+    /** Override {@link #canListPartitions} instead. */
     default boolean canList() {
         return true;
     }
@@ -100,6 +105,11 @@ public interface Source<T> {
      *
      * <p>The default implementation calls {@link #partitions}.
      */
+    default void checkInputAtStart() {
+        checkInput();
+    }
+
+    /** Override {@link #checkInputAtStart} instead. */
     default void checkInput() {
         Objects.requireNonNull(partitions(), "partitions() returned null instead of a list");
     }
@@ -134,13 +144,18 @@ public interface Source<T> {
      * <p>The result must depend only on the name and the source's configuration. The default implementation returns
      * true.
      */
+    default boolean selectsPartition(String partition) {
+        return selects(partition);
+    }
+
+    /** Override {@link #selectsPartition} instead. */
     default boolean selects(String partition) {
         return true;
     }
 
     /**
      * Returns the current warnings that concern no single partition, such as a listing that keeps failing. In all other
-     * respects this is like {@link Partition#warnings}. The default implementation returns an empty list.
+     * respects this is like {@link Partition#partitionWarnings}. The default implementation returns an empty list.
      */
     default List<String> sourceWarnings() {
         return List.of();
@@ -222,6 +237,11 @@ public interface Source<T> {
          * That is right only for a partition whose {@code poll} itself asks the external system, and throws if it gets
          * no answer.
          */
+        default ReadStatus statusAfterPoll() {
+            return status();
+        }
+
+        /** Override {@link #statusAfterPoll} instead. */
         default ReadStatus status() {
             return ReadStatus.CAUGHT_UP;
         }
@@ -231,6 +251,11 @@ public interface Source<T> {
          * once a second, possibly before the first poll, and also while backpressure keeps the partition from being
          * polled. It must not wait for another system. The default implementation returns {@link Lag#UNKNOWN}.
          */
+        default Lag inputLag() {
+            return lag();
+        }
+
+        /** Override {@link #inputLag} instead. */
         default Lag lag() {
             return Lag.UNKNOWN;
         }
@@ -245,6 +270,11 @@ public interface Source<T> {
          * to do. Warnings that differ only in their digits count as the same. The default implementation returns an
          * empty list.
          */
+        default List<String> partitionWarnings() {
+            return warnings();
+        }
+
+        /** Override {@link #partitionWarnings} instead. */
         default List<String> warnings() {
             return List.of();
         }
@@ -257,7 +287,7 @@ public interface Source<T> {
          * <p>If the data behind a partition's name can be replaced, as when a topic is created again, the position must
          * identify the data as well, for example by the topic's id. What the program itself names, such as a table, belongs
          * in {@link Source#snapshotIdentity} instead. A reader that finds other data must not apply the
-         * position to it: it either throws, or starts afresh and returns a {@linkplain #warnings warning}.
+         * position to it: it either throws, or starts afresh and returns a {@linkplain #partitionWarnings warning}.
          *
          * @return the position, not null. It must have a type that the job can {@linkplain dev.gyre.stream.codec.Types
          *     serialize}, and must not be modified afterwards.

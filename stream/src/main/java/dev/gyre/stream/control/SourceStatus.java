@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 
 /**
  * The throughput and the lag of one source of a running job. Workers measure them about once a second. The lag covers
- * the partitions that {@linkplain dev.gyre.stream.api.Source.Partition#lag report one}, and is absent in each unit in
+ * the partitions that {@linkplain dev.gyre.stream.api.Source.Partition#inputLag report one}, and is absent in each unit in
  * which none does.
  *
  * @param source the name of the source

@@ -217,12 +217,12 @@ public final class LogSource<E> implements Source<E> {
         }
 
         @Override
-        public ReadStatus status() {
+        public ReadStatus statusAfterPoll() {
             return status;
         }
 
         @Override
-        public Lag lag() {
+        public Lag inputLag() {
             return Lag.ofRecords(end() - next);
         }
 

@@ -161,12 +161,12 @@ public final class Sources {
         }
 
         @Override
-        public ReadStatus status() {
+        public ReadStatus statusAfterPoll() {
             return next < end ? ReadStatus.BEHIND : ReadStatus.CAUGHT_UP;
         }
 
         @Override
-        public Lag lag() {
+        public Lag inputLag() {
             return Lag.ofRecords(end - next);
         }
 

@@ -141,7 +141,7 @@ final class PartitionDiscovery {
         if (every.isEmpty() && state.isClosed(name)) {
             return Optional.empty();
         }
-        if (ConnectorCalls.get(name, source::canList)) {
+        if (ConnectorCalls.get(name, source::canListPartitions)) {
             every.ifPresent(wait -> dueNanos.put(name, nowNanos + wait.toNanos()));
             return Optional.of(
                     new Report.PartitionsListed(state.generation(), name, names(name, source), every.isEmpty()));
@@ -168,7 +168,7 @@ final class PartitionDiscovery {
     private boolean hasSelected(String name, Source<?> source) {
         return state.knownPartitions(name).stream()
                 .filter(partition -> !state.isFinished(new PartitionId(name, partition)))
-                .anyMatch(partition -> ConnectorCalls.get(name, () -> source.selects(partition)));
+                .anyMatch(partition -> ConnectorCalls.get(name, () -> source.selectsPartition(partition)));
     }
 
     /** Sends this node's views of the input folders again. */

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The partitions of one source that a worker reads. They are polled round-robin, one batch each. The final positions of
  * finished partitions are kept as well, and so are the positions of partitions that the source does not
- * {@linkplain Source#selects select}, which take part in snapshots and rescales without being opened. All positions that enter or leave this class have the partition's
+ * {@linkplain Source#selectsPartition select}, which take part in snapshots and rescales without being opened. All positions that enter or leave this class have the partition's
  * {@linkplain PartitionTimes event time attached}.
  */
 public final class PartitionReaders {
@@ -87,7 +87,7 @@ public final class PartitionReaders {
     }
 
     void open(String name, Optional<Object> position) {
-        if (!source.selects(name)) {
+        if (!source.selectsPartition(name)) {
             log.info("source \"{}\" does not select partition \"{}\", which is therefore not read", this.name, name);
             deselected.put(name, position.orElse(UNREAD));
             return;
@@ -200,7 +200,7 @@ public final class PartitionReaders {
                 return;
             }
         }
-        var status = next.partition.status();
+        var status = next.partition.statusAfterPoll();
         if (status != next.status) {
             next.status = Objects.requireNonNull(status, "status() returned null");
             events.accept(new PartitionEvent.Status(next.name, status));
@@ -208,7 +208,7 @@ public final class PartitionReaders {
     }
 
     private void keepWarnings(Reader reader) {
-        finalWarnings.addAll(reader.partition.warnings());
+        finalWarnings.addAll(reader.partition.partitionWarnings());
         while (finalWarnings.size() > MAX_FINAL_WARNINGS) {
             finalWarnings.removeFirst();
         }
@@ -230,8 +230,8 @@ public final class PartitionReaders {
             }
             var lag = Lag.UNKNOWN;
             for (var reader : open) {
-                lag = lag.plus(reader.partition.lag());
-                warnings.addAll(reader.partition.warnings());
+                lag = lag.plus(reader.partition.inputLag());
+                warnings.addAll(reader.partition.partitionWarnings());
             }
             warnings.addAll(finalWarnings);
             return new SourceSample(open.size(), unreachable.size(), lag, List.copyOf(warnings));

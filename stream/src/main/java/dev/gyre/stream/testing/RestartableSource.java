@@ -43,7 +43,7 @@ final class RestartableSource<T> {
 
     /** Lists the partitions of any source, once it can answer. */
     List<String> list(Source<?> any) {
-        patience.await(any::canList, () -> "canList() still returns false; the warnings are " + any.sourceWarnings());
+        patience.await(any::canListPartitions, () -> "canListPartitions() still returns false; the warnings are " + any.sourceWarnings());
         var names = any.partitions();
         if (new TreeSet<>(names).size() < names.size()) {
             throw new IllegalStateException("the source lists a partition name more than once: " + names);
@@ -60,7 +60,7 @@ final class RestartableSource<T> {
             unlisted.forEach(this::forget);
         }
         var found = names.stream()
-                .filter(name -> !positions.containsKey(name) && source.selects(name))
+                .filter(name -> !positions.containsKey(name) && source.selectsPartition(name))
                 .toList();
         for (var name : found) {
             var reader = isListed ? source.openDiscovered(name) : source.open(name, Optional.empty());
@@ -131,7 +131,7 @@ final class RestartableSource<T> {
         var polled = reader.poll(new Receiver(name), max);
         positions.put(name, reader.position());
         if (polled instanceof Polled.Finished) {
-            finalWarnings.addAll(reader.warnings());
+            finalWarnings.addAll(reader.partitionWarnings());
             close(name);
             unfinished.remove(name);
             finished.add(name);
@@ -160,18 +160,18 @@ final class RestartableSource<T> {
 
     /** Returns the status of a partition that has just been polled and is not finished. */
     ReadStatus status(String name) {
-        return Objects.requireNonNull(reader(name).status(), () -> "partition " + name + " has a null status");
+        return Objects.requireNonNull(reader(name).statusAfterPoll(), () -> "partition " + name + " has a null status");
     }
 
     /** Returns the lag of all open partitions together. */
     Lag lag() {
-        return readers.values().stream().map(Source.Partition::lag).reduce(Lag.UNKNOWN, Lag::plus);
+        return readers.values().stream().map(Source.Partition::inputLag).reduce(Lag.UNKNOWN, Lag::plus);
     }
 
     /** Returns the warnings that a job's status would show. */
     List<String> warnings() {
         var warnings = new ArrayList<>(source.sourceWarnings());
-        readers.values().forEach(reader -> warnings.addAll(reader.warnings()));
+        readers.values().forEach(reader -> warnings.addAll(reader.partitionWarnings()));
         warnings.addAll(finalWarnings);
         return warnings;
     }
@@ -215,7 +215,7 @@ final class RestartableSource<T> {
         next.isListed = true;
         if (withPositions) {
             next.positions.putAll(positions);
-            positions.keySet().stream().filter(other::selects).forEach(next.unfinished::add);
+            positions.keySet().stream().filter(other::selectsPartition).forEach(next.unfinished::add);
         }
         return next;
     }

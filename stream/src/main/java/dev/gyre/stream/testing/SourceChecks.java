@@ -188,12 +188,12 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
         var listed = partitions.list(narrower);
         require(!listed.contains(name), "the narrower source still lists partition " + name);
         require(
-                !narrower.selects(name),
+                !narrower.selectsPartition(name),
                 "the narrower source does not list partition " + name
                         + ", but selects it, so a job that resumes from a snapshot would open it");
         for (var other : listed) {
             require(
-                    narrower.selects(other),
+                    narrower.selectsPartition(other),
                     "the narrower source lists partition " + other + ", but does not select it");
         }
     }

@@ -263,7 +263,7 @@ public final class SourceKit<T> implements AutoCloseable {
 
     /**
      * Checks that a partition is not read by a later version of the program that leaves it out. Either the
-     * {@linkplain Source#snapshotIdentity identities} must differ, or {@code narrower} must {@linkplain Source#selects
+     * {@linkplain Source#snapshotIdentity identities} must differ, or {@code narrower} must {@linkplain Source#selectsPartition
      * select} all partitions that it lists, and neither list nor select this one.
      *
      * @param narrower the source of that program

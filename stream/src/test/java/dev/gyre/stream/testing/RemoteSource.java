@@ -14,7 +14,7 @@ record RemoteSource(RemoteJournal journal, List<String> shards, ReadAhead readAh
     }
 
     @Override
-    public boolean selects(String shard) {
+    public boolean selectsPartition(String shard) {
         return shards.contains(shard);
     }
 

@@ -115,12 +115,12 @@ final class ShardReader implements Source.Partition<Long> {
     }
 
     @Override
-    public ReadStatus status() {
+    public ReadStatus statusAfterPoll() {
         return status;
     }
 
     @Override
-    public Lag lag() {
+    public Lag inputLag() {
         return end < 0 ? Lag.UNKNOWN : Lag.ofRecords(end - offset);
     }
 

@@ -57,7 +57,7 @@ class SourceKitTest {
 
     private Source<Long> withStatus(UnaryOperator<ReadStatus> change) {
         return withReaders((spy, real) ->
-                doAnswer(call -> change.apply(real.status())).when(spy).status());
+                doAnswer(call -> change.apply(real.statusAfterPoll())).when(spy).statusAfterPoll());
     }
 
     private Source<Long> reporting(ReadStatus wrong, ReadStatus insteadOf) {
@@ -116,11 +116,11 @@ class SourceKitTest {
         Runnable append = () -> journal.append("a", "7", "8", "9");
         passes(journal.source(), kit -> kit.checkLag(append));
         fails(
-                withReaders((spy, real) -> doReturn(Lag.UNKNOWN).when(spy).lag()),
+                withReaders((spy, real) -> doReturn(Lag.UNKNOWN).when(spy).inputLag()),
                 kit -> impatient(kit).checkLag(append),
                 "the lag is unknown, although only one");
         fails(
-                withReaders((spy, real) -> doReturn(Lag.ofBytes(1)).when(spy).lag()),
+                withReaders((spy, real) -> doReturn(Lag.ofBytes(1)).when(spy).inputLag()),
                 kit -> impatient(kit).checkLag(append),
                 "the lag is 2 bytes, although all");
     }
@@ -148,9 +148,9 @@ class SourceKitTest {
                     })
                     .when(spy)
                     .poll(any(), anyInt());
-            doAnswer(call -> polls[0] <= 1 ? ReadStatus.CAUGHT_UP : real.status())
+            doAnswer(call -> polls[0] <= 1 ? ReadStatus.CAUGHT_UP : real.statusAfterPoll())
                     .when(spy)
-                    .status();
+                    .statusAfterPoll();
         });
         fails(source, kit -> kit.checkOutage(journal::cut, journal::restore), "was opened during the outage");
     }
@@ -191,7 +191,7 @@ class SourceKitTest {
         Source<Long> narrower = new RemoteSource(journal, List.of("a"), ReadAhead.ofBytes(1000));
         passes(journal.source(), kit -> kit.checkDeselection("b", narrower));
         var selectingAll = spyOn(Source.class, narrower);
-        doReturn(true).when(selectingAll).selects(anyString());
+        doReturn(true).when(selectingAll).selectsPartition(anyString());
         fails(journal.source(), kit -> kit.checkDeselection("b", selectingAll), "but selects it");
     }
 
