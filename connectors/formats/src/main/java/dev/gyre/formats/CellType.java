@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.lang.reflect.AnnotatedElement;
 import java.math.BigDecimal;
@@ -92,10 +93,7 @@ record CellType(Function<String, Object> parser, Function<Object, String> printe
         } else {
             return Optional.empty();
         }
-        return Optional.of(new CellType(
-                parser,
-                value -> numbers.print(value instanceof BigDecimal exact ? exact.toPlainString() : value.toString()),
-                false));
+        return Optional.of(new CellType(parser, numbers::print, false));
     }
 
     private static Object parseBoolean(String text) {
@@ -129,6 +127,12 @@ record CellType(Function<String, Object> parser, Function<Object, String> printe
             Object value;
             try {
                 value = reader.treeToValue(TextNode.valueOf(text), type);
+            } catch (InvalidDefinitionException e) {
+                // The fault is the program's, so skipping the row would skip every row.
+                throw new IllegalArgumentException(
+                        "a " + type.getName() + " cannot be read from a cell of a CSV file; give it a constructor or a"
+                                + " factory method that takes a String and has @JsonCreator",
+                        e);
             } catch (JsonProcessingException e) {
                 throw new MalformedRecordException(StrictJson.reason(e), e);
             }

@@ -1,6 +1,9 @@
 package dev.gyre.formats;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.gyre.stream.io.FileFormat;
+import dev.gyre.stream.io.OutputFormat;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -31,14 +34,18 @@ import java.util.function.Consumer;
  *
  * <h2>Writing</h2>
  *
- * <p>{@link #line} converts a record to a row for a sink of text, and {@link #header} returns the matching header.
+ * <pre>{@code
+ * var rows = FileSink.of(output, Csv.of(Order.class).escapeFormulas());
+ * }</pre>
+ *
+ * <p>Each file is in UTF-8 and starts with the header. For other sinks, {@link #line} converts a record to a row.
  *
  * <p>Instances are immutable and thread-safe; the methods that set an option return a new format. The page {@code
  * docs/connectors/formats.md} lists the supported types and the limits.
  *
  * @param <T> the type of the records
  */
-public final class Csv<T> implements FileFormat<T> {
+public final class Csv<T> implements FileFormat<T>, OutputFormat<T> {
     private final RecordType<T> type;
     private final CsvOptions options;
     private final CsvRowPrinter<T> printer;
@@ -72,7 +79,7 @@ public final class Csv<T> implements FileFormat<T> {
         return with(copy -> copy.delimiter = Optional.of(delimiter));
     }
 
-    /** Returns a format for files that have no header, and exactly the record's columns in the record's order. */
+    /** Returns a format that reads and writes files without a header, which have exactly the record's columns in order. */
     public Csv<T> withoutHeader() {
         return with(copy -> copy.hasHeader = false);
     }
@@ -187,6 +194,19 @@ public final class Csv<T> implements FileFormat<T> {
         return with(copy -> copy.escapesFormulas = true);
     }
 
+    /**
+     * Returns a format that starts each file that it writes with a byte order mark, without which Excel does not recognize
+     * UTF-8. Some other programs take the mark for a part of the first cell.
+     */
+    public Csv<T> withByteOrderMark() {
+        return with(copy -> copy.writesByteOrderMark = true);
+    }
+
+    /** Returns a format that ends each row that it writes with CRLF, as RFC 4180 does. The default is a line feed. */
+    public Csv<T> withCrlf() {
+        return with(copy -> copy.terminator = "\r\n");
+    }
+
     private Csv<T> with(Consumer<CsvOptions> change) {
         var copy = options.copy();
         change.accept(copy);
@@ -198,8 +218,26 @@ public final class Csv<T> implements FileFormat<T> {
         return new CsvFileParser<>(type, options);
     }
 
+    @Override
+    public Encoder<T> newEncoder() {
+        return record -> (printer.row(record) + options.terminator).getBytes(UTF_8);
+    }
+
+    /** Returns the byte order mark and the row of column names, as far as the options ask for them. */
+    @Override
+    public byte[] header() {
+        var mark = options.writesByteOrderMark ? "\ufeff" : "";
+        return (options.hasHeader ? mark + printer.header() + options.terminator : mark).getBytes(UTF_8);
+    }
+
+    /** Returns {@code .tsv} if the delimiter is a tab, and otherwise {@code .csv}. */
+    @Override
+    public String suffix() {
+        return options.delimiter.equals(Optional.of('\t')) ? ".tsv" : ".csv";
+    }
+
     /** Returns the row of column names, without a line terminator. */
-    public String header() {
+    public String headerLine() {
         return printer.header();
     }
 

@@ -17,6 +17,8 @@ final class CsvOptions {
     Optional<String> timestampPattern = Optional.empty();
     Optional<ZoneId> zone = Optional.empty();
     boolean escapesFormulas;
+    boolean writesByteOrderMark;
+    String terminator = "\n";
 
     CsvOptions copy() {
         var copy = new CsvOptions();
@@ -31,6 +33,8 @@ final class CsvOptions {
         copy.timestampPattern = timestampPattern;
         copy.zone = zone;
         copy.escapesFormulas = escapesFormulas;
+        copy.writesByteOrderMark = writesByteOrderMark;
+        copy.terminator = terminator;
         return copy;
     }
 

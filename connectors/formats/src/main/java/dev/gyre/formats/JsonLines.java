@@ -1,5 +1,7 @@
 package dev.gyre.formats;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -11,6 +13,7 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.io.FileFormat;
+import dev.gyre.stream.io.OutputFormat;
 
 /**
  * The format of files that have one JSON value in each line, also known as NDJSON, for reading and writing.
@@ -27,11 +30,13 @@ import dev.gyre.stream.io.FileFormat;
  * <p>A line that is not a valid record is rejected with a {@link MalformedRecordException}. That fails the job, unless the
  * source follows {@link dev.gyre.stream.Job.Flow#onError()} or its variant with a handler.
  *
+ * <p>To write files, pass the format to {@link dev.gyre.stream.io.FileSink#of}. For other sinks, use {@link #line}.
+ *
  * <p>Instances are immutable and thread-safe.
  *
  * @param <T> the type of the records
  */
-public final class JsonLines<T> implements FileFormat<T> {
+public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
     private final Class<T> type;
     private final ObjectReader reader;
     private final ObjectWriter writer;
@@ -53,6 +58,11 @@ public final class JsonLines<T> implements FileFormat<T> {
      */
     public static <T> JsonLines<T> of(Class<T> type, ObjectMapper mapper) {
         return new JsonLines<>(type, mapper);
+    }
+
+    /** Returns a new mapper with the default rules, which may be changed and passed to {@link #of(Class, ObjectMapper)}. */
+    public static ObjectMapper newMapper() {
+        return StrictJson.newMapper();
     }
 
     @Override
@@ -94,6 +104,17 @@ public final class JsonLines<T> implements FileFormat<T> {
         }
         var location = failure.getLocation();
         return (location == null ? "" : "character " + location.getColumnNr() + ": ") + StrictJson.reason(failure);
+    }
+
+    @Override
+    public Encoder<T> newEncoder() {
+        return record -> (line(record) + "\n").getBytes(UTF_8);
+    }
+
+    /** Returns {@code .jsonl}. */
+    @Override
+    public String suffix() {
+        return ".jsonl";
     }
 
     /**

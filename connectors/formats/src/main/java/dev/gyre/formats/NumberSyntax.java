@@ -92,10 +92,14 @@ enum NumberSyntax {
         } catch (NumberFormatException e) {
             throw notANumber(text);
         }
-        if (value.scale() > MAX_DIGITS || value.scale() < -MAX_DIGITS) {
+        if (!hasModerateScale(value)) {
             throw ofValue(text, "has an exponent that is out of range");
         }
         return value;
+    }
+
+    private static boolean hasModerateScale(BigDecimal value) {
+        return value.scale() >= -MAX_DIGITS && value.scale() <= MAX_DIGITS;
     }
 
     double parseDouble(String text) {
@@ -123,8 +127,11 @@ enum NumberSyntax {
         return value;
     }
 
-    /** Returns a number that Java has spelled, with the decimal mark of this syntax. */
-    String print(String java) {
+    /** Returns the text of a number. A {@code BigDecimal} has an exponent only if it would otherwise be too long. */
+    String print(Object number) {
+        var java = number instanceof BigDecimal exact && hasModerateScale(exact)
+                ? exact.toPlainString()
+                : number.toString();
         return java.replace('.', decimalMark);
     }
 

@@ -40,22 +40,26 @@ import org.jspecify.annotations.Nullable;
  * true for 2, a date for a number, or the last of two fields with the same name.
  */
 final class StrictJson {
-    static final ObjectMapper MAPPER = JsonMapper.builder()
-            .annotationIntrospector(new RequiredComponents())
-            .addModules(new Jdk8Module(), new JavaTimeModule(), times())
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
-            .enable(
-                    DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
-                    DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-            .withCoercionConfig(
-                    LogicalType.Boolean, config -> config.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail))
-            .build();
+    static final ObjectMapper MAPPER = newMapper();
 
     private StrictJson() {}
+
+    static ObjectMapper newMapper() {
+        return JsonMapper.builder()
+                .annotationIntrospector(new RequiredComponents())
+                .addModules(new Jdk8Module(), new JavaTimeModule(), times())
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+                .enable(
+                        DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                        DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+                .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+                .withCoercionConfig(
+                        LogicalType.Boolean, config -> config.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail))
+                .build();
+    }
 
     private static SimpleModule times() {
         var module = new SimpleModule("strict times");

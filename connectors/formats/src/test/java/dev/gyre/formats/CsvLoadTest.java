@@ -1,5 +1,6 @@
 package dev.gyre.formats;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,23 +16,30 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Loads a CSV file into PostgreSQL with a heap of 256 MB, while the process is killed repeatedly. The system property
- * {@code csv.load.megabytes} sets the size of the file. The run needs four times as much disk space.
+ * Loads a CSV file into PostgreSQL with a small heap, while the process is killed repeatedly. The system property {@code
+ * csv.load.megabytes} sets the size of the file. The run needs four times as much disk space.
+ *
+ * <p>Each process that is to be killed has a <i>gate</i>: a row whose insertion waits for a lock that the test holds. The
+ * job therefore cannot end before the kill, however fast or slow the machine is.
  */
 class CsvLoadTest {
-    private static final long MEGABYTES = Long.getLong("csv.load.megabytes", 4);
+    private static final long MEGABYTES = Long.getLong("csv.load.megabytes", 6);
     private static final long BYTES = MEGABYTES << 20;
     private static final boolean IS_LARGE = MEGABYTES >= 100;
-    private static final int KILLS = IS_LARGE ? 6 : 1;
+    private static final int KILLS = IS_LARGE ? 6 : 2;
     private static final Duration TIMEOUT = Duration.ofSeconds(120 + 2 * MEGABYTES);
 
+    /** The sink buffers a thirty-second of the heap, so even the small file needs several snapshots. */
+    private static final int HEAP_MEGABYTES = IS_LARGE ? 256 : 64;
+
     /** Among this many rows, one has a bad number, one has a stray quote, and one violates a constraint. */
-    private static final int FAULT_PERIOD = 5000;
+    private static final int FAULT_PERIOD = IS_LARGE ? 50_000 : 5000;
 
     /** What the tables must contain. */
     private static final class Expected {
@@ -48,21 +56,30 @@ class CsvLoadTest {
         try (var server = startServer();
                 var database = DriverManager.getConnection(server.url())) {
             var expected = generate(folder.resolve("orders.csv"));
-            try (var statement = database.createStatement()) {
-                // Without a key, so that a duplicate would be stored and seen.
-                statement.execute("CREATE TABLE orders (id bigint, customer text,"
-                        + " amount numeric CHECK (amount >= 0), day date, note text)");
-                statement.execute("CREATE TABLE bad_rows (origin text, content bytea, reason text)");
-            }
+            // Without a unique key, so that a duplicate would be stored and seen.
+            execute(
+                    database,
+                    """
+                    CREATE TABLE orders (id bigint, customer text, amount numeric CHECK (amount >= 0), day date, note text);
+                    CREATE INDEX ON orders (id);
+                    CREATE TABLE bad_rows (origin text, content bytea, reason text)""");
+            long stride = expected.rows / (KILLS + 1) / 10 * 10;
+            var gates = LongStream.rangeClosed(1, KILLS)
+                    .map(kill -> kill * stride + 5) // no faulty row has an id that ends in 5
+                    .boxed()
+                    .toList();
+            closeGates(database, gates);
 
-            for (int kill = 1; kill <= KILLS; kill++) {
-                loadAndKill(folder, server, database, BYTES * kill / (KILLS + 2));
+            for (int kill = 0; kill < KILLS; kill++) {
+                // Alternately just after a commit that no snapshot knows of yet, and within a transaction.
+                long gate = gates.get(kill);
+                loadAndKill(folder, server, database, gate, kill % 2 == 0 ? gate - stride / 2 : gate);
             }
             var loader = start(folder, server);
             try {
                 assertThat(loader.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                         .isTrue();
-                assertThat(loader.exitValue()).as(log(folder)).isZero();
+                assertThat(loader.exitValue()).as("%s", log(folder)).isZero();
             } finally {
                 loader.destroyForcibly().waitFor();
             }
@@ -73,6 +90,11 @@ class CsvLoadTest {
                                     + " sum(length(note))) FROM orders"))
                     .containsExactly(expected.rows + " " + expected.rows + " " + expected.ids + " " + expected.cents
                             + " " + expected.noteChars);
+            assertThat(query(
+                            database,
+                            "SELECT id FROM orders WHERE (customer, day) IS DISTINCT FROM"
+                                    + " ('Müller; no. ' || id % 1000, date '2026-01-10' + (id % 20)::int) LIMIT 10"))
+                    .isEmpty();
             assertThat(query(database, "SELECT origin FROM bad_rows"))
                     .containsExactlyInAnyOrderElementsOf(expected.badOrigins);
             assertThat(query(database, "SELECT record::json ->> 'id' FROM refused_orders"))
@@ -137,30 +159,44 @@ class CsvLoadTest {
         return expected;
     }
 
-    /** Kills the loader when the table has a given size. That includes uncommitted rows, so it is usually writing. */
-    private static void loadAndKill(Path folder, PostgresServer server, Connection database, long tableBytes)
+    private static void closeGates(Connection database, List<Long> gates) throws SQLException {
+        execute(
+                database,
+                """
+                CREATE FUNCTION pass_gate() RETURNS trigger LANGUAGE plpgsql
+                    AS 'BEGIN PERFORM pg_advisory_xact_lock_shared(NEW.id); RETURN NEW; END';
+                CREATE TRIGGER gates BEFORE INSERT ON orders FOR EACH ROW WHEN (NEW.id IN (%s))
+                    EXECUTE FUNCTION pass_gate()"""
+                        .formatted(gates.stream().map(String::valueOf).collect(joining(", "))));
+        for (long gate : gates) {
+            execute(database, "SELECT pg_advisory_lock(" + gate + ")");
+        }
+    }
+
+    /** Kills the loader when it has committed the row {@code targetId} or waits at its gate, and then opens the gate. */
+    private static void loadAndKill(Path folder, PostgresServer server, Connection database, long gate, long targetId)
             throws Exception {
+        var isReached = "SELECT 1 FROM orders HAVING max(id) >= " + targetId
+                + " UNION SELECT 1 FROM pg_locks WHERE locktype = 'advisory' AND NOT granted AND objid = " + gate;
         var loader = start(folder, server);
         try {
-            var isReached = "SELECT 1 WHERE pg_relation_size('orders') >= " + tableBytes;
             await().atMost(TIMEOUT)
-                    .pollInterval(Duration.ofMillis(IS_LARGE ? 200 : 10))
-                    .until(() ->
-                            !loader.isAlive() || !query(database, isReached).isEmpty());
-            assertThat(loader.isAlive() || loader.exitValue() == 0)
-                    .as(log(folder))
-                    .isTrue();
+                    .pollInterval(Duration.ofMillis(20))
+                    .until(() -> !loader.isAlive() || !query(database, isReached).isEmpty());
+            assertThat(loader.isAlive()).as("%s", log(folder)).isTrue();
         } finally {
             loader.destroyForcibly().waitFor();
         }
-        System.out.println("exit code " + loader.exitValue() + " with "
-                + query(database, "SELECT count(*) FROM orders").getFirst() + " rows committed");
+        long lastId = Long.parseLong(query(database, "SELECT coalesce(max(id), 0) FROM orders").getFirst());
+        assertThat(lastId).as("the last row that was committed before the kill").isBetween(1L, gate - 1);
+        System.out.println("killed after row " + lastId + ", with the gate at row " + gate);
+        execute(database, "SELECT pg_advisory_unlock(" + gate + ")");
     }
 
     private static Process start(Path folder, PostgresServer server) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
+                        "-Xmx" + HEAP_MEGABYTES + "m",
                         "-XX:+ExitOnOutOfMemoryError",
                         "-XX:TieredStopAtLevel=" + (IS_LARGE ? 4 : 1),
                         "-cp",
@@ -177,6 +213,12 @@ class CsvLoadTest {
 
     private static String log(Path folder) throws IOException {
         return Files.readString(folder.resolve("log"));
+    }
+
+    private static void execute(Connection database, String sql) throws SQLException {
+        try (var statement = database.createStatement()) {
+            statement.execute(sql);
+        }
     }
 
     private static List<String> query(Connection database, String sql) throws SQLException {

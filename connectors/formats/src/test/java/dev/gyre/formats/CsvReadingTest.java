@@ -2,6 +2,7 @@ package dev.gyre.formats;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,7 +12,10 @@ import dev.gyre.stream.io.TextFiles;
 import dev.gyre.stream.testing.SourceKit;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -176,6 +180,23 @@ class CsvReadingTest {
         assertThatThrownBy(() -> Csv.of(Nested.class)).hasMessageContaining("tags of Nested");
         assertThatThrownBy(() -> Csv.of(Twins.class)).hasMessageContaining("itemId, item_id");
         assertThatThrownBy(() -> CSV.optionalColumns("name")).hasMessageContaining("needs a value");
+    }
+
+    @Test
+    void followedFileEmitsARowOnceItsQuoteIsClosedAndReadsTheHeaderOfItsSuccessor() throws IOException {
+        var file = Files.writeString(folder.resolve("items.csv"), "Report\n");
+        try (var kit = SourceKit.of(TextFiles.file(file).following(Duration.ofMillis(1)).as(CSV))) {
+            assertThat(kit.run()).isEmpty();
+            Files.writeString(file, HEADER + "1,a,\n2,\"b\n", APPEND);
+            assertThat(kit.run()).containsExactly(item(1, "a"));
+            Files.writeString(file, "b\",\n", APPEND);
+            assertThat(kit.run()).containsExactly(item(2, "b\nb"));
+
+            Files.setLastModifiedTime(Files.move(file, folder.resolve("items.csv.1")), FileTime.fromMillis(0));
+            Files.writeString(file, "name;note;itemId\nc;;3\n");
+            assertThat(kit.run()).containsExactly(item(3, "c"));
+            assertThat(kit.rejected()).isEmpty();
+        }
     }
 
     @Test

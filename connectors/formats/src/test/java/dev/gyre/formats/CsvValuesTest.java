@@ -1,12 +1,15 @@
 package dev.gyre.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -150,6 +153,30 @@ class CsvValuesTest {
         reads(Csv.of(Weekday.class), "Monday", new Weekday(DayOfWeek.MONDAY));
         rejects(Csv.of(Flag.class), "2", "not one of");
         rejects(Csv.of(Weekday.class), "1", "DayOfWeek");
+    }
+
+    record Code(String letters) {
+        @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+        Code {}
+    }
+
+    record Coded(Code value) {}
+
+    record Timed(Duration value) {}
+
+    record Opaque(Runnable value) {}
+
+    @Test
+    void otherTypesAreReadByJackson() throws IOException {
+        reads(Csv.of(Coded.class), "ab", new Coded(new Code("ab")));
+        reads(Csv.of(Timed.class), "PT2M", new Timed(Duration.ofMinutes(2)));
+        rejects(Csv.of(Timed.class), "120", "Duration");
+    }
+
+    @Test
+    void typeThatCannotBeReadFailsInsteadOfRejectingEveryRow() {
+        assertThatThrownBy(() -> read(Csv.of(Opaque.class), ',', "a"))
+                .hasMessageContainingAll("Runnable cannot be read from a cell", "@JsonCreator");
     }
 
     @Test

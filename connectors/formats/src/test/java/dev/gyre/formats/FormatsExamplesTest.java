@@ -1,9 +1,14 @@
 package dev.gyre.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.FailedRecord;
+import dev.gyre.stream.api.RawRecord;
+import dev.gyre.stream.io.FileSink;
+import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.TextFiles;
 import dev.gyre.stream.testing.SourceKit;
 import java.io.IOException;
@@ -19,25 +24,57 @@ import org.junit.jupiter.api.io.TempDir;
 class FormatsExamplesTest {
     record Order(long id, String customer, BigDecimal amount) {}
 
+    record BadLine(String origin, String text, String reason) {}
+
     static Job job(Path input, Path output, Path deadLetters) {
         var orders = TextFiles.in(input).matching("*.jsonl").as(JsonLines.of(Order.class));
-        var csv = Csv.of(Order.class).escapeFormulas();
+        var rows = FileSink.of(output, Csv.of(Order.class).escapeFormulas());
+        var badLines = FileSink.of(deadLetters, JsonLines.of(BadLine.class));
         return Job.named("convert-orders", flow -> {
-            var checked = flow.onError(failed -> failed.map(bad -> bad.record() + " " + bad.exception())
-                    .sink("dead letters", TextFiles.transactional(deadLetters)));
-            checked.source("orders", orders).map(csv::line).sink("rows", TextFiles.transactional(output));
+            var guarded = flow.onError(failed -> failed.map(bad -> badLine(bad)).sink("dead letters", badLines));
+            guarded.source("orders", orders).sink("rows", rows);
         });
+    }
+
+    static BadLine badLine(FailedRecord<RawRecord> bad) {
+        var line = bad.record();
+        return new BadLine(line.origin(), line.text(), bad.exception().toString());
     }
 
     @Test
     void jobConvertsJsonToCsvAndKeepsBadLines(@TempDir Path input, @TempDir Path output, @TempDir Path deadLetters)
             throws Exception {
         Files.writeString(input.resolve("a.jsonl"), "{\"id\":1,\"customer\":\"=A1\",\"amount\":2.50}\n{\"id\":2}\n");
-        try (var running = LocalJob.start(job(input, output, deadLetters), LocalJob.Settings.workers(1))) {
+        run(job(input, output, deadLetters));
+        assertThat(lines(output, "*.csv")).containsExactly("id,customer,amount", "1,'=A1,2.50");
+        assertThat(lines(deadLetters, "*.jsonl"))
+                .singleElement()
+                .asString()
+                .contains("line 2 of", "a.jsonl", "\"text\":\"{\\\"id\\\":2}\"", "customer");
+    }
+
+    @Test
+    void badRowFailsAJobWithoutOnError(@TempDir Path input) throws IOException {
+        var file = Files.writeString(input.resolve("a.csv"), "id,customer,amount\n1,Ann,10\n2,Bob,ten\n");
+        var orders = TextFiles.file(file).as(Csv.of(Order.class));
+        var job = Job.named("strict", flow -> flow.source("orders", orders).sink("none", Sinks.forEach(order -> {})));
+        assertThatThrownBy(() -> run(job))
+                .hasMessageContainingAll("line 3 of " + file, "column \"amount\": \"ten\" is not a number");
+    }
+
+    @Test
+    void badHeaderFailsAJobThatSkipsBadRows(@TempDir Path input) throws IOException {
+        var file = Files.writeString(input.resolve("a.csv"), "id,client,amount\n1,Ann,10\n");
+        var orders = TextFiles.file(file).as(Csv.of(Order.class));
+        var job = Job.named(
+                "lenient", flow -> flow.onError().source("orders", orders).sink("none", Sinks.forEach(order -> {})));
+        assertThatThrownBy(() -> run(job)).hasMessageContaining(file + " lacks the column customer");
+    }
+
+    private static void run(Job job) throws InterruptedException {
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).restarts(0))) {
             running.await();
         }
-        assertThat(lines(output)).containsExactly("1,'=A1,2.50");
-        assertThat(lines(deadLetters)).singleElement().asString().contains("line 2 of", "a.jsonl", "customer");
     }
 
     @Test
@@ -52,9 +89,9 @@ class FormatsExamplesTest {
         }
     }
 
-    private static List<String> lines(Path folder) throws IOException {
+    private static List<String> lines(Path folder, String glob) throws IOException {
         var lines = new ArrayList<String>();
-        try (var files = Files.newDirectoryStream(folder, "part*")) {
+        try (var files = Files.newDirectoryStream(folder, glob)) {
             for (var file : files) {
                 lines.addAll(Files.readAllLines(file));
             }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -71,11 +70,11 @@ class JsonLinesTest {
         assertThat(Reading.of(folder, JsonLines.of(Dated.class), "{\"day\":\"01.02.2024\"}\n")
                         .records())
                 .containsExactly(new Dated(LocalDate.of(2024, 2, 1)));
-        var mapper = JsonMapper.builder()
-                .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
-                .build();
-        assertThat(Reading.of(folder, JsonLines.of(Part.class, mapper), "{\"part_name\":\"a\"}\n")
-                        .records())
-                .containsExactly(new Part("a"));
+        var mapper = JsonLines.newMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
+        var text = "{\"part_name\":\"a\"}\n{\"partName\":\"b\"}\n";
+        var changed = Reading.of(folder, JsonLines.of(Part.class, mapper), text);
+        assertThat(changed.records()).containsExactly(new Part("a"));
+        assertThat(changed.rejections()).singleElement().asString().contains("line 2", "part_name", "missing");
+        assertThat(Reading.of(folder, JsonLines.of(Part.class), text).records()).containsExactly(new Part("b"));
     }
 }

@@ -1,20 +1,29 @@
 package dev.gyre.formats;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.io.Compression;
+import dev.gyre.stream.io.FileFormat;
+import dev.gyre.stream.io.FileSink;
+import dev.gyre.stream.io.TextFiles;
+import dev.gyre.stream.testing.SinkKit;
+import dev.gyre.stream.testing.SourceKit;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class WritingTest {
     record Row(String text, double real, Instant at, DayOfWeek day, Optional<UUID> id) {}
@@ -30,16 +39,86 @@ class WritingTest {
                     text.isEmpty() ? Optional.empty() : Optional.of(new UUID(1, 2))))
             .toList();
 
-    @Test
-    void writtenRecordsAreReadBack(@TempDir Path folder) throws IOException {
+    private static final Entry ENTRY = new Entry("ë", new BigDecimal("1E+3"), LocalDate.of(2024, 2, 1));
+
+    private final Path folder;
+
+    WritingTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    static Stream<Csv<Row>> dialects() {
         var plain = Csv.of(Row.class);
-        for (var csv : List.of(plain, plain.delimiter(';').decimalComma().missingValues("NULL"))) {
-            var text = ROWS.stream().map(csv::line).collect(joining("\n", csv.header() + "\n", "\n"));
-            assertThat(Reading.of(folder, csv, text)).isEqualTo(new Reading<>(ROWS, List.of()));
-        }
+        return Stream.of(
+                plain,
+                plain.withoutHeader().decimalComma(),
+                plain.delimiter('\t').decimalPoint(),
+                plain.delimiter(';').decimalComma().missingValues("NULL").withByteOrderMark().withCrlf(),
+                plain.timestampPattern("dd.MM.yyyy HH:mm:ss.SSSSSSSSS").zone(ZoneId.of("Asia/Tokyo")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("dialects")
+    void csvFilesAreReadBack(Csv<Row> csv) {
+        write(FileSink.of(folder, csv), ROWS);
+        assertThat(read(csv)).isEqualTo(ROWS);
+    }
+
+    @Test
+    void jsonFilesAreReadBack() {
         var json = JsonLines.of(Row.class);
-        assertThat(Reading.of(folder, json, ROWS.stream().map(json::line).collect(joining("\n"))))
-                .isEqualTo(new Reading<>(ROWS, List.of()));
+        write(FileSink.of(folder, json), ROWS);
+        assertThat(read(json)).isEqualTo(ROWS);
+    }
+
+    @Test
+    void eachRolledFileStartsWithTheHeader() throws IOException {
+        var csv = Csv.of(Entry.class).delimiter('\t').withByteOrderMark().withCrlf();
+        write(FileSink.of(folder, csv).rollAtBytes(1), List.of(ENTRY, ENTRY));
+        try (var files = Files.list(folder)) {
+            assertThat(files.filter(file -> file.toString().endsWith(".tsv")))
+                    .hasSize(2)
+                    .allSatisfy(file -> assertThat(Files.readString(file))
+                            .isEqualTo("\ufefftext\tamount\tday\r\në\t1000\t2024-02-01\r\n"));
+        }
+    }
+
+    @Test
+    void compressedFilesHoldEachRecordOnceThroughCrashes() {
+        var csv = Csv.of(Entry.class);
+        SinkKit.checkExactlyOnce(
+                FileSink.of(folder, csv).compressed(Compression.gzip()).rollOnEverySnapshot(),
+                number -> new Entry("line\n" + number, BigDecimal.ONE, ENTRY.day()),
+                () -> read(csv));
+    }
+
+    @Test
+    void linesForOtherSinksHaveNoTerminator() {
+        var csv = Csv.of(Entry.class).withByteOrderMark().withCrlf();
+        assertThat(csv.headerLine()).isEqualTo("text,amount,day");
+        assertThat(csv.line(ENTRY)).isEqualTo("ë,1000,2024-02-01");
+    }
+
+    @Test
+    void hugeExponentIsNotWrittenOut() {
+        var entry = new Entry("a", new BigDecimal("1E+9999"), ENTRY.day());
+        assertThat(Csv.of(Entry.class).line(entry)).isEqualTo("a,1E+9999,2024-02-01");
+    }
+
+    private static <T> void write(FileSink<T> sink, List<T> records) {
+        try (var kit = SinkKit.of(sink)) {
+            records.forEach(kit::write);
+            kit.finish();
+            kit.snapshot();
+        }
+    }
+
+    private <T> List<T> read(FileFormat<T> format) {
+        try (var kit = SourceKit.of(TextFiles.in(folder).as(format))) {
+            var records = kit.run();
+            assertThat(kit.rejected()).isEmpty();
+            return records;
+        }
     }
 
     @Test
