@@ -9,6 +9,7 @@ import dev.gyre.stream.api.SinkNotice;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sources;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -94,6 +95,9 @@ class SinkEnvironmentTest {
         assertThat(first.clusterId()).get().asString().matches("[0-9a-f]{16}");
         assertThat(restarted.clusterId()).isEqualTo(first.clusterId());
         assertThat(copy.clusterId()).isNotEqualTo(first.clusterId()).isEqualTo(restartedCopy.clusterId());
+        assertThat(List.of(first, restarted, copy, restartedCopy))
+                .extracting(SinkEnvironment::isFresh)
+                .containsExactly(true, false, false, false);
         assertThat(restarted.isFromSavepoint()).isFalse();
         assertThat(copy.isFromSavepoint()).isTrue();
         assertThat(restartedCopy.isFromSavepoint()).isFalse();

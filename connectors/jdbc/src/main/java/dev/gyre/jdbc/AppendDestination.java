@@ -7,6 +7,7 @@ import dev.gyre.stream.writeahead.StoredBatch;
 import dev.gyre.stream.writeahead.Transaction;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,9 @@ final class AppendDestination implements Destination<Row> {
 
     /** How many rows are reported at a time when all are refused. They are held in memory until they are dealt with. */
     private static final int MAX_CULPRITS = 1_000;
+
+    /** How long the original job may take to write a batch from a savepoint. Taking over does not fence that job. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final String sink;
     private final TableOutput output;
@@ -110,6 +114,11 @@ final class AppendDestination implements Destination<Row> {
     @Override
     public long mark(StoredBatch batch) {
         return call(connection -> commitTable(batch).mark(connection, batch.writer()));
+    }
+
+    @Override
+    public Duration patience() {
+        return PATIENCE;
     }
 
     @Override

@@ -62,13 +62,12 @@ class WaitingRowsTest {
     }
 
     @Test
-    void rowsGoToTheTableThatTheyWerePreparedForButNotFromATrialCopy() throws SQLException {
+    void rowsGoToTheTableThatTheyWerePreparedForOnceAlthoughACopyHasThemToo() throws SQLException {
         tables.run("CREATE TABLE others (origin text)");
         try (var trial = kit.copyFromSavepoint(from("others"))) {
+            kit.restart(from("others"));
             trial.settle();
         }
-        assertThat(trips()).isEmpty();
-        kit.restart(from("others"));
         assertThat(trips()).containsExactly("from 1 to 1 null");
         assertThat(tables.rows("SELECT * FROM others")).isEmpty();
     }

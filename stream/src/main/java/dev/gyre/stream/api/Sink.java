@@ -228,10 +228,17 @@ public interface Sink<T> {
         default void flush() {}
 
         /**
-         * Signals that the input has ended. This method is called after the last {@link #write}, and before
-         * {@link #prepare} for the job's final snapshot. A writer that holds output back across snapshots must release it
-         * with that snapshot. The default implementation does nothing.
+         * Completes the output that this writer holds back across snapshots, such as an open file, so that the next
+         * snapshot commits it. This method is called when the input ends, before {@link #prepare} for the snapshot of
+         * a suspension or a savepoint, and before the last {@code prepare} of a worker that a rescale removes.
+         *
+         * <p>More records may follow, and so may further calls. The default implementation does nothing.
          */
+        default void completeOutput() {
+            finish();
+        }
+
+        /** Does nothing. Override {@link #completeOutput} instead. */
         default void finish() {}
 
         /**

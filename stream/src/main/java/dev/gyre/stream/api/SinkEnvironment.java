@@ -13,13 +13,15 @@ import java.util.function.LongSupplier;
 public final class SinkEnvironment {
     /**
      * The environment of a writer that is opened through {@link Sink#open(Sink.Context)} alone. The sink is named
-     * "sink", the cluster has no id, there is no savepoint and no {@code onError}, and the clock stands still.
+     * "sink", the cluster has no id, the job is not known to be fresh, there is no savepoint and no {@code onError},
+     * and the clock stands still.
      */
     public static final SinkEnvironment UNKNOWN =
-            new SinkEnvironment("sink", Optional.empty(), false, OnError.FAIL, () -> 0);
+            new SinkEnvironment("sink", Optional.empty(), false, false, OnError.FAIL, () -> 0);
 
     private final String name;
     private final Optional<String> clusterId;
+    private final boolean isFresh;
     private final boolean isFromSavepoint;
     private final OnError onError;
     private final LongSupplier clock;
@@ -38,9 +40,10 @@ public final class SinkEnvironment {
     }
 
     private SinkEnvironment(
-            String name, Optional<String> clusterId, boolean isFromSavepoint, OnError onError, LongSupplier clock) {
+            String name, Optional<String> clusterId, boolean isFresh, boolean isFromSavepoint, OnError onError, LongSupplier clock) {
         this.name = name;
         this.clusterId = clusterId;
+        this.isFresh = isFresh;
         this.isFromSavepoint = isFromSavepoint;
         this.onError = onError;
         this.clock = clock;
@@ -59,6 +62,15 @@ public final class SinkEnvironment {
      */
     public Optional<String> clusterId() {
         return clusterId;
+    }
+
+    /**
+     * Returns whether the job starts from nothing: it has neither a committed snapshot nor a savepoint, so none of its
+     * exactly-once output is visible yet. This stays true through restarts until the first snapshot is committed. It is
+     * false for a worker that joins in a rescale, and on an engine that cannot tell.
+     */
+    public boolean isFresh() {
+        return isFresh;
     }
 
     /**
@@ -84,26 +96,31 @@ public final class SinkEnvironment {
 
     /** Returns a copy with another {@link #name}. */
     public SinkEnvironment withName(String sink) {
-        return new SinkEnvironment(sink, clusterId, isFromSavepoint, onError, clock);
+        return new SinkEnvironment(sink, clusterId, isFresh, isFromSavepoint, onError, clock);
     }
 
     /** Returns a copy with another {@link #clusterId}. */
     public SinkEnvironment withClusterId(String id) {
-        return new SinkEnvironment(name, Optional.of(id), isFromSavepoint, onError, clock);
+        return new SinkEnvironment(name, Optional.of(id), isFresh, isFromSavepoint, onError, clock);
+    }
+
+    /** Returns a copy with another value of {@link #isFresh}. */
+    public SinkEnvironment withFresh(boolean startsFromNothing) {
+        return new SinkEnvironment(name, clusterId, startsFromNothing, isFromSavepoint, onError, clock);
     }
 
     /** Returns a copy with another value of {@link #isFromSavepoint}. */
     public SinkEnvironment withSavepoint(boolean isRestoredFromOne) {
-        return new SinkEnvironment(name, clusterId, isRestoredFromOne, onError, clock);
+        return new SinkEnvironment(name, clusterId, isFresh, isRestoredFromOne, onError, clock);
     }
 
     /** Returns a copy with another value of {@link #onError}. */
     public SinkEnvironment withOnError(OnError choice) {
-        return new SinkEnvironment(name, clusterId, isFromSavepoint, choice, clock);
+        return new SinkEnvironment(name, clusterId, isFresh, isFromSavepoint, choice, clock);
     }
 
     /** Returns a copy whose {@link #nanoTime} comes from {@code nanoTime}. */
     public SinkEnvironment withClock(LongSupplier nanoTime) {
-        return new SinkEnvironment(name, clusterId, isFromSavepoint, onError, nanoTime);
+        return new SinkEnvironment(name, clusterId, isFresh, isFromSavepoint, onError, nanoTime);
     }
 }

@@ -39,7 +39,13 @@ public sealed interface Operation {
             List<String> finishedSources,
             boolean suspends,
             Optional<String> request)
-            implements Operation {}
+            implements Operation {
+        /** Returns whether the snapshot has been requested in order to copy it to a savepoint. */
+        public boolean isForSavepoint() {
+            return request.filter(id -> id.startsWith(Request.SnapshotNow.SAVEPOINT_PREFIX))
+                    .isPresent();
+        }
+    }
 
     /**
      * A rescale in progress.

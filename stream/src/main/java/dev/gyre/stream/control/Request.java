@@ -16,7 +16,10 @@ public sealed interface Request {
      *
      * @param id the id of the request
      */
-    record SnapshotNow(String id) implements Request {}
+    record SnapshotNow(String id) implements Request {
+        /** The beginning of the id if the snapshot is for a savepoint. The id is all that the log keeps of a request. */
+        public static final String SAVEPOINT_PREFIX = "savepoint-";
+    }
 
     /**
      * A request to run on a number of workers. Current workers are preferred to spare ones, and lower numbers to

@@ -61,7 +61,7 @@ final class SavepointWriter {
      * Writes a savepoint into {@code folder}. A request for the folder that is being written shares the same answer.
      */
     Promise<Answer> write(String folder) {
-        var id = "savepoint-" + node.nodeId() + "-"
+        var id = Request.SnapshotNow.SAVEPOINT_PREFIX + node.nodeId() + "-"
                 + Long.toHexString(node.random().nextLong());
         if (!isAbsolute(folder)) {
             return refused(id, "the savepoint folder must be an absolute path, but was \"" + folder + "\"");

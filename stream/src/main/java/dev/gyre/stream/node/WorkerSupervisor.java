@@ -25,6 +25,7 @@ import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.FrameTransport;
 import dev.gyre.stream.worker.OperatorNotices;
 import dev.gyre.stream.worker.RescaleInstruction;
+import dev.gyre.stream.worker.SnapshotKind;
 import dev.gyre.stream.worker.Worker;
 import dev.gyre.stream.worker.WorkerSetup;
 import java.time.Duration;
@@ -342,7 +343,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             case Decision.GenerationStarted started -> start(started);
             case Decision.GenerationBroken broken -> closeWorker();
             case Decision.SnapshotBegun(var ofGeneration, var operation) ->
-                withWorker(ofGeneration, current -> current.snapshot(operation.snapshot(), operation.suspends()));
+                withWorker(ofGeneration, current -> current.snapshot(operation.snapshot(), SnapshotKind.of(operation)));
             case Decision.SnapshotCommitted(var snapshot) -> committed(snapshot);
             case Decision.SnapshotAborted(var ofGeneration, var snapshot, var reason) ->
                 withWorker(ofGeneration, current -> current.snapshotAborted(snapshot));
@@ -562,6 +563,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 settings.types(), this::objectName, settings.portionBytes(), arePeriodic, Optional.of(manifest));
         var sinks = SinkEnvironment.UNKNOWN
                 .withClusterId(cluster().id())
+                .withFresh(joining.isEmpty() && state.lastCommitted().isEmpty() && state.savepoint().isEmpty())
                 .withSavepoint(joining.isEmpty() && state.savepoint().isPresent())
                 .withClock(node::nowNanos);
         var setup = new WorkerSetup(workerId, generation, assignment, joining, restored, snapshots, sinks);

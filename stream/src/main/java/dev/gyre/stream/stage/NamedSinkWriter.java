@@ -50,8 +50,8 @@ record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.
     }
 
     @Override
-    public void finish() {
-        ConnectorCalls.run(sink, writer::finish);
+    public void completeOutput() {
+        ConnectorCalls.run(sink, writer::completeOutput);
     }
 
     @Override

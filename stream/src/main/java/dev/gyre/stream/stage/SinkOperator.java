@@ -71,6 +71,6 @@ public final class SinkOperator extends Terminal {
     @Override
     public void end() {
         named.flush();
-        named.finish();
+        named.completeOutput();
     }
 }

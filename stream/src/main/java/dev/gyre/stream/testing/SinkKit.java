@@ -99,10 +99,10 @@ public final class SinkKit<T> implements AutoCloseable {
 
     /**
      * Returns a kit whose writers are opened in {@code environment}, for example to test {@code onError}. The kit
-     * supplies the {@linkplain #advance clock}, and a cluster id if there is none.
+     * supplies the {@linkplain #advance clock}, a cluster id if there is none, and {@link SinkEnvironment#isFresh}.
      */
     public static <T> SinkKit<T> of(Sink<T> sink, int workers, SinkEnvironment environment) {
-        var kit = new SinkKit<>(sink, environment);
+        var kit = new SinkKit<>(sink, environment.withFresh(!environment.isFromSavepoint()));
         kit.open(workers);
         return kit;
     }
@@ -186,10 +186,13 @@ public final class SinkKit<T> implements AutoCloseable {
         writers.forEach(Sink.Writer::flush);
     }
 
-    /** Signals the end of the input to all writers. The next snapshot is the final one. */
+    /**
+     * Has all writers {@linkplain Sink.Writer#completeOutput complete} their output, as a job does at the end of its input, and
+     * before the snapshot of a suspension or a savepoint.
+     */
     public void finish() {
         flush();
-        writers.forEach(Sink.Writer::finish);
+        writers.forEach(Sink.Writer::completeOutput);
     }
 
     /**
@@ -255,7 +258,7 @@ public final class SinkKit<T> implements AutoCloseable {
     public void commit() {
         settleWriteAheadWriters();
         committed = prepared;
-        environment = environment.withSavepoint(false);
+        environment = environment.withFresh(false).withSavepoint(false);
     }
 
     /**
@@ -305,7 +308,7 @@ public final class SinkKit<T> implements AutoCloseable {
 
     /**
      * Changes the number of workers within the current generation. The workers with the highest numbers leave: their
-     * writers prepare one last time and are closed, and the next {@link #snapshot} commits their output.
+     * writers complete their output, prepare one last time and are closed, and the next {@link #snapshot} commits their output.
      *
      * @throws IllegalArgumentException if {@code workers} is less than 1
      */
@@ -317,12 +320,13 @@ public final class SinkKit<T> implements AutoCloseable {
             try (var leaving = writers.removeLast()) {
                 leaving.flush();
                 settle(leaving);
+                leaving.completeOutput();
                 leaving.prepare(snapshot + 1).ifPresent(object -> inherited.add(types.toBytes(object, COMMITTABLE)));
             }
         }
         while (writers.size() < workers) {
             var context = new Sink.Context(writers.size(), generation, List.of());
-            writers.add(sink.open(context, environment.withSavepoint(false)));
+            writers.add(sink.open(context, environment.withFresh(false).withSavepoint(false)));
         }
     }
 
@@ -331,7 +335,7 @@ public final class SinkKit<T> implements AutoCloseable {
      * committed snapshot. It has its own cluster id, and this kit keeps running. The new writers are not waited for.
      */
     public SinkKit<T> copyFromSavepoint(Sink<T> copy) {
-        var kit = new SinkKit<>(copy, environment.withClusterId(nextClusterId()).withSavepoint(true));
+        var kit = new SinkKit<>(copy, environment.withClusterId(nextClusterId()).withFresh(false).withSavepoint(true));
         kit.types = types;
         kit.committed = committed;
         kit.generation = generation;

@@ -39,6 +39,9 @@ final class SnapshotParticipant {
     /** The last committed snapshot while sinks are still committing its output; otherwise 0. */
     private long committingSnapshot;
 
+    /** The latest regular snapshot that has begun. */
+    private long lastRegular;
+
     private long yieldsUntilNanos = Long.MIN_VALUE;
 
     SnapshotParticipant(
@@ -61,7 +64,8 @@ final class SnapshotParticipant {
         index.restored(locations);
     }
 
-    void begin(long snapshot, boolean stops) {
+    void begin(long snapshot, SnapshotKind kind) {
+        lastRegular = kind == SnapshotKind.REGULAR ? snapshot : lastRegular;
         var read = new TreeMap<String, Map<String, Object>>();
         for (var source : stages.sources()) {
             var name = source.name();
@@ -69,9 +73,9 @@ final class SnapshotParticipant {
             read.put(name, own);
             ongoing(snapshot).ifPresent(part -> {
                 part.addPositions(name, own);
-                part.addStage(source.chain(), inherited);
+                addStage(part, source.chain());
             });
-            source.setPaused(stops);
+            source.setPaused(kind == SnapshotKind.SUSPENSION);
             source.broadcast(new Item.Barrier(generation, snapshot));
         }
         positions.put(snapshot, read);
@@ -99,8 +103,19 @@ final class SnapshotParticipant {
     void barrierAligned(long snapshot, Plan.StagePlan stage, long watermark, OperatorChain chain) {
         ongoing(snapshot).ifPresent(part -> {
             part.addWatermark(chain, watermark);
-            part.addStage(chain, inherited);
+            addStage(part, chain);
         });
+    }
+
+    /**
+     * Adds a stage, whose sinks first complete their output unless the snapshot is known to be a regular one. A barrier
+     * passes before this worker knows the kind only if the stage's input from this worker has ended.
+     */
+    private void addStage(OngoingSnapshot part, OperatorChain chain) {
+        if (part.snapshot() != lastRegular) {
+            chain.sinks().forEach(sink -> sink.writer().completeOutput());
+        }
+        part.addStage(chain, inherited);
     }
 
     /** Returns whether {@link #advance} should be called before more records are processed. */
@@ -203,6 +218,7 @@ final class SnapshotParticipant {
      */
     Map<String, Object> leave(long nextSnapshot) {
         var bequest = new TreeMap<String, Object>();
+        stages.sinks().forEach(sink -> sink.writer().completeOutput());
         stages.sinks()
                 .forEach(sink -> sink.writer().prepare(nextSnapshot).ifPresent(own -> bequest.put(sink.name(), own)));
         for (var source : stages.sources()) {

@@ -192,14 +192,10 @@ public final class Worker {
         return isReady;
     }
 
-    /**
-     * Begins a snapshot.
-     *
-     * @param stops whether the sources stop reading after the barrier, unless the snapshot is aborted
-     */
-    public void snapshot(long snapshot, boolean stops) {
+    /** Begins a snapshot. */
+    public void snapshot(long snapshot, SnapshotKind kind) {
         backpressure.snapshotBegun(snapshot);
-        snapshots.begin(snapshot, stops);
+        snapshots.begin(snapshot, kind);
     }
 
     /** Stops writing an aborted snapshot. */

@@ -25,9 +25,8 @@ public interface Destination<R> {
     String writer();
 
     /**
-     * Returns the place that records are written to, as messages name it: "table orders" or "topic clicks". A job that
-     * starts from a savepoint leaves the batches for other places to the original job. This method is called on any
-     * thread, and must not block.
+     * Returns the place that records are written to, as messages name it: "table orders" or "topic clicks". It is
+     * stored with each batch. This method is called on any thread, and must not block.
      */
     String target();
 
@@ -48,7 +47,7 @@ public interface Destination<R> {
 
     /**
      * Returns the mark of the writer that prepared {@code batch}, or 0 if there is none. That writer may be running, and
-     * must not be disturbed.
+     * must not be disturbed. It may have had another {@linkplain StoredBatch#target target}.
      */
     long mark(StoredBatch batch);
 
@@ -65,7 +64,8 @@ public interface Destination<R> {
 
     /**
      * Returns how long to wait for the original job to write a batch from a savepoint, before it is {@linkplain #takeOver
-     * taken over}. The default is zero, which suits a destination where taking over does not disturb anybody.
+     * taken over}. The default is zero. A longer time spares a running original from being fenced, and leaves its
+     * refused records to its own program.
      */
     default Duration patience() {
         return Duration.ZERO;

@@ -1,6 +1,7 @@
 package dev.gyre.stream.writeahead;
 
 import dev.gyre.stream.api.PendingOutput;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkNotice;
@@ -11,8 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A sink's writer that delivers exactly once by keeping records in the snapshot, and writing them when that is
@@ -40,15 +39,13 @@ import org.slf4j.LoggerFactory;
  * record again after a failure.
  *
  * <p><b>Changed programs.</b> A batch stores its target and its layout, and is written where it was meant to go. A job
- * that starts from a savepoint is the exception: it leaves batches for another target to the original job. It writes
- * those for its own target only if the original has not done so within the destination's {@linkplain
- * Destination#patience patience}.
+ * that starts from a savepoint writes the savepoint's batches only if the original job has not done so within the
+ * destination's {@linkplain Destination#patience patience}. No batch is dropped: if one for another target can neither
+ * be found written nor be written, the job fails.
  *
  * @param <T> the type of the job's records
  */
 public final class WriteAheadWriter<T> implements Sink.Writer<T> {
-    private static final Logger log = LoggerFactory.getLogger(WriteAheadWriter.class);
-
     /** How often to check whether the original job has written a batch from a savepoint. */
     private static final Duration SAVEPOINT_POLL = Duration.ofMillis(200);
 
@@ -71,7 +68,7 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
     private long queuedBytes;
     private long lastNumber;
 
-    private record Queued(StoredBatch batch, long task) {}
+    private record Queued(StoredBatch batch, boolean isFromSavepoint, long task) {}
 
     private <R> WriteAheadWriter(
             SinkEnvironment environment,
@@ -93,7 +90,7 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
      * Opens a writer, which connects and writes the batches in {@link Sink.Context#prepared} in the background. The
      * writer owns {@code buffer} and {@code destination}, and closes them.
      *
-     * @throws dev.gyre.stream.api.PermanentFailure if another kind of sink has prepared the committables
+     * @throws PermanentFailure if another kind of sink has prepared the committables
      */
     public static <T, R> WriteAheadWriter<T> open(
             Sink.Context context,
@@ -145,7 +142,10 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
         return refusals.notice();
     }
 
-    /** {@inheritDoc} The committable repeats the batches that are still being written. */
+    /**
+     * {@inheritDoc} The committable repeats the job's batches that are still being written, because an engine that
+     * hosts the job may commit a snapshot without waiting for them.
+     */
     @Override
     public Optional<Object> prepare(long snapshot) {
         if (bufferedRecords > 0) {
@@ -162,7 +162,8 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
         }
         dropWritten();
         var all = new ArrayList<StoredBatch>();
-        queued.forEach(one -> all.add(one.batch()));
+        // After a recovery, a savepoint's batch would pass for this job's, and the original's mark would be retired.
+        queued.stream().filter(one -> !one.isFromSavepoint()).forEach(one -> all.add(one.batch()));
         all.addAll(prepared.values());
         retirement.prepared(snapshot, all);
         return all.isEmpty() ? Optional.empty() : Optional.of(StoredBatch.toCommittable(all));
@@ -173,7 +174,7 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
         var due = prepared.headMap(snapshot, true).values();
         for (var batch : due) {
             preparedBytes -= batch.bytes();
-            queue(batch, () -> batches.write(batch));
+            queue(batch, false, () -> batches.write(batch));
         }
         due.clear();
         retirement.committed(
@@ -186,7 +187,7 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
     public void commit(Object committable) {
         for (var batch : read(committable)) {
             retirement.inherited(batch.writer());
-            queue(batch, () -> batches.write(batch));
+            queue(batch, false, () -> batches.write(batch));
         }
     }
 
@@ -198,16 +199,7 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
     private void adopt(Object committable) {
         long startNanos = System.nanoTime();
         for (var batch : read(committable)) {
-            if (batch.target().equals(destination.target())) {
-                queue(batch, () -> writeAfterOriginal(batch, startNanos));
-            } else {
-                log.warn(
-                        "\"{}\" writes to {}, and leaves the savepoint's {} records for {} to the job that took it",
-                        sink,
-                        destination.target(),
-                        batch.records(),
-                        batch.target());
-            }
+            queue(batch, true, () -> writeAfterOriginal(batch, startNanos));
         }
     }
 
@@ -223,9 +215,26 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
         batches.write(batch);
     }
 
-    private void queue(StoredBatch batch, Runnable write) {
+    private void queue(StoredBatch batch, boolean isFromSavepoint, Runnable write) {
+        boolean isForOwnTarget = batch.target().equals(destination.target());
+        long task = thread.submit(isForOwnTarget ? write : () -> writeElsewhere(batch, write));
         queuedBytes += batch.bytes();
-        queued.add(new Queued(batch, thread.submit(write)));
+        queued.add(new Queued(batch, isFromSavepoint, task));
+    }
+
+    /** Writes a batch for a target that the program does not name, and explains a failure accordingly. */
+    private void writeElsewhere(StoredBatch batch, Runnable write) {
+        try {
+            write.run();
+        } catch (PermanentFailure e) {
+            throw new PermanentFailure(
+                    sink,
+                    "writes to " + destination.target() + ", but must first finish " + batch.records()
+                            + " records that its snapshot holds for " + batch.target() + ": " + e.getMessage()
+                            + ". If another job writes them, or they are not needed, give the sink a new name and call"
+                            + " flow.dropState(\"" + sink + "\")",
+                    e);
+        }
     }
 
     private void dropWritten() {

@@ -197,7 +197,7 @@ class IncrementsTest {
     private long take() {
         snapshot++;
         parts.clear();
-        workers.values().forEach(here -> here.worker.snapshot(snapshot, false));
+        workers.values().forEach(here -> here.worker.snapshot(snapshot, SnapshotKind.REGULAR));
         go();
         assertThat(parts).hasSameSizeAs(workers.values());
         workers.values().forEach(here -> here.worker.snapshotCommitted(snapshot));
@@ -341,7 +341,7 @@ class IncrementsTest {
             take();
             records(some(random));
             long givenUp = ++snapshot;
-            workers.values().forEach(here -> here.worker.snapshot(givenUp, false));
+            workers.values().forEach(here -> here.worker.snapshot(givenUp, SnapshotKind.REGULAR));
             some(random)
                     .forEach(
                             key -> { // some change while they are taken down

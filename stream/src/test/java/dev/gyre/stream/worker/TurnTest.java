@@ -229,7 +229,7 @@ class TurnTest {
         for (int i = 0; i < ahead; i++) {
             workers.get(1).step(0); // in which round of its turn the first takes the barrier
         }
-        workers.values().forEach(worker -> worker.snapshot(1, false));
+        workers.values().forEach(worker -> worker.snapshot(1, SnapshotKind.REGULAR));
         for (int i = 0; i < 20; i++) {
             workers.get(1).step(0); // there are records behind its barrier when the other looks
         }
@@ -275,7 +275,7 @@ class TurnTest {
         while (written < 100_000) {
             turn.run();
         }
-        workers.values().forEach(worker -> worker.snapshot(1, false));
+        workers.values().forEach(worker -> worker.snapshot(1, SnapshotKind.REGULAR));
         long statesBefore = statesWritten;
         long writtenBefore = written;
         long begin = nowNanos;
@@ -306,7 +306,7 @@ class TurnTest {
             turn.run();
         }
         long begin = nowNanos;
-        workers.values().forEach(worker -> worker.snapshot(1, false));
+        workers.values().forEach(worker -> worker.snapshot(1, SnapshotKind.REGULAR));
         for (int i = 0; atBarrier.size() < workers.size() && i < 100_000; i++) {
             turn.run();
         }

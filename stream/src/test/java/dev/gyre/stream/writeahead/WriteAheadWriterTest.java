@@ -3,12 +3,16 @@ package dev.gyre.stream.writeahead;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.testing.PlainWrapper;
 import dev.gyre.stream.testing.SinkKit;
 import dev.gyre.stream.writeahead.LineSink.LineBuffer;
 import dev.gyre.stream.writeahead.LineSink.StoreDestination;
@@ -90,6 +94,27 @@ class WriteAheadWriterTest {
     void writesEachRecordExactlyOnce() {
         var sink = new LineSink(store, WriteAheadOptions.defaults());
         SinkKit.checkExactlyOnce(sink, number -> "record " + number, store::lines);
+    }
+
+    @Test
+    void writesEachRecordExactlyOnceBehindAWrapperThatForwardsOnlyTheCommitProtocol() {
+        var sink = new PlainWrapper<>(new LineSink(store, DEFAULTS));
+        SinkKit.checkExactlyOnce(sink, number -> "record " + number, store::lines);
+    }
+
+    @Test
+    void jobCompletesWithAllRecordsBehindSuchAWrapperAlthoughItsBufferIsTooSmall() throws InterruptedException {
+        var sink = new PlainWrapper<>(new LineSink(store, DEFAULTS.withBufferBytes(8)));
+        var job = Job.named(
+                "wrapped",
+                flow -> flow.source("numbers", Sources.range(0, 5_000))
+                        .distribute()
+                        .map(String::valueOf)
+                        .sink("lines", sink));
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+            running.await();
+        }
+        assertThat(store.lines()).hasSize(5_000).doesNotHaveDuplicates();
     }
 
     @Test
@@ -285,9 +310,7 @@ class WriteAheadWriterTest {
     void copyFromASavepointWaitsForTheOriginalInsteadOfFencingIt() {
         var sink = new Custom(DEFAULTS, Observed::new);
         try (var original = SinkKit.of(sink)) {
-            original.write("a");
-            original.prepare();
-            original.commit();
+            commitWithoutWriting(original, "a");
             try (var copy = original.copyFromSavepoint(sink)) {
                 original.tell();
                 copy.settle();
@@ -300,25 +323,68 @@ class WriteAheadWriterTest {
     }
 
     @Test
-    void copyFromASavepointWritesWhatTheOriginalHasNotOnlyIfItHasTheSameTarget() {
-        var sink = new LineSink(store, DEFAULTS);
-        var elsewhere = new Custom(DEFAULTS, () -> new StoreDestination(store) {
+    void copyThatRecoversFromItsFirstSnapshotLeavesTheMarkOfTheOriginalAlone() {
+        var sink = new Custom(DEFAULTS, Observed::new);
+        try (var original = SinkKit.of(sink)) {
+            commitWithoutWriting(original, "a");
+            try (var copy = original.copyFromSavepoint(sink)) {
+                copy.prepare();
+                original.tell();
+                copy.commit();
+                copy.crash();
+                copy.snapshot();
+                copy.write("b");
+                copy.snapshot(); // waits for "b", which is queued after any retirement of a writer
+            }
+        }
+        assertThat(events).doesNotContain("fenced", "retired a writer");
+    }
+
+    private static void commitWithoutWriting(SinkKit<String> kit, String line) {
+        kit.write(line);
+        kit.prepare();
+        kit.commit();
+    }
+
+    private Sink<String> trial() {
+        return new Custom(DEFAULTS, () -> new StoreDestination(store) {
             @Override
             public String target() {
                 return "a trial";
             }
-        });
-        try (var original = SinkKit.of(sink)) {
-            original.write("a");
-            original.prepare();
-            original.commit();
-            try (var trial = original.copyFromSavepoint(elsewhere)) {
-                trial.settle();
-                assertThat(store.lines()).isEmpty();
+
+            @Override
+            public boolean commit(Transaction<String> next) {
+                events.add(next.batch().target());
+                return super.commit(next);
             }
-            try (var successor = original.copyFromSavepoint(sink)) {
-                successor.settle();
-                assertThat(store.lines()).containsExactly("a");
+        });
+    }
+
+    @Test
+    void copyWithAnotherTargetWritesWhatTheOriginalHasNotToTheOriginalTargetOnce() {
+        try (var original = SinkKit.of(new LineSink(store, DEFAULTS))) {
+            commitWithoutWriting(original, "a");
+            try (var copy = original.copyFromSavepoint(trial())) {
+                copy.settle();
+            }
+            assertThat(events).containsExactly("the store");
+            original.tell();
+        }
+        assertThat(store.lines()).containsExactly("a");
+    }
+
+    @Test
+    void copyThatCannotWriteToTheOriginalTargetFailsWithAdvice() {
+        try (var original = SinkKit.of(new LineSink(store, DEFAULTS))) {
+            commitWithoutWriting(original, "bad");
+            try (var copy = original.copyFromSavepoint(trial())) {
+                assertThatThrownBy(copy::settle)
+                        .isInstanceOf(PermanentFailure.class)
+                        .hasMessageContainingAll(
+                                "writes to a trial, but must first finish 1 records that its snapshot holds for the store",
+                                "refuses the line bad",
+                                "flow.dropState(\"sink\")");
             }
         }
     }
