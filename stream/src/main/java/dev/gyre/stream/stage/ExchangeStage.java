@@ -105,9 +105,11 @@ public final class ExchangeStage extends Stage {
 
     /** Processes one item or a part of one, if there is one and the chain has room. Returns whether it did. */
     public boolean step(LongSupplier clock) {
-        if (!chain.isReady()) {
-            return false;
-        }
+        return chain.isReady() && processNext(clock);
+    }
+
+    /** Processes one item or a part of one, whether or not the chain has room. Returns false if there is none. */
+    public boolean processNext(LongSupplier clock) {
         var item = currentBatch == null ? intake.poll() : currentBatch;
         if (item == null && !areTimersDue(clock)) {
             debloater.idle();

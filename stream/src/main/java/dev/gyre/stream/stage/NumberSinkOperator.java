@@ -8,10 +8,12 @@ import dev.gyre.stream.operator.Operator;
 
 /** The operator that writes batches of {@link Numbers} to a {@link NumberSink} without boxing. */
 final class NumberSinkOperator extends Operator {
+    private final SinkOperator end;
     private final NumberSink.Writer writer;
 
     NumberSinkOperator(SinkOperator end) {
         super(end);
+        this.end = end;
         this.writer = writer(end.unwrapped());
     }
 
@@ -30,10 +32,12 @@ final class NumberSinkOperator extends Operator {
         for (int i = 0; i < numbers.end(); i += Numbers.WIDTH) {
             writer.write(cells[i], cells[i + Numbers.VALUE], cells[i + Numbers.TIME]);
         }
+        end.addWritten(numbers.size());
     }
 
     @Override
     public void record(Object key, int hash, Object value, long time) {
         writer.write((Long) key, (Long) value, time);
+        end.addWritten(1);
     }
 }

@@ -107,7 +107,7 @@ public record OperatorChain(
     /**
      * Adds the operators' notices to a list. Watermark generators report under the name of their source, {@code root}.
      */
-    void notices(String root, List<OperatorNotice> notices) {
+    public void notices(String root, List<OperatorNotice> notices) {
         for (var provider : noticeProviders) {
             var name = provider instanceof AbstractWatermarkGenerator
                     ? root
@@ -228,7 +228,7 @@ public record OperatorChain(
      * Returns whether all records given to sinks have reached their destinations. Polls every sink, since that may send
      * more.
      */
-    boolean areSinksDrained() {
+    public boolean areSinksDrained() {
         boolean areDrained = true;
         for (var sink : sinks) {
             areDrained &= sink.writer().hasArrived();

@@ -12,6 +12,7 @@ public final class SinkOperator extends Terminal {
     private final Sink.Writer<Object> writer;
     private final NamedSinkWriter named;
     private boolean waitsForSnapshots;
+    private long written;
 
     SinkOperator(String name, Sink.Writer<Object> writer) {
         this.name = name;
@@ -48,6 +49,16 @@ public final class SinkOperator extends Terminal {
         return named.isReady() && !(waitsForSnapshots && named.pendingOutput() == PendingOutput.FULL);
     }
 
+    /** Returns the number of records that the writer has accepted. */
+    public long written() {
+        return written;
+    }
+
+    /** Counts records that were passed to the {@linkplain #unwrapped writer} directly. */
+    void addWritten(int records) {
+        written += records;
+    }
+
     /** Returns the writer as the sink created it. */
     Sink.Writer<Object> unwrapped() {
         return writer;
@@ -57,6 +68,7 @@ public final class SinkOperator extends Terminal {
     public void record(Object key, int hash, Object value, long time) {
         try {
             writer.write(value, time);
+            written++;
         } catch (Exception | Error e) {
             throw failed(value, e);
         }
