@@ -63,7 +63,8 @@ class CompleteOutputTest {
     }
 
     @Test
-    void writersCompleteForASavepointAndASuspensionButNotForOtherSnapshots(@TempDir Path folder) {
+    void writersCompleteForASavepointAndASuspensionButNotForOtherSnapshots(@TempDir Path folder)
+            throws InterruptedException {
         try (var running = LocalJob.start(job(Long.MAX_VALUE), LocalJob.Settings.workers(2))) {
             assertThat(List.of(
                             running.snapshot().join(),
@@ -76,7 +77,7 @@ class CompleteOutputTest {
     }
 
     @Test
-    void onlyTheWritersOfALeavingWorkerCompleteInARescale() {
+    void onlyTheWritersOfALeavingWorkerCompleteInARescale() throws InterruptedException {
         try (var running = LocalJob.start(job(Long.MAX_VALUE), LocalJob.Settings.workers(2))) {
             assertThat(running.rescale(List.of(0)).join()).isInstanceOf(Answer.Done.class);
         }

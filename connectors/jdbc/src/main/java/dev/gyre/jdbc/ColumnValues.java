@@ -64,7 +64,8 @@ final class ColumnValues {
             case LocalTime time -> time;
             case Duration interval -> interval;
             case Period interval -> interval;
-            case Timestamp time -> time; // the driver decides between its instant and its local time
+            // The driver decides between its instant and its local time. Snapshots cannot store a driver's subclass.
+            case Timestamp time -> Timestamp.from(time.toInstant());
             case java.sql.Date date -> date.toLocalDate();
             case Time time -> new Timestamp(time.getTime()).toLocalDateTime().toLocalTime(); // with milliseconds
             case Date time -> new Timestamp(time.getTime());

@@ -22,6 +22,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.postgresql.util.PGTimestamp;
 
 /** Tests append writers whose workers crash, pause and restart. */
 @Timeout(60)
@@ -202,6 +203,7 @@ class AppendsTest {
                 new Case("timestamptz", Timestamp.from(instant), "'" + instant + "'"),
                 new Case("timestamp", Timestamp.valueOf("2026-01-02 03:04:05.5"), "'2026-01-02 03:04:05.5'"),
                 new Case("timestamptz", Date.from(instant), "'2026-01-02T03:04:05.123Z'"),
+                new Case("timestamptz", new PGTimestamp(instant.toEpochMilli()), "'2026-01-02T03:04:05.123Z'"),
                 new Case("date", java.sql.Date.valueOf("2026-01-02"), "'2026-01-02'"),
                 new Case("time", new Time(Time.valueOf("03:04:05").getTime() + 250), "'03:04:05.25'"),
                 new Case("interval", Duration.ofMillis(-90_500), "'-90.5 seconds'"),

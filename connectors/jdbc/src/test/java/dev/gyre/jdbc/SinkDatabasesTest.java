@@ -142,7 +142,9 @@ class SinkDatabasesTest {
     void tableWithoutTransactionsIsRefusedForAppends() throws SQLException {
         var tables = Database.MARIADB.fresh();
         tables.run(STOCK + " ENGINE = MyISAM");
-        assertThatThrownBy(() -> write(JdbcSink.appends(tables.database(), "stock", "item", Change::item), List.of()))
+        var sink = JdbcSink.appends(tables.database(), "stock", "item", Change::item)
+                .column("n", Change::n);
+        assertThatThrownBy(() -> write(sink, List.of()))
                 .isInstanceOf(PermanentFailure.class)
                 .hasMessageContaining("storage engine MyISAM")
                 .hasMessageContaining("ALTER TABLE `stock` ENGINE = InnoDB");

@@ -40,7 +40,12 @@ public final class SinkEnvironment {
     }
 
     private SinkEnvironment(
-            String name, Optional<String> clusterId, boolean isFresh, boolean isFromSavepoint, OnError onError, LongSupplier clock) {
+            String name,
+            Optional<String> clusterId,
+            boolean isFresh,
+            boolean isFromSavepoint,
+            OnError onError,
+            LongSupplier clock) {
         this.name = name;
         this.clusterId = clusterId;
         this.isFresh = isFresh;

@@ -563,7 +563,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 settings.types(), this::objectName, settings.portionBytes(), arePeriodic, Optional.of(manifest));
         var sinks = SinkEnvironment.UNKNOWN
                 .withClusterId(cluster().id())
-                .withFresh(joining.isEmpty() && state.lastCommitted().isEmpty() && state.savepoint().isEmpty())
+                .withFresh(joining.isEmpty()
+                        && state.lastCommitted().isEmpty()
+                        && state.savepoint().isEmpty())
                 .withSavepoint(joining.isEmpty() && state.savepoint().isPresent())
                 .withClock(node::nowNanos);
         var setup = new WorkerSetup(workerId, generation, assignment, joining, restored, snapshots, sinks);

@@ -335,7 +335,9 @@ public final class SinkKit<T> implements AutoCloseable {
      * committed snapshot. It has its own cluster id, and this kit keeps running. The new writers are not waited for.
      */
     public SinkKit<T> copyFromSavepoint(Sink<T> copy) {
-        var kit = new SinkKit<>(copy, environment.withClusterId(nextClusterId()).withFresh(false).withSavepoint(true));
+        var kit = new SinkKit<>(
+                copy,
+                environment.withClusterId(nextClusterId()).withFresh(false).withSavepoint(true));
         kit.types = types;
         kit.committed = committed;
         kit.generation = generation;

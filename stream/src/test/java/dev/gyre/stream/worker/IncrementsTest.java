@@ -320,7 +320,7 @@ class IncrementsTest {
         records(all());
         long full = take();
         records(all());
-        workers.values().forEach(here -> here.worker.snapshot(snapshot + 1, false));
+        workers.values().forEach(here -> here.worker.snapshot(snapshot + 1, SnapshotKind.REGULAR));
         go();
         workers.values().forEach(here -> here.worker.snapshotAborted(snapshot + 1));
         snapshot++;
