@@ -372,7 +372,7 @@ public final class LocalJob implements AutoCloseable {
      * type may show only when the state is loaded or with the first records, so this method waits up to a second for
      * those. A mismatch that shows later is thrown by {@link #await()}.
      *
-     * @throws JobException if a source {@linkplain dev.gyre.stream.api.Source#checkInput cannot be read}, if the job is durable or takes periodic snapshots
+     * @throws JobException if a source {@linkplain dev.gyre.stream.api.Source#checkInputAtStart cannot be read}, if the job is durable or takes periodic snapshots
      *     and the initial value of some state cannot be serialized, or if the job does not fit the snapshot to resume
      *     from. The snapshot is left intact
      * @throws IllegalArgumentException if the settings have more workers than the job has key groups, or if the job
@@ -418,7 +418,7 @@ public final class LocalJob implements AutoCloseable {
         for (var stage : job.plan().stages()) {
             if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
                 try {
-                    source.checkInput();
+                    source.checkInputAtStart();
                 } catch (Exception e) {
                     var name = stage.root().name();
                     throw new JobException(
