@@ -67,7 +67,7 @@ final class ColumnWatch {
     }
 
     /**
-     * Returns the last sample, after taking a new one if that is due.
+     * Returns the last sample, after taking a new one if that is due. Taking one ends the transaction.
      *
      * @param reached a place that the partition has passed
      */
@@ -80,6 +80,8 @@ final class ColumnWatch {
         var sample = column.isPresent()
                 ? sample(connection, column.get(), reached)
                 : new Sample(column, OptionalLong.empty(), OptionalLong.empty(), List.of());
+        // With repeatable reads, this transaction would hide rows that are committed before the limit is determined.
+        connection.commit();
         sampledNanos = System.nanoTime();
         if (column.isPresent() && sample.greatest().isPresent()) {
             long greatest = sample.greatest().getAsLong();

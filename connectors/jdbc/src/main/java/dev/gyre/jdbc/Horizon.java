@@ -39,8 +39,9 @@ final class Horizon {
         lastSeen = OptionalLong.of(greatest);
         // A greater value has gone. Advancing to it would skip the rows that fill the gap later.
         pending.removeIf(entry -> entry.value() > greatest);
+        advance(nowNanos);
         if (limit.isPresent() && limit.getAsLong() > greatest) {
-            limit = lastSeen;
+            limit = OptionalLong.empty();
         }
         if (reusedForNanos > 0 && greatest > Long.MIN_VALUE) {
             pending.add(new Pending(greatest - 1, nowNanos + lagNanos));
@@ -57,13 +58,17 @@ final class Horizon {
 
     /** Returns the greatest value whose rows, and those of all lower values, are visible. */
     OptionalLong limit(long nowNanos) {
+        advance(nowNanos);
+        return limit;
+    }
+
+    private void advance(long nowNanos) {
         for (var entry : pending) {
             if (nowNanos - entry.dueNanos() >= 0 && (limit.isEmpty() || limit.getAsLong() < entry.value())) {
                 limit = OptionalLong.of(entry.value());
             }
         }
         limit.ifPresent(reached -> pending.removeIf(entry -> entry.value() <= reached));
-        return limit;
     }
 
     /** Returns the time until the {@link #limit} advances without a further sample, or empty if it will not. */

@@ -14,6 +14,7 @@ import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.testing.SourceKit;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
@@ -46,18 +47,22 @@ class FollowingTest {
     @Test
     void rowThatIsCommittedLateIsReadIfTheLagIsLongEnough() throws SQLException {
         tables.run("CREATE TABLE t (id bigserial, n bigint)");
-        try (var partition = new OpenPartition<>(
-                        source("id").lag(Duration.ofMillis(500)).startingAt(1));
+        try (var waiting = new OpenPartition<>(source("id").lag(Duration.ofHours(1)));
                 var late = tables.database().getConnection();
                 var statement = late.createStatement()) {
             late.setAutoCommit(false);
             statement.execute("INSERT INTO t (n) VALUES (1)");
             tables.run("INSERT INTO t (n) VALUES (2)");
-            partition.pollUntil(() -> partition.reader.lag().isKnown());
-            assertThat(partition.reader.status()).isEqualTo(ReadStatus.BEHIND);
+            waiting.pollUntilPause(Duration.ofMinutes(1));
+            assertThat(waiting.values).isEmpty();
+            assertThat(waiting.reader.status()).isEqualTo(ReadStatus.BEHIND);
             late.commit();
-            partition.pollUntilCount(2);
-            assertThat(partition.values).containsExactly(1L, 2L);
+
+            var brief = source("id").lag(Duration.ofMillis(50));
+            try (var resumed = new OpenPartition<>(brief, "0", Optional.of(waiting.reader.position()))) {
+                resumed.pollUntilCount(2);
+                assertThat(resumed.values).containsExactly(1L, 2L);
+            }
         }
     }
 

@@ -45,8 +45,22 @@ class HorizonTest {
         horizon.see(1_000_000, 0, 0);
         horizon.see(8, 50, 0);
         assertThat(horizon.limit(500)).hasValue(8);
-        horizon.see(3, 600, 0);
-        assertThat(horizon.limit(600)).hasValue(3);
+    }
+
+    @Test
+    void lowerMaximumWaitsForTheLagAgain() {
+        horizon.see(1_000_000, 0, 0);
+        assertThat(horizon.limit(100)).hasValue(1_000_000);
+        horizon.see(8, 600, 0);
+        assertThat(horizon.limit(699)).isEmpty();
+        assertThat(horizon.limit(700)).hasValue(8);
+    }
+
+    @Test
+    void samplesAreNotKeptBeyondTheLagWhileNothingIsFetched() {
+        horizon.see(7, 0, 0);
+        horizon.see(9, 500, 0);
+        assertThat(horizon.nanosUntilAdvance(500)).hasValue(LAG);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
@@ -132,19 +133,50 @@ class JdbcSourceTest {
                 "CREATE TABLE t (id bigint PRIMARY KEY, n bigint)",
                 "INSERT INTO t SELECT i * 123456789, i FROM generate_series(1::bigint, 3000) i");
         var queries = new AtomicInteger();
-        assertThat(readOnce(source(counting(queries), "id").partitions(4)))
-                .hasSize(3_000)
-                .doesNotHaveDuplicates();
+        var database = beforeEachQuery(sql -> queries.incrementAndGet());
+        assertThat(readOnce(source(database, "id").partitions(4))).hasSize(3_000).doesNotHaveDuplicates();
         assertThat(queries).hasValueLessThan(40);
     }
 
-    private DataSource counting(AtomicInteger queries) {
+    @Test
+    void gapIsNotSkippedBeyondTheSampledMaximum() throws SQLException {
+        tables.run("CREATE TABLE t AS SELECT unnest(ARRAY[1, 50000]) AS n");
+        var database = beforeEachQuery(sql -> {
+            if (sql.contains("ORDER BY")) {
+                tables.runUnchecked("UPDATE t SET n = 90000 WHERE n = 50000");
+            }
+        });
+        try (var first = new OpenPartition<>(source(database, "n").partitions(2))) {
+            first.pollUntilFinished();
+            assertThat(first.values).containsExactly(1L);
+
+            tables.run("INSERT INTO t VALUES (60000)"); // in a range of the same partition
+            var stored = Map.of("0", first.reader.position());
+            assertThat(resume(source("n").partitions(2), stored).values()).containsExactly(60_000L, 90_000L);
+        }
+    }
+
+    /** Repeatable reads are the default of MariaDB and MySQL. */
+    @Test
+    void rowThatIsCommittedDuringASampleIsReadDespiteRepeatableReads() throws SQLException {
+        tables.run(
+                "CREATE TABLE t AS SELECT 2 AS n",
+                "ALTER DATABASE " + tables.name() + " SET default_transaction_isolation = 'repeatable read'");
+        var database = beforeEachQuery(sql -> {
+            if (sql.contains("MAX(")) {
+                tables.runUnchecked("INSERT INTO t VALUES (1)");
+            }
+        });
+        assertThat(readOnce(source(database, "n"))).containsExactly(1L, 2L);
+    }
+
+    private DataSource beforeEachQuery(Consumer<String> action) {
         var loader = JdbcSourceTest.class.getClassLoader();
         return (DataSource) Proxy.newProxyInstance(loader, new Class<?>[] {DataSource.class}, (pool, get, none) -> {
             var connection = tables.database().getConnection();
             return Proxy.newProxyInstance(loader, new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
                 if (method.getName().equals("prepareStatement")) {
-                    queries.incrementAndGet();
+                    action.accept((String) arguments[0]);
                 }
                 try {
                     return method.invoke(connection, arguments);
@@ -249,6 +281,18 @@ class JdbcSourceTest {
             var stored = Map.of("0", first.reader.position(), "1", second.reader.position());
             assertThat(resume(source("n").partitions(2), stored).values()).isEqualTo(range(10_004, 10_020));
         }
+    }
+
+    @Test
+    void timesInPositionsOfEarlierReleasesAreMicrosecondsInRangesOfAnHour() throws SQLException {
+        tables.run(
+                "CREATE TABLE t (at timestamp, n serial)",
+                "INSERT INTO t VALUES ('2026-01-01 00:00:00.000001'), ('2026-01-01 00:00:00.000002'),"
+                        + " ('2026-01-01 01:00'), ('2026-01-01 02:00'), ('2026-01-01 03:00')");
+        long midnight = 1_767_225_600_000_000L;
+        Map<String, Object> stored =
+                Map.of("0", List.of("at", 2, midnight + 1), "1", List.of("at", 2, midnight + 7_200_000_000L));
+        assertThat(resume(source("at").partitions(2), stored).values()).containsExactly(2L, 4L, 5L);
     }
 
     @Test

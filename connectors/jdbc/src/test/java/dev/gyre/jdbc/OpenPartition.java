@@ -44,6 +44,10 @@ final class OpenPartition<T> implements Output<T>, AutoCloseable {
         pollUntil(() -> last instanceof Polled.Finished);
     }
 
+    void pollUntilPause(Duration atLeast) {
+        pollUntil(() -> last instanceof Polled.Later later && later.waitNanos() >= atLeast.toNanos());
+    }
+
     void pollUntilCaughtUp() {
         pollUntil(() -> reader.status() == ReadStatus.CAUGHT_UP);
     }
