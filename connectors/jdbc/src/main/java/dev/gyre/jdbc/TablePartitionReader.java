@@ -125,7 +125,7 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
     }
 
     @Override
-    public ReadStatus status() {
+    public ReadStatus statusAfterPoll() {
         if (emitted < page.rows().size()) {
             return ReadStatus.BEHIND;
         } else if (isOverdue()) {
@@ -142,7 +142,7 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
 
     /** Also has the column sampled, so that the lag grows while backpressure keeps the partition from being polled. */
     @Override
-    public Lag lag() {
+    public Lag inputLag() {
         var reached = cursor();
         if (sampling == null || sampling.isDone()) {
             // A failure is not lost: the next fetch throws it.
@@ -168,7 +168,7 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
     }
 
     @Override
-    public List<String> warnings() {
+    public List<String> partitionWarnings() {
         var warnings = new ArrayList<String>();
         watch.latest().ifPresent(sample -> warnings.addAll(sample.warnings()));
         if (isOverdue()) {

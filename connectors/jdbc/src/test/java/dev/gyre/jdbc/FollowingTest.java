@@ -55,7 +55,7 @@ class FollowingTest {
             tables.run("INSERT INTO t (n) VALUES (2)");
             waiting.pollUntilPause(Duration.ofMinutes(1));
             assertThat(waiting.values).isEmpty();
-            assertThat(waiting.reader.status()).isEqualTo(ReadStatus.BEHIND);
+            assertThat(waiting.reader.statusAfterPoll()).isEqualTo(ReadStatus.BEHIND);
             late.commit();
 
             var brief = source("id").lag(Duration.ofMillis(50));
@@ -99,7 +99,7 @@ class FollowingTest {
             tables.run("UPDATE t SET at = DEFAULT WHERE n IN (2, 3)");
             partition.pollUntilCount(4);
             assertThat(partition.values).startsWith(1L, 4L).containsExactlyInAnyOrder(1L, 2L, 3L, 4L);
-            assertThat(partition.reader.warnings()).isEmpty();
+            assertThat(partition.reader.partitionWarnings()).isEmpty();
         }
     }
 
@@ -110,7 +110,7 @@ class FollowingTest {
                 var utc = new OpenPartition<>(source("at").maxAhead(Duration.ZERO))) {
             local.pollUntilCount(1);
             utc.pollUntilWarning("ahead of the clock");
-            assertThat(local.reader.warnings()).isEmpty();
+            assertThat(local.reader.partitionWarnings()).isEmpty();
             assertThat(utc.values).isEmpty();
         }
     }
@@ -126,7 +126,7 @@ class FollowingTest {
             partition.pollUntilWarning("its greatest value is 2");
             tables.run("INSERT INTO t SELECT FROM generate_series(3, 6)");
             partition.pollUntilCount(6);
-            assertThat(partition.reader.warnings()).singleElement().asString().contains("rows that were skipped");
+            assertThat(partition.reader.partitionWarnings()).singleElement().asString().contains("rows that were skipped");
         }
     }
 
@@ -201,7 +201,7 @@ class FollowingTest {
             tables.run("INSERT INTO t SELECT generate_series(11000, 30000, 1000)");
             await().pollInterval(Duration.ofMillis(5))
                     .untilAsserted(
-                            () -> assertThat(partition.reader.lag().records()).hasValue(20));
+                            () -> assertThat(partition.reader.inputLag().records()).hasValue(20));
         }
     }
 
@@ -225,7 +225,7 @@ class FollowingTest {
                     "ALTER DATABASE " + tables.name() + " ALLOW_CONNECTIONS false",
                     "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '" + tables.name() + "'");
             assertThatThrownBy(() -> running.pollUntil(() -> false)).isInstanceOf(DatabaseException.class);
-            assertThatThrownBy(() -> reopened.pollUntil(() -> reopened.reader.status() != ReadStatus.BEHIND))
+            assertThatThrownBy(() -> reopened.pollUntil(() -> reopened.reader.statusAfterPoll() != ReadStatus.BEHIND))
                     .isInstanceOf(DatabaseException.class);
         }
     }
@@ -241,10 +241,10 @@ class FollowingTest {
             other.setAutoCommit(false);
             statement.execute("LOCK TABLE t");
             partition.pollUntilWarning("table t has not answered a query for");
-            assertThat(partition.reader.status()).isEqualTo(ReadStatus.UNREACHABLE);
+            assertThat(partition.reader.statusAfterPoll()).isEqualTo(ReadStatus.UNREACHABLE);
             other.commit();
             partition.pollUntilCaughtUp();
-            assertThat(partition.reader.warnings()).isEmpty();
+            assertThat(partition.reader.partitionWarnings()).isEmpty();
         }
     }
 

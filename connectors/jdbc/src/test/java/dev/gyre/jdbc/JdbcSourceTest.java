@@ -59,7 +59,7 @@ class JdbcSourceTest {
                 partition.pollUntilFinished();
                 run.values().addAll(partition.values);
                 run.positions().put(name, partition.reader.position());
-                run.warnings().addAll(partition.reader.warnings());
+                run.warnings().addAll(partition.reader.partitionWarnings());
             }
         }
         return run;

@@ -49,11 +49,11 @@ final class OpenPartition<T> implements Output<T>, AutoCloseable {
     }
 
     void pollUntilCaughtUp() {
-        pollUntil(() -> reader.status() == ReadStatus.CAUGHT_UP);
+        pollUntil(() -> reader.statusAfterPoll() == ReadStatus.CAUGHT_UP);
     }
 
     void pollUntilWarning(String part) {
-        pollUntil(() -> reader.warnings().stream().anyMatch(warning -> warning.contains(part)));
+        pollUntil(() -> reader.partitionWarnings().stream().anyMatch(warning -> warning.contains(part)));
     }
 
     @Override
