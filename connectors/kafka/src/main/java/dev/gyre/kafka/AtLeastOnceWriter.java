@@ -11,16 +11,12 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A writer that sends records immediately. A snapshot does not wait for acknowledgements: it includes the
  * unacknowledged records, and a writer that resumes from it sends them again.
  */
 final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
-    private static final Logger log = LoggerFactory.getLogger(AtLeastOnceWriter.class);
-
     /** How long closing waits for records in flight. The last snapshot contains those that remain unacknowledged. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -57,28 +53,12 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
             SinkSettings settings, Sink.Context context, SinkEnvironment environment, RecordEncoder<T> encoder) {
         var writer = new AtLeastOnceWriter<>(settings, environment, encoder);
         try {
-            context.prepared().forEach(committable -> writer.resend(committable, environment.isFromSavepoint()));
+            context.prepared().forEach(writer::commit);
             return writer;
         } catch (RuntimeException e) {
             writer.close();
             throw e;
         }
-    }
-
-    private void resend(Object committable, boolean isFromSavepoint) {
-        for (var batch : StoredBatch.ofCommittable(sink, committable, Batches::migrate)) {
-            if (isFromSavepoint && !batch.target().equals(target)) {
-                log.warn(
-                        "\"{}\" writes to {}, and leaves the savepoint's {} records for {} to the job that took it",
-                        sink,
-                        target,
-                        batch.records(),
-                        batch.target());
-            } else {
-                send(batch);
-            }
-        }
-        committed = queued;
     }
 
     @Override
@@ -146,7 +126,8 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
 
     @Override
     public void commit(Object preparedElsewhere) {
-        resend(preparedElsewhere, false);
+        StoredBatch.ofCommittable(sink, preparedElsewhere, Batches::migrate).forEach(this::send);
+        committed = queued;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.gyre.kafka;
 
 import dev.gyre.stream.writeahead.StoredBatch;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
@@ -11,6 +12,9 @@ import org.apache.kafka.common.Uuid;
  * {@link PackedRecords}.
  */
 final class Batches {
+    /** How long the original job may take to write a batch from a savepoint: the default timeout of a transaction. */
+    static final Duration PATIENCE = Duration.ofMinutes(1);
+
     private static final String TOPIC = "topic ";
 
     /** The beginning of the names of writers that have no ledger. */
@@ -36,6 +40,11 @@ final class Batches {
 
     static boolean hasLedger(String writer) {
         return !writer.startsWith(UNMARKED);
+    }
+
+    /** Returns whether a mark lies within a batch, and so is not the number of one. */
+    static boolean isPartial(long mark) {
+        return mark > Integer.MAX_VALUE;
     }
 
     /** Reads a batch of format 1: the format, the ledger or "", the number, the topic, the count and the pieces. */

@@ -34,9 +34,8 @@ final class FetchCursor {
     }
 
     /** Returns whether the monitor has not moved the partition's origin since this cursor was created. */
-    @SuppressWarnings("ReferenceEquality") // an equal origin may be set again
     boolean isCurrent() {
-        return feed.origin() == origin;
+        return feed.hasOrigin(origin);
     }
 
     /** Returns the offset from which to fetch. */
@@ -107,8 +106,6 @@ final class FetchCursor {
     /** Stops at an offset that the partition lacks, until the monitor sets a new origin. */
     void stopOutOfRange(long offset) {
         isOutOfRange = true;
-        if (isCurrent()) {
-            feed.setOutOfRange(offset);
-        }
+        feed.setOutOfRange(origin, offset);
     }
 }

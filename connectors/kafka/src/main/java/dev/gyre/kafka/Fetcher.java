@@ -17,10 +17,10 @@ final class Fetcher {
     private final BackgroundThread monitorThread;
     private final BackgroundThread consumerThread;
 
-    Fetcher(SourceSettings settings) {
+    Fetcher(SourceSettings settings, FirstEnds firstEnds) {
         this.consumer = new ConsumerThread(settings, feeds.values(), this::wakeMonitor);
         this.monitorThread = BackgroundThread.start(
-                "gyre-kafka-monitor", new PartitionMonitor(settings, feeds.values(), consumer::changed));
+                "gyre-kafka-monitor", new PartitionMonitor(settings, firstEnds, feeds.values(), consumer::changed));
         this.consumerThread = BackgroundThread.start("gyre-kafka-consumer", consumer);
     }
 

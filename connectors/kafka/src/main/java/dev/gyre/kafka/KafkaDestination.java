@@ -8,13 +8,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,9 +30,6 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
 
     /** How often an idle writer commits its mark again. By default, brokers delete an offset after a week. */
     private static final Duration RENEWAL = Duration.ofMinutes(10);
-
-    /** How long the original job may take to write a batch from a savepoint: the default timeout of a transaction. */
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final SinkSettings settings;
     private final String sink;
@@ -96,24 +91,16 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
         if (!Batches.hasLedger(batch.writer())) {
             return 0;
         }
-        return translating(batch.target(), () -> {
-            var mark = brokers().committed(batch.writer()).get(Ledger.markPartition(Batches.topic(batch)));
-            return mark == null ? receipt(batch).orElse(0) : mark;
-        });
+        return translating(batch.target(), () -> receipts().mark(batch));
     }
 
-    private OptionalLong receipt(StoredBatch batch) {
-        try {
-            return new Receipts(brokers()).find(batch.writer());
-        } catch (UnsupportedVersionException e) {
-            log.debug("the brokers cannot list transactional ids, so no group has been replaced by one", e);
-            return OptionalLong.empty();
-        }
+    private Receipts receipts() {
+        return new Receipts(brokers());
     }
 
     @Override
     public Duration patience() {
-        return PATIENCE;
+        return Batches.PATIENCE;
     }
 
     @Override
@@ -126,7 +113,7 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
         }
         return translating(batch.target(), () -> {
             var mark = (batch.writer().equals(name) ? Objects.requireNonNull(own) : openOther(batch)).readMark();
-            return mark.orElseGet(() -> receipt(batch).orElseGet(() -> unknownMark(batch)));
+            return mark.orElseGet(() -> receipts().find(batch.writer()).orElseGet(() -> unknownMark(batch)));
         });
     }
 
@@ -190,7 +177,7 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
             ledger.close();
             own = Ledger.open(name, settings.properties(), settings.topic());
             var stored = own.readMark();
-            if (stored.orElseGet(() -> new Receipts(brokers()).find(name).orElse(ownMark)) != ownMark) {
+            if (stored.orElseGet(() -> receipts().find(name).orElse(ownMark)) != ownMark) {
                 throw new IllegalStateException("another writer has taken over the ledger " + name, e);
             }
             own.commit(records, deadLetters, mark);
@@ -216,7 +203,7 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
     @Override
     public void retire(String writer) {
         if (Batches.hasLedger(writer)) {
-            cleanUp(() -> new Receipts(brokers()).retire(writer));
+            cleanUp(() -> receipts().retire(writer));
         }
     }
 
@@ -224,7 +211,7 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
     public void retireEarlierGenerations() {
         if (names.clusterId().isPresent()) {
             cleanUp(() ->
-                    brokers().groups().stream().filter(names::isEarlier).forEach(new Receipts(brokers())::retire));
+                    brokers().groups().stream().filter(names::isEarlier).forEach(receipts()::retire));
         }
     }
 

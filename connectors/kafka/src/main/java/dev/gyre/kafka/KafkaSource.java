@@ -59,6 +59,7 @@ public final class KafkaSource<T> implements Source<T> {
     private final RecordDecoder.Factory<T> decoders;
     private final PartitionLister lister;
     private final ReadAhead readAhead;
+    private final FirstEnds firstEnds = new FirstEnds();
     /** The fetcher of each worker, by the worker's thread. */
     private final Map<Thread, Fetcher> fetchers = new ConcurrentHashMap<>();
 
@@ -351,7 +352,7 @@ public final class KafkaSource<T> implements Source<T> {
         fetchers.values().removeIf(Fetcher::isClosed);
         var fetcher = fetchers.get(Thread.currentThread());
         if (fetcher == null || !fetcher.accepts(partition)) {
-            fetcher = new Fetcher(settings);
+            fetcher = new Fetcher(settings, firstEnds);
             fetchers.put(Thread.currentThread(), fetcher);
         }
         var feed = fetcher.open(partition, request, readAhead);

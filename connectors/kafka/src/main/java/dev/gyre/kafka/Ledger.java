@@ -16,6 +16,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +57,8 @@ final class Ledger implements AutoCloseable {
             if (cause == null && Refusals.isRefusal(why)) {
                 index = failed;
                 cause = why;
-            } else if (why.equals(cause) && why instanceof InvalidRecordException) {
+            } else if (why.equals(cause)
+                    && (why instanceof InvalidRecordException || why instanceof RecordBatchTooLargeException)) {
                 isAnonymous = true; // the broker has refused a batch without naming a record
             }
         }

@@ -52,7 +52,7 @@ final class PartitionFeed {
     }
 
     /** Makes the consumer continue at {@code position}. */
-    void startAt(Position.At position) {
+    synchronized void startAt(Position.At position) {
         outOfRange = -1;
         origin = position;
     }
@@ -62,8 +62,17 @@ final class PartitionFeed {
         return outOfRange;
     }
 
-    void setOutOfRange(long offset) {
-        outOfRange = offset;
+    /** Returns whether {@code position} is the very object that {@link #startAt} was given last. */
+    @SuppressWarnings("ReferenceEquality") // an equal origin may be set again
+    boolean hasOrigin(Position.At position) {
+        return origin == position;
+    }
+
+    /** Notes that reading from {@code from} has stopped at {@code offset}, unless there is a newer origin. */
+    synchronized void setOutOfRange(Position.At from, long offset) {
+        if (hasOrigin(from)) {
+            outOfRange = offset;
+        }
     }
 
     /** Returns the latest known high watermark, or a negative number. */

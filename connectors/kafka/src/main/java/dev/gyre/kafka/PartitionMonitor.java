@@ -36,6 +36,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
     static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final SourceSettings settings;
+    private final FirstEnds firstEnds;
     private final Collection<PartitionFeed> feeds;
     private final Runnable onChange;
 
@@ -51,8 +52,9 @@ final class PartitionMonitor implements BackgroundThread.Task {
      *
      * @param onChange run when a partition has a new origin, or has disappeared or returned
      */
-    PartitionMonitor(SourceSettings settings, Collection<PartitionFeed> feeds, Runnable onChange) {
+    PartitionMonitor(SourceSettings settings, FirstEnds firstEnds, Collection<PartitionFeed> feeds, Runnable onChange) {
         this.settings = settings;
+        this.firstEnds = firstEnds;
         this.feeds = feeds;
         this.onChange = onChange;
     }
@@ -95,7 +97,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
                 }
             }
         }
-        resolve(finder, unresolved);
+        resolve(finder, unresolved, latest(finder, unresolved, topics.values()));
         // The high watermark includes open transactions: a partition that waits for one has not caught up.
         var ends = brokers.offsets(
                 online.stream().map(Online::partition).toList(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
@@ -120,9 +122,29 @@ final class PartitionMonitor implements BackgroundThread.Task {
         }
     }
 
+    /**
+     * Returns what {@link Start#latest} means for partitions that have just been opened. It notes the ends of the other
+     * workers' partitions too, because a recovery may move them here.
+     */
+    private Place latest(OffsetFinder finder, List<Online> unresolved, Collection<TopicDescription> topics) {
+        boolean isNeeded = settings.start().uses(Place.Latest.class)
+                && unresolved.stream().anyMatch(one -> one.feed().request().position() instanceof Position.Initial);
+        if (!isNeeded) {
+            return new Place.Latest();
+        }
+        var topicIds = new HashMap<TopicPartition, String>();
+        for (var topic : topics) {
+            topic.partitions().stream()
+                    .map(info -> new TopicPartition(topic.name(), info.partition()))
+                    .filter(partition -> hasLeader(topic, partition))
+                    .forEach(partition -> topicIds.put(partition, id(topic)));
+        }
+        return new Place.Offsets(firstEnds.find(finder, topicIds), new Place.Latest());
+    }
+
     /** Finds the origins of partitions that have just been opened. */
-    private void resolve(OffsetFinder finder, List<Online> unresolved) {
-        var starts = find(finder, unresolved, request -> Optional.of(request.start()));
+    private void resolve(OffsetFinder finder, List<Online> unresolved, Place latest) {
+        var starts = find(finder, unresolved, request -> Optional.of(request.start().replaceLatest(latest)));
         var ends = find(finder, unresolved, ReadRequest::end);
         for (var one : unresolved) {
             var request = one.feed().request();

@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -43,6 +44,9 @@ final class ProducerThread implements BackgroundThread.Task {
     /** The pause of an idle thread, which a new batch ends early. */
     private static final Duration IDLE_PAUSE = Duration.ofMinutes(1);
 
+    /** The pause between two looks at the mark of another job. */
+    private static final Duration MARK_PAUSE = Duration.ofMillis(200);
+
     /** The producer's default for {@code delivery.timeout.ms}. */
     private static final int DELIVERY_TIMEOUT_MILLIS = 120_000;
 
@@ -51,6 +55,7 @@ final class ProducerThread implements BackgroundThread.Task {
     /** The batches to send. The writer bounds this queue by applying backpressure. */
     private final LinkedBlockingQueue<StoredBatch> queue = new LinkedBlockingQueue<>();
 
+    private final long startNanos = System.nanoTime();
     private volatile long acknowledged;
     private volatile @Nullable Producer<byte[], byte[]> open;
     private volatile boolean isAbandoned;
@@ -95,7 +100,7 @@ final class ProducerThread implements BackgroundThread.Task {
             open = producer;
             try {
                 while (!isAbandoned && !(self.isClosed() && queue.isEmpty())) {
-                    if (!sendRound(producer)) {
+                    if (!sendRound(producer, self)) {
                         self.pause(IDLE_PAUSE);
                     }
                 }
@@ -113,10 +118,16 @@ final class ProducerThread implements BackgroundThread.Task {
 
     /** Sends the waiting batches, and returns whether there were any. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // there is one writer
-    private boolean sendRound(Producer<byte[], byte[]> producer) throws InterruptedException {
+    private boolean sendRound(Producer<byte[], byte[]> producer, BackgroundThread self) throws InterruptedException {
         var batches = new ArrayList<StoredBatch>();
         queue.drainTo(batches);
-        Iterable<ProducerRecord<byte[], byte[]>> records = () -> decode(batches);
+        var due = new ArrayList<StoredBatch>();
+        for (var batch : batches) {
+            if (!isWrittenByOriginal(batch, self)) {
+                due.add(batch);
+            }
+        }
+        Iterable<ProducerRecord<byte[], byte[]>> records = () -> decode(due);
         var failures = sendAll(producer, records);
         while (!failures.isEmpty()) {
             records = handle(producer, records, failures);
@@ -124,6 +135,30 @@ final class ProducerThread implements BackgroundThread.Task {
         }
         acknowledged += batches.size();
         return !batches.isEmpty();
+    }
+
+    /**
+     * Returns whether a batch that an exactly-once sink has prepared for another topic is written, after waiting for that.
+     * This job may be a trial copy from a savepoint, which must not repeat records in the original's topic.
+     */
+    private boolean isWrittenByOriginal(StoredBatch batch, BackgroundThread self) throws InterruptedException {
+        if (!Batches.hasLedger(batch.writer()) || Batches.topic(batch).equals(settings.topic())) {
+            return false;
+        }
+        try (var brokers = new Brokers(settings.properties())) {
+            while (true) {
+                long mark = new Receipts(brokers).mark(batch);
+                boolean isWritten = !Batches.isPartial(mark) && mark >= batch.number();
+                if (isWritten || System.nanoTime() - startNanos > Batches.PATIENCE.toNanos()) {
+                    return isWritten;
+                }
+                if (self.isClosed()) {
+                    isAbandoned = true;
+                    throw new CancellationException("closed while waiting for the original job to write " + batch);
+                }
+                self.pause(MARK_PAUSE);
+            }
+        }
     }
 
     /** Decodes one piece at a time: as objects, records are many times as large. */

@@ -1,6 +1,10 @@
 package dev.gyre.kafka;
 
+import dev.gyre.stream.writeahead.StoredBatch;
 import java.util.OptionalLong;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the groups of ledgers that a job has finished with, and keeps their marks as receipts.
@@ -14,6 +18,8 @@ import java.util.OptionalLong;
  * <p>All methods block, and throw Kafka's own exceptions.
  */
 record Receipts(Brokers brokers) {
+    private static final Logger log = LoggerFactory.getLogger(Receipts.class);
+
     private static final String INFIX = "-wrote-";
 
     /**
@@ -23,7 +29,7 @@ record Receipts(Brokers brokers) {
      */
     void retire(String ledger) {
         var mark = brokers.stable(ledger).values().stream().findAny();
-        if (mark.isEmpty() || mark.get() > Integer.MAX_VALUE) {
+        if (mark.isEmpty() || Batches.isPartial(mark.get())) {
             return;
         }
         if (mark.get() > 0) {
@@ -32,12 +38,23 @@ record Receipts(Brokers brokers) {
         brokers.deleteGroup(ledger);
     }
 
+    /** Returns the mark of a batch's ledger from its group or its receipt, or 0. This does not fence the ledger. */
+    long mark(StoredBatch batch) {
+        var mark = brokers.committed(batch.writer()).get(Ledger.markPartition(Batches.topic(batch)));
+        return mark == null ? find(batch.writer()).orElse(0) : mark;
+    }
+
     /** Returns the final mark of a retired ledger, or empty if it has no receipt. */
     OptionalLong find(String ledger) {
         var start = ledger + INFIX;
-        return brokers.unusedTransactionalIds().stream()
-                .filter(id -> id.startsWith(start))
-                .mapToLong(id -> Long.parseLong(id.substring(start.length())))
-                .max();
+        try {
+            return brokers.unusedTransactionalIds().stream()
+                    .filter(id -> id.startsWith(start))
+                    .mapToLong(id -> Long.parseLong(id.substring(start.length())))
+                    .max();
+        } catch (UnsupportedVersionException e) {
+            log.debug("the brokers cannot list transactional ids, so no group has been replaced by one", e);
+            return OptionalLong.empty();
+        }
     }
 }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.gyre.stream.writeahead.RefusalException;
 import dev.gyre.stream.writeahead.RefusedRecord;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -30,6 +30,9 @@ final class Refusals {
     /** The part of a broker's message that says which timestamps the topic accepts. */
     private static final Pattern TIMESTAMP_RANGE = Pattern.compile("within \\[(-?\\d+), (-?\\d+)]");
 
+    /** A rule of a topic, and the reason to give for a record that breaks it. */
+    private record Rule(Predicate<ProducerRecord<byte[], byte[]>> isBrokenBy, Exception refusal) {}
+
     private Refusals() {}
 
     /** Returns whether the exception of a send says that some record is invalid. */
@@ -53,30 +56,42 @@ final class Refusals {
      */
     static RefusalException of(List<ProducerRecord<byte[], byte[]>> records, int culprit, Exception cause) {
         var topic = records.get(culprit).topic();
-        var message = String.valueOf(cause.getMessage());
-        var range = TIMESTAMP_RANGE.matcher(message);
-        Predicate<ProducerRecord<byte[], byte[]>> isAlike;
-        Exception shared;
-        if (range.find()) {
-            long from = Long.parseLong(range.group(1));
-            long to = Long.parseLong(range.group(2));
-            isAlike = one -> one.timestamp() != null && (one.timestamp() < from || one.timestamp() > to);
-            shared = new InvalidTimestampException("The topic accepts only timestamps " + range.group());
-        } else if (message.contains("without key")) {
-            isAlike = one -> one.key() == null;
-            shared = new InvalidRecordException("A compacted topic does not accept records without key");
-        } else {
-            return new RefusalException(Map.of(culprit, cause));
-        }
         var culprits = new TreeMap<Integer, Exception>();
         culprits.put(culprit, cause);
-        for (int i = culprit + 1; i < records.size(); i++) {
-            var one = records.get(i);
-            if (one.topic().equals(topic) && isAlike.test(one)) {
-                culprits.put(i, shared);
-            }
-        }
+        rule(String.valueOf(cause.getMessage()))
+                .filter(rule -> rule.isBrokenBy().test(records.get(culprit)))
+                .ifPresent(rule -> {
+                    for (int i = culprit + 1; i < records.size(); i++) {
+                        var one = records.get(i);
+                        if (one.topic().equals(topic) && rule.isBrokenBy().test(one)) {
+                            culprits.put(i, rule.refusal());
+                        }
+                    }
+                });
         return new RefusalException(culprits);
+    }
+
+    /** Returns the rule that a broker's message states, if it is understood. */
+    private static Optional<Rule> rule(String message) {
+        if (message.contains("without key")) {
+            return Optional.of(new Rule(
+                    one -> one.key() == null,
+                    new InvalidRecordException("A compacted topic does not accept records without key")));
+        }
+        var range = TIMESTAMP_RANGE.matcher(message);
+        if (!range.find()) {
+            return Optional.empty();
+        }
+        long from = Long.parseLong(range.group(1));
+        long stated = Long.parseLong(range.group(2));
+        long to = stated < 0 ? Long.MAX_VALUE : stated; // without a limit, the broker's sum overflows
+        long now = System.currentTimeMillis();
+        if (now < from || now > to) { // some brokers state durations instead of times
+            return Optional.empty();
+        }
+        return Optional.of(new Rule(
+                one -> one.timestamp() != null && (one.timestamp() < from || one.timestamp() > to),
+                new InvalidTimestampException("The topic accepts only timestamps within [" + from + ", " + to + "]")));
     }
 
     /** Returns the dead letter for a refused record, as {@link KafkaSink#deadLetters} describes it. */

@@ -121,6 +121,9 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
 
     private void reject(ConsumerRecord<byte[], byte[]> record, Exception cause, Output<T> out) {
         var origin = "offset " + record.offset() + " of " + feed.partition();
+        if (cause instanceof PermanentFailure permanent) {
+            throw permanent;
+        }
         if (KafkaErrors.isUnrelatedToRecord(cause)) {
             throw new IllegalStateException(origin + " cannot be deserialized at the moment: " + cause, cause);
         }

@@ -29,6 +29,7 @@ class KafkaClusterJobTest {
         try (var cluster = new TestCluster(
                 folder,
                 Duration.ofMillis(100),
+                Duration.ofSeconds(2),
                 () -> TestCluster.copy(
                         KafkaSource.topics(servers, in.name())
                                 .values(StringDeserializer::new)

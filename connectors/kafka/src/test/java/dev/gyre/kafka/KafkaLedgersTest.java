@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.testing.SinkKit;
+import dev.gyre.stream.writeahead.StoredBatch;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -70,17 +72,34 @@ class KafkaLedgersTest {
             kit.write("a");
             kit.prepare();
             kit.commit();
-            for (var other : List.of(trial.sink(), trial.sink().atLeastOnce())) {
-                try (var copy = kit.copyFromSavepoint(other)) {
+            try (var exact = kit.copyFromSavepoint(trial.sink());
+                    var immediate = kit.copyFromSavepoint(trial.sink().atLeastOnce())) {
+                kit.tell();
+                for (var copy : List.of(exact, immediate)) {
                     copy.write("b");
                     copy.snapshot();
                     copy.settle();
                 }
             }
-            kit.tell();
+            kit.write("c");
+            kit.snapshot();
         }
-        assertThat(topic.settledValues()).containsExactly("a");
+        assertThat(topic.settledValues()).containsExactly("a", "c");
         assertThat(trial.settledValues()).containsExactly("b", "b");
+    }
+
+    @Test
+    void unacknowledgedRecordsOfASavepointGoToTheirOwnTopic() {
+        var next = TestTopic.create("next", 1);
+        var records = new PackedRecords();
+        records.add(new ProducerRecord<>(topic.name(), "a".getBytes(UTF_8)), PackedRecords.ABSENT);
+        var batch =
+                new StoredBatch(Batches.unmarkedWriter(), 1, Batches.target(topic.name()), List.of(), 1, records.take());
+        var context = new Sink.Context(0, 1, List.of(StoredBatch.toCommittable(List.of(batch))));
+        try (var writer = next.sink().atLeastOnce().open(context, SinkEnvironment.UNKNOWN.withSavepoint(true))) {
+            Eventually.holds(writer::hasShown);
+        }
+        assertThat(topic.values()).containsExactly("a");
     }
 
     @Test

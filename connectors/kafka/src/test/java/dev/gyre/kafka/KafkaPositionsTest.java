@@ -58,6 +58,29 @@ class KafkaPositionsTest {
     }
 
     @Test
+    void latestInAClusterSkipsNothingInARecoveryBeforeTheFirstSnapshot() {
+        var topic = TestTopic.create("recovering", 2);
+        topic.write(0, "history");
+        var source = topic.source().from(Start.latest());
+        assertThat(start(source, topic.partition(0))).isEqualTo(1);
+
+        topic.write(0, "a");
+        topic.write(1, "b");
+        assertThat(start(source, topic.partition(0))).isEqualTo(1);
+        assertThat(start(source, topic.partition(1)))
+                .as("the start of a partition that another node has read")
+                .isZero();
+    }
+
+    /** Opens a partition without a position, as a worker of a cluster does, and returns the offset at which it starts. */
+    private static long start(KafkaSource<String> source, TopicPartition partition) {
+        try (var reader = source.open(partition.toString(), Optional.empty())) {
+            Eventually.holds(reader::isReady);
+            return ((Position.At) Position.of(partition, Optional.of(reader.position()))).offset();
+        }
+    }
+
+    @Test
     void latestReadsATopicThatAppearsWhileTheJobRunsFromItsBeginning() throws InterruptedException {
         var source = KafkaSource.topicsLike(TestTopic.servers(), Pattern.compile("appearing-.*"))
                 .values(StringDeserializer::new)

@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -130,6 +132,38 @@ class KafkaRefusalsTest {
             assertThat(kit.notices()).map(SinkNotice::records).containsExactly(2L);
         }
         assertThat(topic.settledValues()).containsExactly("good 2");
+    }
+
+    @Test
+    void topicWithoutALimitForFutureTimestampsRefusesOnlyOldRecords() {
+        var recent = TestTopic.create(
+                "recent",
+                1,
+                Map.of(
+                        "message.timestamp.before.max.ms", String.valueOf(DAY_MILLIS),
+                        "message.timestamp.after.max.ms", String.valueOf(Long.MAX_VALUE)));
+        var sink = KafkaSink.records(
+                recent.brokers(),
+                recent.name(),
+                StringSerializer::new,
+                StringSerializer::new,
+                (String value) -> new ProducerRecord<>(
+                        recent.name(), null, value.startsWith("old") ? 1 : System.currentTimeMillis(), value, value));
+        try (var kit = SinkKit.of(sink.onRefusal(refused -> {}))) {
+            List.of("old 1", "good 2", "old 3", "good 4").forEach(kit::write);
+            kit.snapshot();
+        }
+        assertThat(recent.settledValues()).containsExactly("good 2", "good 4");
+    }
+
+    @Test
+    void rangeThatIsNotOneOfTimesCondemnsNoOtherRecord() {
+        var records = LongStream.of(1, System.currentTimeMillis())
+                .mapToObj(millis -> new ProducerRecord<>("t", null, millis, new byte[0], new byte[0]))
+                .toList();
+        var cause = new InvalidTimestampException("It should be within [86400000, 3600000] of the broker time.");
+
+        assertThat(Refusals.of(records, 0, cause).culprits()).containsOnlyKeys(0);
     }
 
     @Test

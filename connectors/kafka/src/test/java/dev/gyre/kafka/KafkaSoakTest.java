@@ -47,6 +47,9 @@ import org.junit.jupiter.api.io.TempDir;
 class KafkaSoakTest {
     private static final Duration INTERVAL = Duration.ofMillis(300);
 
+    /** Long enough that no node is suspected while a broker starts on the same machine. */
+    private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(15);
+
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static BrokerProcesses brokers;
 
@@ -93,7 +96,7 @@ class KafkaSoakTest {
     }
 
     private TestCluster start(Supplier<Job> job) {
-        return new TestCluster(folder, INTERVAL, job);
+        return new TestCluster(folder, INTERVAL, HEARTBEAT_TIMEOUT, job);
     }
 
     private static void await(Callable<Boolean> condition) {

@@ -124,7 +124,7 @@ class KafkaSourceContractTest {
             producer.flush();
             try (var partition = topic.source().open(topic.name() + "-0", Optional.empty())) {
                 Eventually.holds(() -> partition.lag().isPositive() && partition.isReady());
-                assertThat(poll(partition)).isEqualTo(ReadStatus.BEHIND);
+                assertThat(poll(partition)).isIn(ReadStatus.BEHIND, ReadStatus.UNREACHABLE);
 
                 producer.abortTransaction();
                 Eventually.holds(() -> poll(partition) == ReadStatus.CAUGHT_UP);

@@ -30,9 +30,9 @@ final class TestCluster implements AutoCloseable {
         record None() implements Nothing {}
     }
 
-    TestCluster(Path folder, Duration snapshotInterval, Supplier<Job> job) {
+    TestCluster(Path folder, Duration snapshotInterval, Duration heartbeatTimeout, Supplier<Job> job) {
         var settings =
-                ClusterJob.Settings.workers(3).snapshotEvery(snapshotInterval).heartbeatTimeout(Duration.ofSeconds(2));
+                ClusterJob.Settings.workers(3).snapshotEvery(snapshotInterval).heartbeatTimeout(heartbeatTimeout);
         this.host = LocalHost.of(3, LocalSettings.defaults().dataIn(folder));
         this.factory = node -> {
             ClusterJob.embed(node, RaftGroups.embed(node), job.get(), settings);
