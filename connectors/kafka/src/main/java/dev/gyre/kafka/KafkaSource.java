@@ -285,20 +285,20 @@ public final class KafkaSource<T> implements Source<T> {
      *     offsets and has no {@linkplain #group group}
      */
     @Override
-    public void checkInput() {
+    public void checkInputAtStart() {
         lister.start();
     }
 
     @Override
-    public boolean canList() {
+    public boolean canListPartitions() {
         return lister.isDone();
     }
 
     /**
-     * Returns the names of the topics' partitions. Unless {@link #canList} has returned true, the first call waits for
+     * Returns the names of the topics' partitions. Unless {@link #canListPartitions} has returned true, the first call waits for
      * the brokers, and later ones return the last known list and refresh it in the background.
      *
-     * @throws IllegalStateException if no list is known yet, for the reasons that {@link #checkInput} gives
+     * @throws IllegalStateException if no list is known yet, for the reasons that {@link #checkInputAtStart} gives
      */
     @Override
     public List<String> partitions() {
@@ -317,7 +317,7 @@ public final class KafkaSource<T> implements Source<T> {
     }
 
     @Override
-    public boolean selects(String partition) {
+    public boolean selectsPartition(String partition) {
         return settings.topics().includes(PartitionLister.partition(partition).topic());
     }
 

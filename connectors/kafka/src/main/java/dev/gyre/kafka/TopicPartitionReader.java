@@ -141,7 +141,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     }
 
     @Override
-    public ReadStatus status() {
+    public ReadStatus statusAfterPoll() {
         if (hasRecords()) {
             return ReadStatus.BEHIND;
         }
@@ -157,7 +157,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     }
 
     @Override
-    public Lag lag() {
+    public Lag inputLag() {
         long end = feed.endOffset();
         if (end >= 0 && current() instanceof Position.At at) {
             return Lag.ofRecords(Math.min(end, at.end()) - at.offset());
@@ -166,7 +166,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     }
 
     @Override
-    public List<String> warnings() {
+    public List<String> partitionWarnings() {
         var all = new ArrayList<String>();
         if (feed.isGone()) {
             all.add(feed.partition()

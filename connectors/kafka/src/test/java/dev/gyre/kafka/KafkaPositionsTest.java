@@ -188,7 +188,7 @@ class KafkaPositionsTest {
         var topic = TestTopic.create("misspelt", 1);
         for (var wrong : List.of(topic.partition(1), new TopicPartition("other", 0))) {
             var source = topic.source().from(Start.offsets(Map.of(wrong, 0L), Start.earliest()));
-            assertThatThrownBy(source::checkInput).hasMessageContainingAll(wrong.toString(), "from(…)");
+            assertThatThrownBy(source::checkInputAtStart).hasMessageContainingAll(wrong.toString(), "from(…)");
         }
     }
 

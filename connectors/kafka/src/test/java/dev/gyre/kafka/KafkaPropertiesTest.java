@@ -165,7 +165,7 @@ class KafkaPropertiesTest {
     void wrongPasswordIsReportedWithoutBeingShown() {
         var login = TestUser.of(topic).login("mistyped");
 
-        assertThatThrownBy(securedSource().properties(login)::checkInput)
+        assertThatThrownBy(securedSource().properties(login)::checkInputAtStart)
                 .hasMessageContaining("authentication failed")
                 .hasMessageNotContaining("mistyped");
         assertThatThrownBy(() -> write(securedSink().properties(login), "a"))
@@ -177,7 +177,7 @@ class KafkaPropertiesTest {
         var user = TestUser.of(topic).grant(ResourceType.TOPIC, "another", AclOperation.READ);
         var source = securedSource().properties(user.login());
         var sink = securedSink().properties(user.login());
-        assertThatThrownBy(source::checkInput).hasMessageContainingAll(topic.name(), "permission is denied on a topic");
+        assertThatThrownBy(source::checkInputAtStart).hasMessageContainingAll(topic.name(), "permission is denied on a topic");
 
         user.grant(ResourceType.TOPIC, topic.name(), AclOperation.WRITE);
         topic.write(0, "a");

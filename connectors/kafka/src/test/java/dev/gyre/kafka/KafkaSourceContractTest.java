@@ -123,7 +123,7 @@ class KafkaSourceContractTest {
             TestTopic.send(producer, topic.record(0, "a"));
             producer.flush();
             try (var partition = topic.source().open(topic.name() + "-0", Optional.empty())) {
-                Eventually.holds(() -> partition.lag().isPositive() && partition.isReady());
+                Eventually.holds(() -> partition.inputLag().isPositive() && partition.isReady());
                 assertThat(poll(partition)).isIn(ReadStatus.BEHIND, ReadStatus.UNREACHABLE);
 
                 producer.abortTransaction();
@@ -136,7 +136,7 @@ class KafkaSourceContractTest {
         var received = new KafkaSourceTest.Received(new ArrayList<>(), new ArrayList<>());
         partition.poll(received, 10);
         assertThat(received.values()).isEmpty();
-        return partition.status();
+        return partition.statusAfterPoll();
     }
 
     @Test
