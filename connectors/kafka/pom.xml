@@ -23,8 +23,8 @@
       <artifactId>kafka-clients</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.datatype</groupId>
-      <artifactId>jackson-datatype-jsr310</artifactId>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-formats</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

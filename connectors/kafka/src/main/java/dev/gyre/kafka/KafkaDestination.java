@@ -210,8 +210,7 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
     @Override
     public void retireEarlierGenerations() {
         if (names.clusterId().isPresent()) {
-            cleanUp(() ->
-                    brokers().groups().stream().filter(names::isEarlier).forEach(receipts()::retire));
+            cleanUp(() -> brokers().groups().stream().filter(names::isEarlier).forEach(receipts()::retire));
         }
     }
 

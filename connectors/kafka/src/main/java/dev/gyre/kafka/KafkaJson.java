@@ -2,10 +2,9 @@ package dev.gyre.kafka;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import dev.gyre.formats.JsonLines;
+import dev.gyre.stream.api.PermanentFailure;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.SerializationException;
@@ -20,20 +19,13 @@ import org.apache.kafka.common.serialization.Serializer;
  * var sink = KafkaSink.values(servers, "spending", KafkaJson.<Total>serializer());
  * }</pre>
  *
- * <p>By default, a record's components are the fields of an object, and dates and times are ISO 8601 strings. Unknown
- * fields are ignored, so that producers can add some. A field that is missing or null is an error, unless its type is
- * {@code Optional}. A fraction where an integer belongs, and text after the document, are errors too. For other
- * rules, use Jackson's annotations, or pass a mapper.
+ * <p>The default rules are those of {@link JsonLines}. A record's components are the fields of an object, and dates and
+ * times are ISO 8601 strings. Unknown fields are ignored, so that producers can add some. A field that is missing or null
+ * is an error, unless its component is an {@code Optional} or annotated {@code Nullable}. For other rules, use Jackson's
+ * annotations, or pass a mapper such as a changed {@link JsonLines#newMapper}.
  */
 public final class KafkaJson {
-    private static final ObjectMapper MAPPER = JsonMapper.builder()
-            .addModules(new Jdk8Module(), new JavaTimeModule())
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-            .build();
+    private static final ObjectMapper MAPPER = JsonLines.newMapper();
 
     private KafkaJson() {}
 
@@ -57,7 +49,8 @@ public final class KafkaJson {
 
     /**
      * Returns a supplier of deserializers for {@link KafkaSource} that read JSON as instances of {@code type}. They throw
-     * a {@link SerializationException} for anything else, including the document {@code null}.
+     * a {@link SerializationException} for anything else, including the document {@code null} and text after the
+     * document. A type that Jackson cannot create fails the job, even after {@code onError}.
      */
     public static <T> Supplier<Deserializer<T>> deserializer(Class<T> type) {
         return deserializer(type, MAPPER);
@@ -65,7 +58,7 @@ public final class KafkaJson {
 
     /** Returns a supplier as {@link #deserializer(Class)} does, whose deserializers read with {@code mapper}. */
     public static <T> Supplier<Deserializer<T>> deserializer(Class<T> type, ObjectMapper mapper) {
-        var reader = mapper.readerFor(type);
+        var reader = mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
         return () -> (topic, bytes) -> {
             if (bytes == null) {
                 return null;
@@ -73,6 +66,8 @@ public final class KafkaJson {
             T value;
             try {
                 value = reader.readValue(bytes);
+            } catch (InvalidDefinitionException e) {
+                throw new PermanentFailure(topic, "cannot be read as " + type.getName() + ": " + e.getMessage(), e);
             } catch (IOException e) {
                 throw new SerializationException(
                         "not the JSON of a " + type.getSimpleName() + ": " + e.getMessage(), e);

@@ -144,7 +144,8 @@ final class PartitionMonitor implements BackgroundThread.Task {
 
     /** Finds the origins of partitions that have just been opened. */
     private void resolve(OffsetFinder finder, List<Online> unresolved, Place latest) {
-        var starts = find(finder, unresolved, request -> Optional.of(request.start().replaceLatest(latest)));
+        var starts =
+                find(finder, unresolved, request -> Optional.of(request.start().replaceLatest(latest)));
         var ends = find(finder, unresolved, ReadRequest::end);
         for (var one : unresolved) {
             var request = one.feed().request();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.testing.SourceKit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -45,14 +47,29 @@ class KafkaJsonTest {
                 "null",
                 "{",
                 "{\"pages\":1}",
-                "{\"time\":0}",
-                "{\"time\":0,\"pages\":1.5}",
-                "{\"time\":0,\"pages\":1} 2"
+                "{\"time\":\"1970-01-01T00:00:00Z\"}",
+                "{\"time\":1700000000000,\"pages\":1}",
+                "{\"time\":\"1970-01-01T00:00:00Z\",\"pages\":1.5}",
+                "{\"time\":\"1970-01-01T00:00:00Z\",\"pages\":1,\"pages\":2}",
+                "{\"time\":\"1970-01-01T00:00:00Z\",\"pages\":1} 2"
             })
     void anythingElseIsAnError(String json) {
         assertThatThrownBy(() -> read(json))
                 .isInstanceOf(SerializationException.class)
                 .hasMessageContaining("not the JSON of a Visit");
+    }
+
+    @Test
+    void typeThatCannotBeCreatedRejectsNothing() {
+        var topic = TestTopic.create("abstract", 1);
+        topic.write(0, "{}");
+        var source = KafkaSource.topics(topic.brokers(), topic.name()).values(KafkaJson.deserializer(Runnable.class));
+        try (var kit = SourceKit.of(source)) {
+            assertThatThrownBy(kit::run)
+                    .isInstanceOf(PermanentFailure.class)
+                    .hasMessageContainingAll(topic.name(), "java.lang.Runnable");
+            assertThat(kit.rejected()).isEmpty();
+        }
     }
 
     @Test

@@ -93,8 +93,8 @@ class KafkaLedgersTest {
         var next = TestTopic.create("next", 1);
         var records = new PackedRecords();
         records.add(new ProducerRecord<>(topic.name(), "a".getBytes(UTF_8)), PackedRecords.ABSENT);
-        var batch =
-                new StoredBatch(Batches.unmarkedWriter(), 1, Batches.target(topic.name()), List.of(), 1, records.take());
+        var batch = new StoredBatch(
+                Batches.unmarkedWriter(), 1, Batches.target(topic.name()), List.of(), 1, records.take());
         var context = new Sink.Context(0, 1, List.of(StoredBatch.toCommittable(List.of(batch))));
         try (var writer = next.sink().atLeastOnce().open(context, SinkEnvironment.UNKNOWN.withSavepoint(true))) {
             Eventually.holds(writer::hasShown);

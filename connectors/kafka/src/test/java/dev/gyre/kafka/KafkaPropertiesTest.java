@@ -177,7 +177,8 @@ class KafkaPropertiesTest {
         var user = TestUser.of(topic).grant(ResourceType.TOPIC, "another", AclOperation.READ);
         var source = securedSource().properties(user.login());
         var sink = securedSink().properties(user.login());
-        assertThatThrownBy(source::checkInputAtStart).hasMessageContainingAll(topic.name(), "permission is denied on a topic");
+        assertThatThrownBy(source::checkInputAtStart)
+                .hasMessageContainingAll(topic.name(), "permission is denied on a topic");
 
         user.grant(ResourceType.TOPIC, topic.name(), AclOperation.WRITE);
         topic.write(0, "a");
