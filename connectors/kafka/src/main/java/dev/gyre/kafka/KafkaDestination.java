@@ -200,9 +200,13 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
         }
     }
 
+    /**
+     * {@inheritDoc} A sink that is not told its cluster is not told of a savepoint either, so the writer may belong to a
+     * running job. Its group is then left to expire, because it could commit a mark just before the deletion.
+     */
     @Override
     public void retire(String writer) {
-        if (Batches.hasLedger(writer)) {
+        if (names.clusterId().isPresent() && Batches.hasLedger(writer)) {
             cleanUp(() -> receipts().retire(writer));
         }
     }

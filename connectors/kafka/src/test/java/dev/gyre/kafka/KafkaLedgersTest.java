@@ -89,6 +89,24 @@ class KafkaLedgersTest {
     }
 
     @Test
+    void copyBehindAWrapperThatHidesTheEnvironmentKeepsTheGroupOfTheOriginal() {
+        Sink<String> wrapped = sink::open;
+        try (var kit = SinkKit.of(wrapped)) {
+            kit.write("a");
+            kit.snapshot();
+            var original = topic.sinkGroups();
+            try (var copy = kit.copyFromSavepoint(wrapped)) {
+                for (var value : List.of("b", "c", "d")) {
+                    copy.write(value);
+                    copy.snapshot();
+                }
+            }
+            assertThat(topic.sinkGroups()).containsAll(original);
+        }
+        assertThat(topic.settledValues()).containsExactly("a", "b", "c", "d");
+    }
+
+    @Test
     void unacknowledgedRecordsOfASavepointGoToTheirOwnTopic() {
         var next = TestTopic.create("next", 1);
         var records = new PackedRecords();
