@@ -1,5 +1,7 @@
 package dev.gyre.stream.api;
 
+import dev.gyre.core.StorageException;
+
 /**
  * A receiver of the records that a function or a source partition emits, like Flink's {@code Collector}. It is valid
  * only on the worker's thread, and only during the call to which it was passed.
@@ -28,7 +30,7 @@ public interface Output<T> {
      * Reports input that a source partition cannot turn into a record. If the source was added after
      * {@link dev.gyre.stream.Job.Flow#onError()}, the input is counted and skipped or diverted, and this method returns.
      * The partition then continues, and its position must lie after the input. Otherwise this method throws an exception
-     * that names the input and fails the job; do not catch it.
+     * that names the input and fails the job without a restart; do not catch it.
      *
      * <p>Call this only if the input itself is at fault. Throw other failures, such as a lost connection, from
      * {@link Source.Partition#poll}. An output that wraps another must forward this method. The default implementation
@@ -37,6 +39,6 @@ public interface Output<T> {
      * @param cause why the input cannot be read
      */
     default void reject(RawRecord input, Throwable cause) {
-        throw new IllegalArgumentException(input.origin() + " cannot be read: " + cause, cause);
+        throw new StorageException(StorageException.Kind.CORRUPT, input.origin() + " cannot be read: " + cause, cause);
     }
 }

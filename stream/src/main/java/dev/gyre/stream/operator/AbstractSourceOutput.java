@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.state.DisplayText;
@@ -28,12 +29,14 @@ public abstract class AbstractSourceOutput implements Output<Object> {
             guard.reject(input, cause);
             return;
         }
-        var advice = FailedRecordSkipper.isFatal(cause)
-                ? ""
-                : ". To skip or divert such input, add the source with flow.onError(…).source(…)";
-        throw new IllegalArgumentException(
-                input.origin() + " cannot be read: " + cause + ". The input is \"" + DisplayText.of(input.text()) + "\""
-                        + advice,
+        var problem = input.origin() + " cannot be read: " + cause + ". The input is \"" + DisplayText.of(input.text()) + "\"";
+        if (FailedRecordSkipper.isFatal(cause)) {
+            throw new IllegalStateException(problem, cause);
+        }
+        // Corruption is not retried, and a replay would meet the same input.
+        throw new StorageException(
+                StorageException.Kind.CORRUPT,
+                problem + ". To skip or divert such input, add the source with flow.onError(…).source(…)",
                 cause);
     }
 }
