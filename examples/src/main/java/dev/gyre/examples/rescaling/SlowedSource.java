@@ -1,7 +1,9 @@
 package dev.gyre.examples.rescaling;
 
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +39,21 @@ record SlowedSource<T>(Source<T> source) implements Source<T> {
             public Polled poll(Output<T> out, int max) {
                 var polled = partition.poll(out, Math.min(max, PORTION));
                 return polled instanceof Polled.More ? PAUSE : polled;
+            }
+
+            @Override
+            public ReadStatus statusAfterPoll() {
+                return partition.statusAfterPoll();
+            }
+
+            @Override
+            public Lag inputLag() {
+                return partition.inputLag();
+            }
+
+            @Override
+            public List<String> partitionWarnings() {
+                return partition.partitionWarnings();
             }
 
             @Override

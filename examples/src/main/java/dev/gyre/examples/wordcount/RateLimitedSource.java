@@ -1,7 +1,10 @@
 package dev.gyre.examples.wordcount;
 
+import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.RawRecord;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +61,21 @@ final class RateLimitedSource<T> implements Source<T> {
             }
 
             @Override
+            public ReadStatus statusAfterPoll() {
+                return partition.statusAfterPoll();
+            }
+
+            @Override
+            public Lag inputLag() {
+                return partition.inputLag();
+            }
+
+            @Override
+            public List<String> partitionWarnings() {
+                return partition.partitionWarnings();
+            }
+
+            @Override
             public Object position() {
                 return partition.position();
             }
@@ -103,6 +121,11 @@ final class RateLimitedSource<T> implements Source<T> {
         public void emit(T value, long time) {
             count++;
             out.emit(value, time);
+        }
+
+        @Override
+        public void reject(RawRecord input, Throwable cause) {
+            out.reject(input, cause);
         }
     }
 }
