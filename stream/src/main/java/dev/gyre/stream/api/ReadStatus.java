@@ -29,9 +29,9 @@ public enum ReadStatus {
     UNREACHABLE,
 
     /**
-     * The partition is caught up, and its next record will not be older than those that the other partitions emit in the
-     * meantime. It is idle at once, even if the job has no idle timeout. This suits a source that divides one ordered
-     * sequence into partitions which take turns.
+     * The partition is not expected to have further records, for example because it is only another name for data that
+     * another partition reads. It is idle at once, even if the job has no idle timeout, so any records that it emits
+     * later may be late. The job keeps its position and continues to poll it.
      */
     DORMANT,
 

@@ -5,6 +5,7 @@ import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -18,6 +19,8 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
 
     /** A source has stopped fetching if what it holds does not grow for this long. */
     private static final Patience SETTLING = new Patience(Duration.ofMillis(250));
+
+    private static final Set<ReadStatus> ALWAYS_IDLE = Set.of(ReadStatus.GONE, ReadStatus.DORMANT);
 
     void lag(Runnable append) {
         append.run();
@@ -171,13 +174,13 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
                     partitions.poll(name, BATCH);
                 }
             });
-            return hasFailed || !partitions.isUnfinished(name) || partitions.status(name) == ReadStatus.GONE;
+            return hasFailed || !partitions.isUnfinished(name) || ALWAYS_IDLE.contains(partitions.status(name));
         };
         patience()
                 .await(
                         isReleased,
                         () -> "partition " + name + " " + situation + " and is " + partitions.status(name)
-                                + ", so it holds back the watermark: it must be GONE, finish, be forgotten or throw");
+                                + ", so it holds back the watermark: it must be GONE or DORMANT, finish, be forgotten or throw");
     }
 
     void deselection(String name, Source<T> narrower) {

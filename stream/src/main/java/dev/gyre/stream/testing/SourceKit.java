@@ -252,7 +252,7 @@ public final class SourceKit<T> implements AutoCloseable {
 
     /**
      * Checks that a deleted partition does not hold back the watermark, neither at once nor after a restart. It must
-     * become {@link ReadStatus#GONE}, finish, be forgotten, or throw.
+     * become {@link ReadStatus#GONE} or {@link ReadStatus#DORMANT}, finish, be forgotten, or throw.
      *
      * @param delete deletes the partition in the external system
      * @throws IllegalArgumentException if the partition is unknown

@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -136,6 +137,35 @@ class SourceKitTest {
                 reporting(ReadStatus.GONE, ReadStatus.UNREACHABLE),
                 kit -> kit.checkOutage(journal::cut, journal::restore),
                 "takes the outage for its end or its deletion");
+    }
+
+    @Test
+    void readerMayFailForTheOutageAfterItIsOver() {
+        var isCut = new AtomicBoolean();
+        var source = withReaders((spy, real) -> {
+            boolean wasOpenedDuringOutage = isCut.get();
+            doAnswer(call -> {
+                        if (wasOpenedDuringOutage && !isCut.get()) {
+                            throw new IllegalStateException("connection refused");
+                        }
+                        return real.poll(call.getArgument(0), call.getArgument(1));
+                    })
+                    .when(spy)
+                    .poll(any(), anyInt());
+        });
+        Runnable cut = () -> {
+            isCut.set(true);
+            journal.cut();
+        };
+        Runnable restore = () -> {
+            isCut.set(false);
+            journal.append("a", "4");
+            journal.restore();
+        };
+        passes(source, kit -> {
+            kit.checkOutage(cut, restore);
+            assertThat(kit.values()).containsExactly(1L, 2L, 3L, 4L);
+        });
     }
 
     @Test
