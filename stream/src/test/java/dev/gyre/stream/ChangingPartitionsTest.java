@@ -7,7 +7,11 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.io.TextFiles;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -17,6 +21,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a job that is started again with other partitions than its snapshot has. */
 @Timeout(60)
@@ -128,23 +134,96 @@ class ChangingPartitionsTest {
         }
     }
 
-    @Test
-    void positionsOfASavepointSurviveASnapshotBeforeTheFirstListing() throws InterruptedException {
+    /** Reads a record from each of the partitions "a" and "b", and returns the job that starts after them. */
+    private Job fromSavepoint() throws InterruptedException {
         source.append("a", 0L);
+        source.append("b", 0L);
         try (var running = start(job, "state")) {
-            await(() -> read.size() == 1);
+            await(() -> read.size() == 2);
             assertThat(running.savepoint(folder.resolve("savepoint")).join()).isInstanceOf(Answer.Done.class);
         }
-        source.canList = false;
-        try (var running = start(job.startingFrom(folder.resolve("savepoint")), "new state")) {
-            assertThat(running.snapshot().join()).isInstanceOf(Answer.Done.class);
-        }
-        source.canList = true;
-        source.append("a", 1L);
+        return job.startingFrom(folder.resolve("savepoint"));
+    }
+
+    /** Appends a record to "b", and returns what the job that was started from the savepoint reads when it resumes. */
+    private List<Long> resume() throws InterruptedException {
+        source.append("b", 1L);
         try (var running = start(job, "new state")) {
             await(() -> read.contains(1L));
-            assertThat(read).containsExactly(1L);
             assertThat(running.failure()).isEmpty();
         }
+        return List.copyOf(read);
+    }
+
+    @Test
+    void snapshotAfterASavepointWaitsForTheFirstListing() throws InterruptedException {
+        var program = fromSavepoint();
+        source.canList = false;
+        try (var running = start(program, "new state")) {
+            var snapshot = running.snapshot();
+            int asked = source.timesAskedToList.get();
+            await(() -> source.timesAskedToList.get() > asked + 5);
+            assertThat(snapshot).isNotDone();
+            source.canList = true;
+            assertThat(snapshot.join()).isInstanceOf(Answer.Done.class);
+        }
+        assertThat(resume()).containsExactly(1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void savedPositionOfAnUnlistedPartitionIsKeptIfItsSourceRemembersIt(boolean remembers) throws InterruptedException {
+        source.remembers = remembers;
+        var program = fromSavepoint();
+        source.shard("b").isListed = false;
+        try (var running = start(program, "new state")) {
+            assertThat(running.snapshot().join()).isInstanceOf(Answer.Done.class);
+        }
+        source.shard("b").isListed = true;
+        assertThat(resume()).isEqualTo(remembers ? List.of(1L) : List.of(0L, 1L));
+    }
+
+    @Test
+    void positionOfAForgottenPartitionIsNotAppliedToALaterOneAfterARestart() throws InterruptedException {
+        source.remembers = false;
+        source.append("a", 0L);
+        source.append("b", 0L);
+        try (var running = start(job, "state")) {
+            await(() -> read.size() == 2);
+            assertThat(running.snapshot().join()).isInstanceOf(Answer.Done.class);
+            source.shard("b").isListed = false;
+            await(() -> source.shard("b").readers.get() == 0);
+        }
+        source.shards.remove("b");
+        try (var running = start(job, "state")) {
+            await(() -> source.shard("a").readers.get() == 1);
+            source.append("b", 7L, 8L);
+            await(() -> read.contains(8L));
+            assertThat(read).containsExactly(7L, 8L);
+            assertThat(running.failure()).isEmpty();
+        }
+    }
+
+    @Test
+    void clusterKeepsTheSavedPositionOfAFileThatIsMissingAtItsStart() throws IOException, InterruptedException {
+        var input = Files.createDirectory(folder.resolve("input"));
+        Files.writeString(input.resolve("a"), "1\n");
+        Files.writeString(input.resolve("b"), "2\n");
+        var files = Job.named(
+                "files",
+                16,
+                flow -> flow.source("in", TextFiles.in(input).following(Duration.ofMillis(100)))
+                        .sink("out", Sinks.forEach(line -> read.add(Long.valueOf(line)))));
+        try (var running = start(files, "state")) {
+            await(() -> read.size() == 2);
+            assertThat(running.savepoint(folder.resolve("savepoint")).join()).isInstanceOf(Answer.Done.class);
+        }
+        var away = Files.move(input.resolve("b"), folder.resolve("away"));
+        var program = files.startingFrom(folder.resolve("savepoint"));
+        new ClusterScript(2, node -> program)
+                .then(cluster -> cluster.restartAll(program))
+                .then(cluster -> Files.writeString(Files.move(away, input.resolve("b")), "3\n", StandardOpenOption.APPEND))
+                .then(cluster -> assertThat(read).containsExactlyInAnyOrder(1L, 2L, 3L))
+                .play();
     }
 }

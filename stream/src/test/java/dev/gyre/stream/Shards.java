@@ -21,6 +21,7 @@ final class Shards implements Source<Long> {
 
     final Map<String, Shard> shards = new ConcurrentSkipListMap<>();
     final Set<String> deselected = new ConcurrentSkipListSet<>();
+    final AtomicInteger timesAskedToList = new AtomicInteger();
     volatile boolean remembers = true;
     volatile boolean isBounded;
     volatile boolean canList = true;
@@ -35,6 +36,7 @@ final class Shards implements Source<Long> {
         final AtomicInteger readers = new AtomicInteger();
         volatile ReadStatus statusAtEnd = ReadStatus.CAUGHT_UP;
         volatile boolean isListed = true;
+        volatile int recordsPerPoll = Integer.MAX_VALUE;
         volatile List<String> warnings = List.of();
     }
 
@@ -55,6 +57,7 @@ final class Shards implements Source<Long> {
 
     @Override
     public boolean canListPartitions() {
+        timesAskedToList.incrementAndGet();
         return canList;
     }
 
@@ -101,7 +104,8 @@ final class Shards implements Source<Long> {
 
         @Override
         public Polled poll(Output<Long> out, int max) {
-            while (shard.statusAtEnd != ReadStatus.UNREACHABLE && next < shard.records.size()) {
+            int limit = shard.statusAtEnd == ReadStatus.UNREACHABLE ? 0 : shard.recordsPerPoll;
+            for (int i = 0; i < limit && next < shard.records.size(); i++) {
                 out.emit(shard.records.get(next++));
             }
             return isBounded ? Polled.FINISHED : SOON;

@@ -9,7 +9,9 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.io.Sinks;
@@ -39,6 +41,21 @@ class SourceContractTest {
     private final List<Long> read = new ArrayList<>();
     private final List<Long> late = new ArrayList<>();
     private final List<Long> windows = new ArrayList<>();
+
+    private PendingOutput pendingOutput = PendingOutput.NONE;
+
+    /** Collects the counts of the windows, and is as full as the test says. */
+    private final class WindowWriter implements Sink.Writer<Long> {
+        @Override
+        public void write(Long count, long time) {
+            windows.add(count);
+        }
+
+        @Override
+        public PendingOutput pendingOutput() {
+            return pendingOutput;
+        }
+    }
 
     sealed interface Nothing {
         record None() implements Nothing {}
@@ -96,7 +113,8 @@ class SourceContractTest {
                         .lateTo(tooLate -> tooLate.values().sink("late", Sinks.forEach(late::add)))
                         .count("count")
                         .values()
-                        .sink("out", Sinks.forEach(window -> windows.add(window.value()))));
+                        .map(window -> window.value())
+                        .sink("out", context -> new WindowWriter()));
     }
 
     private static void simulate(Job job, Consumer<Script> script) {
@@ -131,6 +149,21 @@ class SourceContractTest {
             script.at(7, () -> assertThat(windows).isEmpty());
             script.at(7.1, () -> source.shard("a").statusAtEnd = ReadStatus.CAUGHT_UP);
             script.at(13, () -> assertThat(windows).containsExactly(2L, 1L, 1L, 1L));
+        });
+        assertThat(late).isEmpty();
+    }
+
+    @Test
+    void partitionsDoNotBecomeIdleWhileAFullSinkKeepsThemFromBeingPolled() {
+        var names = List.of("a", "b", "c", "d");
+        names.forEach(name -> source.append(name, 0L));
+        simulate(job(time -> time.idleAfter(Duration.ofSeconds(5))), script -> {
+            script.at(0, () -> pendingOutput = PendingOutput.FULL);
+            // Whichever partition a worker polls first is ahead of some records of its other one.
+            script.at(0.5, () -> names.forEach(name -> source.append(name, 1L, 2L, 3L)));
+            script.at(5, () -> assertThat(read).hasSize(4));
+            script.at(5.1, () -> pendingOutput = PendingOutput.NONE);
+            script.at(6, () -> assertThat(windows).containsExactly(4L, 4L, 4L));
         });
         assertThat(late).isEmpty();
     }
@@ -207,6 +240,58 @@ class SourceContractTest {
                 source.append("b", 7L, 8L);
             });
             script.at(2, () -> assertThat(read).containsExactly(7L, 8L));
+        });
+    }
+
+    @Test
+    void unlistedPartitionIsReadUntilItsReaderHasNothingMore() {
+        source.remembers = false;
+        var shard = source.shard("a");
+        shard.recordsPerPoll = 1;
+        var records = LongStream.range(0, 50).boxed().toList();
+        simulate(job(time -> time), script -> {
+            script.at(0, () -> {
+                shard.records.addAll(records);
+                shard.isListed = false;
+            });
+            script.at(2, () -> {
+                assertThat(read).isEqualTo(records);
+                assertThat(shard.readers).hasValue(0);
+            });
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void partitionThatAListingOmitsIsReadAgainOnlyIfItsSourceDoesNotRememberIt(boolean remembers) {
+        source.remembers = remembers;
+        source.append("a", 0L);
+        simulate(job(time -> time), script -> {
+            script.at(0, () -> source.shard("a").isListed = false);
+            script.at(0.1, () -> source.shard("a").isListed = true);
+            script.at(1, () -> source.append("a", 1L));
+            script.at(2, () -> {
+                assertThat(read).isEqualTo(remembers ? List.of(0L, 1L) : List.of(0L, 0L, 1L));
+                assertThat(source.shard("a").readers).hasValue(1);
+            });
+        });
+    }
+
+    @Test
+    void partitionsThatAreForgottenAndListedAgainDuringARescaleAreRead() {
+        source.remembers = false;
+        IntStream.range(0, 30).forEach(i -> source.append("s" + i, 0L));
+        simulate(job(time -> time), script -> {
+            script.call(0.1, "n0", new JobControl.Rescale(3), reply -> {});
+            for (int i = 0; i < 30; i++) {
+                var shard = source.shard("s" + i);
+                script.at(0.05 + i / 100.0, () -> shard.isListed = false);
+                script.at(0.1 + i / 100.0, () -> shard.isListed = true);
+            }
+            script.statusOfEachNode(3, status -> {
+                assertThat(status.generation()).isOne();
+                assertThat(source.shards.values()).allMatch(shard -> shard.readers.get() == 1);
+            });
         });
     }
 

@@ -59,7 +59,8 @@ import java.util.Optional;
  *
  * <ul>
  *   <li>Name in each {@linkplain Partition#position position} what it points into, and check that on resuming.
- *   <li>Distinguish "no records" from "cannot read" in {@link Partition#statusAfterPoll}, and report its {@link Partition#inputLag}.
+ *   <li>Distinguish "no records" from "cannot read" in {@link Partition#statusAfterPoll}.
+ *   <li>Report its {@linkplain Partition#inputLag lag}.
  *   <li>Report a partition that has been deleted as {@link ReadStatus#GONE}, and one that the program has stopped
  *       asking for through {@link #selectsPartition}.
  *   <li>Bound what it fetches ahead with one {@link dev.gyre.stream.connector.ReadAhead} for all partitions.
@@ -128,8 +129,9 @@ public interface Source<T> {
     /**
      * Returns whether the job remembers a partition that {@link #partitions} no longer lists. If true, the job keeps
      * its position and continues to open it, so {@link #open} must cope with a partition that is missing. If false,
-     * which is the default, the job closes and forgets the partition, and a later one with the same name is read from
-     * its beginning.
+     * which is the default, the job forgets the partition, and a later one with the same name is read from its
+     * beginning. An open reader is still polled until it has nothing more, and is then closed. It is not opened again
+     * after a failure or a rescale. Return true if a listing can be incomplete.
      */
     default boolean remembersPartitions() {
         return false;

@@ -330,7 +330,7 @@ public final class ControlState {
     }
 
     /** Returns whether the first listing of a source is complete. A long one takes several entries. */
-    boolean hasFirstListing(String source) {
+    public boolean hasFirstListing(String source) {
         return job.partitions.hasFirstListing(source);
     }
 

@@ -91,7 +91,7 @@ final class SourcePartitionTable {
         for (var one : kept) {
             var source = new Source();
             source.closed = one.closed;
-            source.hasFirstListing = one.later.isPresent() || !isFull(one.partitions.size());
+            source.hasFirstListing = one.later.isPresent() || one.closed || !isFull(one.partitions.size());
             one.later.ifPresent(source.later::addAll);
             for (var partition : one.partitions) {
                 if (partition.finished) {

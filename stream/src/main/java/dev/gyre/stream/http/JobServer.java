@@ -47,8 +47,8 @@ import org.slf4j.LoggerFactory;
  * <tr><td>{@code GET /}<td>none<td>returns the live page, which asks for a token if it needs one
  * </table>
  *
- * <p>A {@code POST} is answered when the operation has finished. Except for the metrics, the graph and the page, the response is an
- * {@link dev.gyre.stream.control.Answer} or a {@link Problem} as JSON.
+ * <p>A {@code POST} is answered when the operation has finished. Except for the metrics, the graph and the page, the
+ * response is an {@link dev.gyre.stream.control.Answer} or a {@link Problem} as JSON.
  *
  * <table>
  * <caption>Status codes</caption>

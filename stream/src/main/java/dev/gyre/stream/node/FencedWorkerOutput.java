@@ -20,6 +20,7 @@ import java.util.function.Predicate;
  * batch.
  *
  * @param objectNames returns the object name of this worker's part of a snapshot
+ * @param onReady is run when the worker has restored its state
  * @param onRoom is run when the snapshot store can take more bytes
  * @param isMissing tests whether a partition has ended only because its file is missing, which the coordinator must
  *     confirm with the other workers
@@ -30,6 +31,7 @@ record FencedWorkerOutput(
         ReportSender reports,
         SnapshotParts parts,
         LongFunction<String> objectNames,
+        Runnable onReady,
         Runnable onRoom,
         Predicate<PartitionId> isMissing)
         implements WorkerOutput {
@@ -52,7 +54,7 @@ record FencedWorkerOutput(
 
     @Override
     public void ready() {
-        reports.add("ready", new Report.Ready(generation));
+        onReady.run();
     }
 
     @Override

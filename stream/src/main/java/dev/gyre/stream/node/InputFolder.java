@@ -9,6 +9,7 @@ import dev.gyre.stream.stage.ConnectorCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** One node's view of the files of a source, which the coordinator compares with those of the other workers. */
@@ -71,8 +72,12 @@ final class InputFolder {
         return following.isEmpty() && state.finishedSources().contains(source);
     }
 
-    /** Lists the files if that is due, and returns the view if it has changed. */
-    Optional<Observation.InputSeen> listIfDue(long nowNanos) {
+    /**
+     * Lists the files if that is due, and returns the view if it has changed.
+     *
+     * @param saved the files that count as present, so that the job keeps the positions that a savepoint has for them
+     */
+    Optional<Observation.InputSeen> listIfDue(long nowNanos, Set<String> saved) {
         if (nowNanos < dueNanos) {
             return Optional.empty();
         }
@@ -93,9 +98,11 @@ final class InputFolder {
         if (isUnrecognized && following.isEmpty()) {
             throw new PermanentFailure(source, unrecognized());
         }
+        var all = new TreeSet<>(present);
+        all.addAll(saved);
         var before = view;
         view = Optional.of(new Observation.InputSeen(
-                state.generation(), source, place, present, List.copyOf(skipped), following.isEmpty(), intervalNanos));
+                state.generation(), source, place, List.copyOf(all), List.copyOf(skipped), following.isEmpty(), intervalNanos));
         if (view.equals(before)) {
             return Optional.empty();
         }

@@ -1,36 +1,49 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.control.PartitionOwner;
 import dev.gyre.stream.control.Report;
-import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.io.SharedFolders;
 import dev.gyre.stream.stage.ConnectorCalls;
 import dev.gyre.stream.stage.PartitionReaders;
 import dev.gyre.stream.worker.Worker;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The listing and opening of source partitions at one node. One worker of the job lists the partitions and reports
  * them. The coordinator assigns them through the log, and each worker opens its own.
  *
  * <p>In a cluster, every worker lists the sources that read files, because their folders might not be shared.
+ *
+ * <p>A savepoint has positions, but comes without the control log that knows their partitions. A snapshot stores only
+ * the positions of known partitions, so none is taken before the first listing. For a source that remembers partitions,
+ * that listing includes those of the savepoint.
  */
 final class PartitionDiscovery {
+    private static final Logger log = LoggerFactory.getLogger(PartitionDiscovery.class);
+
     /** How soon a source is asked again that cannot list its partitions yet. */
     private static final long RETRY_NANOS = 50_000_000;
 
-    private final Plan plan;
+    /** The job's sources by name, in the order of their stages. */
+    private final Map<String, Source<?>> sources = new LinkedHashMap<>();
+
     private final ControlState state;
     private final int workerId;
     /** By source, when to list it next. Has only the sources that are listed periodically, or could not be. */
@@ -46,17 +59,18 @@ final class PartitionDiscovery {
 
     PartitionDiscovery(
             JobSettings settings, ControlState state, String node, int workerId, Consumer<Observation> observations) {
-        this.plan = settings.plan();
         this.state = state;
         this.workerId = workerId;
         this.observations = observations;
-        for (var vertex : plan.vertices()) {
-            if (!settings.startsTogether() && vertex.part() instanceof Vertex.Part.Reads(var source)) {
-                SharedFolders.input(source)
-                        .ifPresent(files -> folders.put(
-                                vertex.name(),
-                                new InputFolder(vertex.name(), files, source.listedEvery(), node, state)));
+        for (var stage : settings.plan().stages()) {
+            if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
+                sources.put(stage.root().name(), source);
             }
+        }
+        if (!settings.startsTogether()) {
+            sources.forEach((name, source) -> SharedFolders.input(source)
+                    .ifPresent(files ->
+                            folders.put(name, new InputFolder(name, files, source.listedEvery(), node, state))));
         }
     }
 
@@ -97,39 +111,74 @@ final class PartitionDiscovery {
                 open(worker, owner.id());
             }
         }
-        for (var stage : plan.stages()) {
-            if (stage.root().part() instanceof Vertex.Part.Reads) {
-                var source = stage.root().name();
-                worker.partitionsAssigned(source, state.areAssigned(source), state.areAssignedSoFar(source));
+        sources.forEach((name, source) -> {
+            if (state.hasFirstListing(name) && !source.remembersPartitions()) {
+                dropUnknown(worker.restored(), name);
             }
-        }
+            worker.partitionsAssigned(name, state.areAssigned(name), state.areAssignedSoFar(name));
+        });
     }
 
     private void open(Worker worker, PartitionId id) {
         var restored = worker.restored();
         boolean isUnread = restored.position(id.source(), id.partition()).isEmpty()
                 && !restored.hasLostPosition(id.source(), id.partition());
-        // A savepoint comes without the control log, so its positions stand for the first listing.
-        boolean isFromSavepoint = state.lastCommitted().isEmpty() && restored.hasSource(id.source());
-        if (isUnread && (isFromSavepoint || state.isDiscoveredLater(id))) {
+        // Restored positions prove an earlier listing, also one that the control log does not record.
+        boolean isDiscovered = state.isDiscoveredLater(id)
+                || isFromSavepoint(worker, id.source())
+                || !restored.positions(id.source()).isEmpty();
+        if (isUnread && isDiscovered) {
             worker.source(id.source()).open(id.partition(), Optional.of(PartitionReaders.UNREAD));
         } else {
             worker.openPartition(id.source(), id.partition());
         }
     }
 
+    /** Drops the restored positions of partitions that the job does not know, so that none is applied to a later one. */
+    private void dropUnknown(RestoredState restored, String source) {
+        var unknown = new TreeSet<>(restored.positions(source).keySet());
+        state.knownPartitions(source).forEach(unknown::remove);
+        unknown.forEach(partition -> restored.forget(new PartitionId(source, partition)));
+        if (!unknown.isEmpty() && state.savepoint().isPresent() && isLister()) {
+            log.warn(
+                    "source \"{}\" does not list {} of the savepoint's partitions, such as \"{}\". Their positions are"
+                            + " dropped, so if they are listed again, they are read from their beginning",
+                    source,
+                    unknown.size(),
+                    unknown.first());
+        }
+    }
+
+    private boolean isFromSavepoint(Worker worker, String source) {
+        return state.savepoint().isPresent() && worker.restored().hasSource(source);
+    }
+
+    /** Returns whether the worker has restored a savepoint, and one of its sources has not been listed yet. */
+    boolean awaitsFirstListing(Worker worker) {
+        return sources.keySet().stream().anyMatch(source -> awaitsFirstListing(worker, source));
+    }
+
+    private boolean awaitsFirstListing(Worker worker, String source) {
+        return isFromSavepoint(worker, source) && !state.hasFirstListing(source);
+    }
+
+    /** Returns the partitions that a savepoint adds to the listing of a source that remembers partitions. */
+    private Set<String> saved(Worker worker, String source) {
+        return awaitsFirstListing(worker, source)
+                ? worker.restored().positions(source).keySet()
+                : Set.of();
+    }
+
     /** Lists and reports the partitions of each source that is due. This calls user code. */
     void listDueSources(Worker worker, ReportSender reports, long nowNanos) {
-        folders.values().forEach(folder -> folder.listIfDue(nowNanos).ifPresent(observations));
-        for (var stage : plan.stages()) {
-            var name = stage.root().name();
-            if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
-                finishDeselected(worker, name, source);
-                if (isLister() && !folders.containsKey(name)) {
-                    listIfDue(worker, name, source, nowNanos).ifPresent(reports::sendOnce);
-                }
+        folders.forEach((name, folder) ->
+                folder.listIfDue(nowNanos, saved(worker, name)).ifPresent(observations));
+        sources.forEach((name, source) -> {
+            finishDeselected(worker, name, source);
+            if (isLister() && !folders.containsKey(name)) {
+                listIfDue(worker, name, source, nowNanos).ifPresent(reports::sendOnce);
             }
-        }
+        });
     }
 
     private Optional<Report> listIfDue(Worker worker, String name, Source<?> source, long nowNanos) {
@@ -141,17 +190,13 @@ final class PartitionDiscovery {
         if (every.isEmpty() && state.isClosed(name)) {
             return Optional.empty();
         }
-        if (ConnectorCalls.get(name, source::canListPartitions)) {
-            every.ifPresent(wait -> dueNanos.put(name, nowNanos + wait.toNanos()));
-            return Optional.of(
-                    new Report.PartitionsListed(state.generation(), name, names(name, source), every.isEmpty()));
+        if (!ConnectorCalls.get(name, source::canListPartitions)) {
+            dueNanos.put(name, nowNanos + RETRY_NANOS);
+            return Optional.empty();
         }
-        dueNanos.put(name, nowNanos + RETRY_NANOS);
-        // The partitions of a savepoint must not wait, or the first snapshot would lack their positions.
-        var saved = worker.restored().positions(name).keySet();
-        return state.isListed(name) || saved.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Report.PartitionsListed(state.generation(), name, List.copyOf(saved), false));
+        every.ifPresent(wait -> dueNanos.put(name, nowNanos + wait.toNanos()));
+        var names = names(worker, name, source);
+        return Optional.of(new Report.PartitionsListed(state.generation(), name, names, every.isEmpty()));
     }
 
     /**
@@ -190,21 +235,36 @@ final class PartitionDiscovery {
         }
     }
 
-    /** Has the worker drop a partition that its source no longer lists. */
+    /** Has the worker drop a partition that its source no longer lists. A rescale must first hand it over. */
     void forget(Worker worker, PartitionId partition) {
-        forgotten.add(partition);
-        if (state.operation().filter(Operation.Rescaling.class::isInstance).isEmpty()) {
-            dropForgotten(worker);
+        if (state.operation().filter(Operation.Rescaling.class::isInstance).isPresent()) {
+            forgotten.add(partition);
+        } else {
+            drop(worker, partition);
         }
     }
 
-    /** Has the worker drop the forgotten partitions. In a rescale that must wait, because their new owner awaits them. */
-    void dropForgotten(Worker worker) {
-        for (var id : forgotten) {
-            worker.restored().forget(id);
-            worker.source(id.source()).forget(id.partition());
-        }
+    private static void drop(Worker worker, PartitionId partition) {
+        worker.restored().forget(partition);
+        worker.source(partition.source()).forget(partition.partition());
+    }
+
+    /**
+     * Has the worker drop the partitions that were forgotten during a rescale, and returns them.
+     *
+     * @param owners the owners that the rescale has given to the partitions. One that has been listed again is among
+     *     them, and no other decision assigns it
+     */
+    Set<PartitionId> rescaleCommitted(Worker worker, List<PartitionOwner> owners) {
+        var dropped = new TreeSet<>(forgotten);
         forgotten.clear();
+        dropped.forEach(partition -> drop(worker, partition));
+        for (var owner : owners) {
+            if (owner.owner() == workerId && dropped.contains(owner.id())) {
+                open(worker, owner.id());
+            }
+        }
+        return dropped;
     }
 
     /** Returns the notices about input folders. */
@@ -214,12 +274,13 @@ final class PartitionDiscovery {
                 .toList();
     }
 
-    private List<String> names(String name, Source<?> source) {
+    private List<String> names(Worker worker, String name, Source<?> source) {
         var listed = ConnectorCalls.get(name, () -> List.copyOf(source.partitions()));
         if (!source.remembersPartitions()) {
             return listed;
         }
         var all = new TreeSet<>(state.knownPartitions(name));
+        all.addAll(saved(worker, name));
         all.addAll(listed);
         return List.copyOf(all);
     }

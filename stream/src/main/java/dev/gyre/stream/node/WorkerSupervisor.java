@@ -74,6 +74,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final HeapWatch heap;
 
     private @Nullable Worker worker;
+    /** Whether the worker has restored its state, and has not been reported as ready yet. */
+    private boolean owesReady;
+
     private long lastHeartbeatNanos;
     private boolean isLeaving;
     private long generation;
@@ -271,7 +274,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
     }
 
-    /** Measures the sources. Nodes that share a process share the source objects, so only one asks for their warnings. */
+    /** Measures the sources. The nodes of a process share the source objects, so only one asks for warnings. */
     private void sampleSources() {
         var current = worker;
         if (current != null) {
@@ -351,16 +354,19 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             case Decision.RescaleBegun begun -> rescale(begun.generation(), RescaleInstruction.of(begun));
             case Decision.RescaleCommitted(var ofGeneration, var assignment, var owners) ->
                 withWorker(ofGeneration, current -> {
-                    discovery.dropForgotten(current);
                     current.rescaleCommitted(
                             (source, partition) -> state.isFinished(new PartitionId(source, partition)));
+                    discovery.rescaleCommitted(current, owners).forEach(id -> reports.remove("partition " + id));
                     if (!assignment.workers().contains(workerId)) {
                         closeWorker();
                     }
                 });
             case Decision.RescaleAborted aborted -> closeWorker();
             case Decision.PartitionsAssigned(var owners) ->
-                withWorker(generation, current -> discovery.open(current, owners));
+                withWorker(generation, current -> {
+                    discovery.open(current, owners);
+                    reportIfReady();
+                });
             case Decision.PartitionsRemoved(var partitions) -> partitions.forEach(this::removed);
             case Decision.SourceFinished(var source) ->
                 withWorker(generation, current -> current.sourceFinished(source));
@@ -376,6 +382,19 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             }
             case Decision.Resumed resumed -> {}
             case Decision.Refused(var reason) -> log.debug("{}: refused: {}", node.nodeId(), reason);
+        }
+    }
+
+    private void restored() {
+        owesReady = true;
+        reportIfReady();
+    }
+
+    /** Reports the worker as ready, which allows snapshots and rescales, unless those would lose saved positions. */
+    private void reportIfReady() {
+        if (owesReady && worker != null && !discovery.awaitsFirstListing(worker)) {
+            owesReady = false;
+            reports.add("ready", new Report.Ready(generation));
         }
     }
 
@@ -557,6 +576,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private Worker create(Assignment assignment, Optional<RescaleInstruction> joining, RestoredState restored) {
         outputFolders.requireShared(assignment.workers());
         discovery.reset(assignment.workers());
+        owesReady = false;
         boolean arePeriodic = settings.control().snapshotInterval().isPresent();
         var manifest = settings.plan().manifest().inCluster(cluster().id());
         var snapshots = new SnapshotSettings(
@@ -570,7 +590,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 .withClock(node::nowNanos);
         var setup = new WorkerSetup(workerId, generation, assignment, joining, restored, snapshots, sinks);
         var output = new FencedWorkerOutput(
-                generation, transport, reports, parts, this::objectName, this::scheduleStep, discovery::isMissing);
+                generation, transport, reports, parts, this::objectName, this::restored, this::scheduleStep, discovery::isMissing);
         worker = new Worker(settings.plan(), setup, output);
         sourceMonitor.begin(worker.sources());
         return worker;

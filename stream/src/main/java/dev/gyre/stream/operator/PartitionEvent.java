@@ -1,6 +1,7 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.stream.api.ReadStatus;
+import java.util.function.LongPredicate;
 
 /**
  * An event by which a source stage informs its operators about the partitions that it reads, so that a
@@ -10,6 +11,14 @@ import dev.gyre.stream.api.ReadStatus;
 public sealed interface PartitionEvent {
     /** A partition is, or is about to be, read by this worker, and the watermark must wait for it. */
     record Added(String partition) implements PartitionEvent {}
+
+    /**
+     * A partition has a reader. It does not become idle while a poll is outstanding, because records may have arrived
+     * while the worker was not reading.
+     *
+     * @param awaitsPoll tests whether the partition is due to be polled at a time by the worker's clock
+     */
+    record Opened(String partition, LongPredicate awaitsPoll) implements PartitionEvent {}
 
     /** A partition has ended or has moved to another worker. */
     record Removed(String partition) implements PartitionEvent {}

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -19,8 +20,9 @@ import java.util.function.ToLongFunction;
  * partitions are idle, the operator emits the highest of their watermarks and declares the stream idle. After an
  * exchange or a union there are no {@link PartitionEvent}s, and all records count as one partition.
  *
- * <p><b>Idleness.</b> A partition is idle if it has been silent for the idle timeout and has caught up with its input, or
- * if its {@link ReadStatus} says so outright. The time for which it was unreachable does not count as silence.
+ * <p><b>Idleness.</b> A partition is idle if it has been silent for the idle timeout, has caught up with its input and is
+ * not waiting to be polled, or if its {@link ReadStatus} says so outright. The time for which it was unreachable does
+ * not count as silence.
  *
  * <p><b>Late records.</b> Normally a record is late if the watermark has passed it when its batch begins. In strict
  * mode it is compared with the watermark of its own partition after the previous record, which depends on nothing but
@@ -116,6 +118,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         long quietSinceNanos;
         boolean isIdle;
         ReadStatus status = ReadStatus.CAUGHT_UP;
+        LongPredicate awaitsPoll = atNanos -> false;
     }
 
     public WatermarkGenerator(ToLongFunction<Object> function, Bounds bounds, Operator next) {
@@ -248,6 +251,8 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         hasPartitions |= !(event instanceof PartitionEvent.Restart || event instanceof PartitionEvent.Exhausted);
         switch (event) {
             case PartitionEvent.Added(var name) -> partitions.computeIfAbsent(name, absent -> new Progress());
+            case PartitionEvent.Opened(var name, var awaitsPoll) ->
+                partitions.computeIfAbsent(name, absent -> new Progress()).awaitsPoll = awaitsPoll;
             case PartitionEvent.Removed(var name) -> {
                 var removed = partitions.remove(name);
                 latestRemoved = Math.max(latestRemoved, removed == null ? NO_TIME : removed.latest);
@@ -406,8 +411,10 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         if (partition.status == ReadStatus.DORMANT || partition.status == ReadStatus.GONE) {
             partition.isIdle = true;
         }
-        if (mayTimeOut(partition) && nowNanos - partition.quietSinceNanos >= bounds.idleAfterNanos()) {
-            partition.isIdle = true;
+        if (!partition.isIdle
+                && mayTimeOut(partition)
+                && nowNanos - partition.quietSinceNanos >= bounds.idleAfterNanos()) {
+            partition.isIdle = !partition.awaitsPoll.test(nowNanos);
         }
         return partition.isIdle;
     }

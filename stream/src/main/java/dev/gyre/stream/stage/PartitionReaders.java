@@ -1,10 +1,10 @@
 package dev.gyre.stream.stage;
 
 import dev.gyre.stream.api.Lag;
-import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.PartitionEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,8 +21,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The partitions of one source that a worker reads. They are polled round-robin, one batch each. The final positions of
  * finished partitions are kept as well, and so are the positions of partitions that the source does not
- * {@linkplain Source#selectsPartition select}, which take part in snapshots and rescales without being opened. All positions that enter or leave this class have the partition's
- * {@linkplain PartitionTimes event time attached}.
+ * {@linkplain Source#selectsPartition select}, which take part in snapshots and rescales without being opened. All
+ * positions that enter or leave this class have the partition's {@linkplain PartitionTimes event time attached}.
+ *
+ * <p>A partition that the job has {@linkplain #forget forgotten} has no position, but is polled until it has nothing
+ * more. Its reader may still have records, as one does that has a deleted file open.
  */
 public final class PartitionReaders {
     /** The position of a partition that has never been opened, and is to be read from its beginning. */
@@ -35,7 +38,7 @@ public final class PartitionReaders {
 
     private final String name;
     private final Source<Object> source;
-    private final Output<Object> output;
+    private final AbstractSourceOutput output;
     private final Consumer<String> onFinished;
     private final Consumer<PartitionEvent> events;
     private final Predicate<String> isPaused;
@@ -61,7 +64,9 @@ public final class PartitionReaders {
         final String name;
         final Source.Partition<Object> partition;
         long wakeAt = Long.MIN_VALUE;
+        long polledAt = Long.MIN_VALUE;
         ReadStatus status = ReadStatus.CAUGHT_UP;
+        boolean isForgotten;
 
         Reader(String name, Source.Partition<Object> partition) {
             this.name = name;
@@ -69,24 +74,38 @@ public final class PartitionReaders {
         }
     }
 
-    @SuppressWarnings("unchecked") // the graph was built with matching types
+    /** Creates readers whose partitions are paused by the chain's watermark generators. */
     PartitionReaders(
             String name,
             Source<?> source,
-            Output<Object> output,
+            AbstractSourceOutput output,
             Consumer<String> onFinished,
             OperatorChain chain,
             PartitionTimes times) {
+        this(name, source, output, onFinished, chain, times, chain::isPaused);
+    }
+
+    /** Creates readers that do not poll a partition while {@code isPaused} holds for its name. */
+    @SuppressWarnings("unchecked") // the graph was built with matching types
+    public PartitionReaders(
+            String name,
+            Source<?> source,
+            AbstractSourceOutput output,
+            Consumer<String> onFinished,
+            OperatorChain chain,
+            PartitionTimes times,
+            Predicate<String> isPaused) {
         this.name = name;
         this.source = (Source<Object>) source;
         this.output = output;
         this.onFinished = onFinished;
         this.events = chain.heads().getFirst()::partitionEvent;
-        this.isPaused = chain::isPaused;
+        this.isPaused = isPaused;
         this.times = times;
     }
 
-    void open(String name, Optional<Object> position) {
+    public void open(String name, Optional<Object> position) {
+        closeIf(reader -> reader.isForgotten && reader.name.equals(name));
         if (!source.selectsPartition(name)) {
             log.info("source \"{}\" does not select partition \"{}\", which is therefore not read", this.name, name);
             deselected.put(name, position.orElse(UNREAD));
@@ -96,7 +115,9 @@ public final class PartitionReaders {
         var partition = position.equals(Optional.of(UNREAD))
                 ? source.openDiscovered(name)
                 : source.open(name, position.map(stored -> times.add(name, stored)));
-        open.add(new Reader(name, partition));
+        var reader = new Reader(name, partition);
+        open.add(reader);
+        events.accept(new PartitionEvent.Opened(name, atNanos -> reader.polledAt < atNanos && isDue(reader, atNanos)));
     }
 
     boolean isDeselected(String name) {
@@ -144,7 +165,7 @@ public final class PartitionReaders {
         return finished;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return open.isEmpty();
     }
 
@@ -153,7 +174,7 @@ public final class PartitionReaders {
      *
      * @param max the most records to read
      */
-    boolean poll(long nowNanos, int max) {
+    public boolean poll(long nowNanos, int max) {
         for (int i = 0; i < open.size(); i++) {
             cursor = cursor + 1 < open.size() ? cursor + 1 : 0;
             var next = open.get(cursor);
@@ -170,8 +191,24 @@ public final class PartitionReaders {
     }
 
     /** Returns whether the last poll reported that more records are available. */
-    boolean hadMore() {
+    public boolean hadMore() {
         return hadMore;
+    }
+
+    /**
+     * Keeps the partitions that are paused or wait for their poll from becoming idle, by treating them as
+     * {@linkplain ReadStatus#BEHIND behind} until that poll.
+     *
+     * @param isIdle returns whether a partition is idle already
+     */
+    public void holdUnpolled(long nowNanos, Predicate<String> isIdle) {
+        for (var reader : open) {
+            boolean isUnpolled = isDue(reader, nowNanos) || isPaused.test(reader.name);
+            if (isUnpolled && reader.status == ReadStatus.CAUGHT_UP && !isIdle.test(reader.name)) {
+                reader.status = ReadStatus.BEHIND;
+                events.accept(new PartitionEvent.Status(reader.name, reader.status));
+            }
+        }
     }
 
     /** Returns whether no partition is worth polling now. */
@@ -187,9 +224,16 @@ public final class PartitionReaders {
     private void poll(Reader next, long nowNanos, int max) {
         events.accept(new PartitionEvent.BatchStart(next.name, nowNanos));
         hadMore = false;
+        next.polledAt = nowNanos;
+        long emittedBefore = output.emitted();
         switch (NonInlinedCall.get(() -> next.partition.poll(output, max))) {
             case Polled.More more -> hadMore = true;
             case Polled.Later(var waitNanos) -> next.wakeAt = nowNanos + Math.max(1, waitNanos);
+            case Polled.Finished over
+            when next.isForgotten -> {
+                close(next);
+                return;
+            }
             case Polled.Finished over -> {
                 open.remove(next);
                 finished.put(next.name, position(next));
@@ -202,8 +246,11 @@ public final class PartitionReaders {
         }
         var status = next.partition.statusAfterPoll();
         if (status != next.status) {
-            next.status = Objects.requireNonNull(status, "status() returned null");
+            next.status = Objects.requireNonNull(status, "statusAfterPoll() returned null");
             events.accept(new PartitionEvent.Status(next.name, status));
+        }
+        if (next.isForgotten && !hadMore && status != ReadStatus.BEHIND && output.emitted() == emittedBefore) {
+            close(next);
         }
     }
 
@@ -259,7 +306,7 @@ public final class PartitionReaders {
      * Returns when the next partition is due to be polled, or {@link Long#MAX_VALUE} if none is. Paused partitions do
      * not count, because they continue when the watermark of others advances.
      */
-    long wakeAt() {
+    public long wakeAt() {
         long earliest = Long.MAX_VALUE;
         for (var reader : open) {
             if (!isPaused.test(reader.name)) {
@@ -273,7 +320,11 @@ public final class PartitionReaders {
     public Map<String, Object> positions() {
         var positions = new TreeMap<>(finished);
         positions.putAll(deselected);
-        open.forEach(reader -> positions.put(reader.name, position(reader)));
+        for (var reader : open) {
+            if (!reader.isForgotten) {
+                positions.put(reader.name, position(reader));
+            }
+        }
         return positions;
     }
 
@@ -302,7 +353,7 @@ public final class PartitionReaders {
     boolean has(String name) {
         return finished.containsKey(name)
                 || deselected.containsKey(name)
-                || open.stream().anyMatch(reader -> reader.name.equals(name));
+                || open.stream().anyMatch(reader -> reader.name.equals(name) && !reader.isForgotten);
     }
 
     /**
@@ -312,10 +363,8 @@ public final class PartitionReaders {
     Optional<Object> release(String name) {
         for (var reader : open) {
             if (reader.name.equals(name)) {
-                open.remove(reader);
                 var position = position(reader);
-                ConnectorCalls.run(name, reader.partition::close);
-                events.accept(new PartitionEvent.Removed(name));
+                close(reader);
                 return Optional.of(position);
             }
         }
@@ -325,22 +374,32 @@ public final class PartitionReaders {
         return Optional.ofNullable(finished.remove(name));
     }
 
-    /** Closes a partition and drops its position, if this worker has it. */
-    void forget(String name) {
+    /** Drops the position of a partition, if this worker has it. Its reader is closed when it has nothing more. */
+    public void forget(String name) {
         finished.remove(name);
         deselected.remove(name);
         for (var reader : open) {
-            if (reader.name.equals(name)) {
-                open.remove(reader);
-                reader.partition.close();
-                break;
-            }
+            reader.isForgotten |= reader.name.equals(name);
         }
-        events.accept(new PartitionEvent.Removed(name));
+    }
+
+    /** Closes the readers of forgotten partitions, even if they have more records. */
+    public void closeForgotten() {
+        closeIf(reader -> reader.isForgotten);
+    }
+
+    private void closeIf(Predicate<Reader> condition) {
+        open.stream().filter(condition).toList().forEach(this::close);
+    }
+
+    private void close(Reader reader) {
+        open.remove(reader);
+        ConnectorCalls.run(name, reader.partition::close);
+        events.accept(new PartitionEvent.Removed(reader.name));
     }
 
     /** Closes all partitions. Failures are logged, so that one does not keep the others open. */
-    void close() {
+    public void close() {
         for (var reader : open) {
             try {
                 reader.partition.close();

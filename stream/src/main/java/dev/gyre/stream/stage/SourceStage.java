@@ -69,15 +69,11 @@ public final class SourceStage extends Stage {
         return output.emitted();
     }
 
-    /** Drops a partition that the job has forgotten. Do not call this while partitions are moving in a rescale. */
+    /** Drops a partition that the job has forgotten. Do not call this before a rescale has been committed. */
     public void forget(String partition) {
-        if (received.remove(partition) != null || partitions.has(partition)) {
-            try {
-                partitions.forget(partition);
-            } catch (Exception | Error e) {
-                throw chain.sourceFailure(name(), e);
-            }
-            hasUnflushed = true;
+        partitions.forget(partition);
+        if (isEnded) {
+            partitions.closeForgotten();
         }
     }
 
@@ -194,6 +190,7 @@ public final class SourceStage extends Stage {
      */
     public void rescale(Rescale rescale, Map<String, Integer> owners) {
         version = rescale.version();
+        partitions.closeForgotten(); // they have no position at which another worker could resume
         chain.flush();
         head.partitionEvent(new PartitionEvent.Restart());
         sentFinalWatermark = false;
@@ -266,6 +263,7 @@ public final class SourceStage extends Stage {
     /** Ends the input, because all partitions of the source are finished at all workers. */
     public void end() {
         if (!isEnded && !hasLeft) {
+            partitions.closeForgotten();
             isEnded = true;
             if (!sentFinalWatermark) {
                 chain.finalWatermark();

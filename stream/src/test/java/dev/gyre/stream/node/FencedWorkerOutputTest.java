@@ -32,6 +32,7 @@ class FencedWorkerOutputTest {
                 new SnapshotParts(store, 0),
                 snapshot -> "part " + snapshot,
                 () -> {},
+                () -> {},
                 id -> false);
     }
 

@@ -10,7 +10,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
-import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.operator.SourceOutput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,17 +57,7 @@ class PartitionReadersTest {
         when(holder.isPaused(anyString())).thenAnswer(call -> held.contains(call.<String>getArgument(0)));
         var chain = new OperatorChain(
                 List.of(holder), List.of(), List.of(), List.of(end), List.of(holder), List.of(), Map.of(), List.of());
-        Output<Object> output = new Output<>() {
-            @Override
-            public void emit(Object value) {
-                emit(value, Operator.NO_TIME);
-            }
-
-            @Override
-            public void emit(Object value, long time) {
-                read.add((String) value);
-            }
-        };
+        var output = new SourceOutput(new SinkOperator("read", (value, time) -> read.add((String) value)));
         var times = PartitionTimes.of(
                 Job.named("names", flow -> flow.source("names", new Names()).discard())
                         .plan(),
