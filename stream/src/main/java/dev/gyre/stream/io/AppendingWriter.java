@@ -1,9 +1,11 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.Sink;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,10 +18,14 @@ final class AppendingWriter implements Sink.Writer<Object> {
     private final Path file;
     private final Utf8LineWriteBuffer lines = new Utf8LineWriteBuffer();
     private @Nullable FileChannel channel;
+    /** A failed write, which has lost other records than its own, and which {@code onError} must not skip. */
+    private @Nullable StorageException failure;
+
+    private boolean isNameDurable;
 
     AppendingWriter(SinkFileSystem disk, Path file) {
         this.disk = disk;
-        this.file = file;
+        this.file = file.toAbsolutePath();
     }
 
     @Override
@@ -31,8 +37,16 @@ final class AppendingWriter implements Sink.Writer<Object> {
 
     @Override
     public void flush() {
+        if (failure != null) {
+            throw failure;
+        }
         if (!lines.isEmpty()) {
-            SinkFileSystem.change(file, "written", () -> disk.write(channel(), lines.take()));
+            try {
+                disk.write(channel(), lines.take());
+            } catch (IOException e) {
+                failure = SinkFileSystem.failure(file, "written", e);
+                throw failure;
+            }
         }
     }
 
@@ -41,7 +55,13 @@ final class AppendingWriter implements Sink.Writer<Object> {
         flush();
         var open = channel;
         if (open != null) {
-            SinkFileSystem.change(file, "synced to disk", () -> disk.force(open));
+            SinkFileSystem.change(file, "synced to disk", () -> {
+                disk.force(open);
+                if (!isNameDurable) {
+                    disk.forceFolder(Objects.requireNonNull(file.getParent()));
+                    isNameDurable = true;
+                }
+            });
         }
         return Optional.empty();
     }

@@ -25,17 +25,18 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>Each worker appends to a hidden file for each sub-folder. A file is finished at 128 MiB or after a minute by
- * default, and also when the input ends, when the job recovers or resumes, and when a rescale removes the worker. It
- * appears atomically with the next committed snapshot and never changes afterwards, so a consumer may move or delete
- * it. Its name is like {@code part-000000000007-00001-00000.log.gz}: the prefix, the first snapshot that covered any of
- * its records, the worker and a number.
+ * default, and also when the input ends, for a suspension or a savepoint, when the job recovers, and when a rescale
+ * removes the worker. It appears atomically with the next committed snapshot and never changes afterwards, so a consumer
+ * may move or delete it. Its name is like {@code part-000000000007-00001-00000.log.gz}: the prefix, the first snapshot
+ * that covered any of its records, the worker and a number.
  *
  * <p>Files whose names start with a dot must be left alone: they hold records that the job does not write again. The
- * open files of a suspended job stay hidden until it resumes. A job that starts without its old state or a savepoint
- * fails if the folder has files with its prefix.
+ * open files of a job that is closed or killed stay hidden until it resumes, so suspend a job to stop it for good. A job
+ * that starts without its old state or a savepoint fails if the folder has files with its prefix.
  *
  * <p>Instances are immutable: each setting returns a modified copy. All settings but the prefix may change when a job
- * resumes, and this sink may replace {@link TextFiles#transactional(Path, String)} with the same folder and prefix.
+ * resumes, and this sink may replace {@link TextFiles#transactional(Path, String)} with the same folder and prefix. If
+ * the folder changes, files that are still hidden in the old one are copied to the new one.
  *
  * @param <T> the type of the records
  */
@@ -190,14 +191,18 @@ public final class FileSink<T> implements Sink<T> {
         return output;
     }
 
+    /**
+     * Opens a writer that finishes its files at every snapshot. A wrapper that calls this method provides no clock, and
+     * may not tell the writer when the input ends.
+     */
     @Override
     public Writer<T> open(Context context) {
-        return open(context, SinkEnvironment.UNKNOWN);
+        return rollOnEverySnapshot().open(context, SinkEnvironment.UNKNOWN);
     }
 
     @Override
     public Writer<T> open(Context context, SinkEnvironment environment) {
-        output.claim(context, environment, !layout.levels().isEmpty());
+        output.open(environment, !layout.levels().isEmpty());
         return new RollingWriter<>(output, layout, policy, context, environment);
     }
 

@@ -1,6 +1,7 @@
 package dev.gyre.stream.io;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,7 +16,8 @@ import java.util.regex.Pattern;
  * </table>
  *
  * <p>A {@link FileSink} may start several files between two snapshots, so each of its names ends with a further number.
- * Its prepared files have the extension {@code .pending}, and its committed files may have a suffix.
+ * Its prepared files may last long, so they also name the cluster, and have the extension {@code .pending}. Its committed
+ * files may have a suffix.
  */
 final class PartFileNames {
     private final String prefix;
@@ -33,7 +35,7 @@ final class PartFileNames {
         this.writing = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})(-\\d+)?\\.writing");
         this.prepared = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})-(\\d{1,18})\\.prepared");
         this.pending =
-                Pattern.compile("\\." + prefix + "-(\\d{1,18})-\\d+-\\d+-\\d+\\.pending(\\.\\d+\\.(copy|replaced))?");
+                Pattern.compile("\\." + prefix + "-(\\d{1,18})-\\d+-\\d+-\\d+(-[^./]+)?\\.pending(\\.\\d+\\.(copy|replaced))?");
         this.part = Pattern.compile(prefix + "-\\d{12,}-\\d{5,}(-\\d{5,}(\\..+)?)?");
     }
 
@@ -49,8 +51,9 @@ final class PartFileNames {
         return "." + prefix + "-" + generation + "-" + worker + "-" + number + ".writing";
     }
 
-    String pending(long generation, int worker, long snapshot, int number) {
-        return "." + prefix + "-" + generation + "-" + worker + "-" + snapshot + "-" + number + ".pending";
+    String pending(long generation, int worker, long snapshot, int number, Optional<String> cluster) {
+        return "." + prefix + "-" + generation + "-" + worker + "-" + snapshot + "-" + number
+                + cluster.map(id -> "-" + id).orElse("") + ".pending";
     }
 
     /** Returns whether {@code name} is a prepared file of a {@link FileSink}, or a step of its publication. */
@@ -58,13 +61,9 @@ final class PartFileNames {
         return pending.matcher(name).matches();
     }
 
-    /** Returns the name of the file that records that the job with this cluster id writes to the folder. */
-    String claim(String clusterId) {
-        return "." + prefix + "-" + clusterId + ".job";
-    }
-
-    boolean isClaim(String name) {
-        return name.startsWith("." + prefix + "-") && name.endsWith(".job");
+    /** Returns whether {@code name} is a prepared file of a {@link FileSink} that {@code cluster} cannot have written. */
+    boolean isPendingOfAnother(String name, Optional<String> cluster) {
+        return isPending(name) && cluster.filter(id -> !name.contains("-" + id + ".")).isPresent();
     }
 
     boolean isPart(String name) {

@@ -46,7 +46,7 @@ final class PartFileWriter implements Sink.Writer<Object> {
         this.generation = context.generation();
         this.publisher = new PartPublisher(disk, folder, names, generation);
         var restored = new ArrayList<PreparedPart>();
-        context.prepared().forEach(committable -> restored.addAll(PreparedPart.parse(committable, names)));
+        context.prepared().forEach(committable -> restored.addAll(PreparedPart.parse(committable, folder, names)));
         publisher.deleteLeftovers(false);
         publisher.publish(restored);
     }
@@ -139,7 +139,7 @@ final class PartFileWriter implements Sink.Writer<Object> {
 
     @Override
     public void commit(Object preparedElsewhere) {
-        publisher.publish(PreparedPart.parse(preparedElsewhere, names));
+        publisher.publish(PreparedPart.parse(preparedElsewhere, folder, names));
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,42 +62,83 @@ final class PartPublisher {
 
     private void replaceByCopy(PreparedPart part) throws IOException {
         var original = folder.resolve(part.name());
-        var copy = folder.resolve(part.name() + "." + generation + COPY);
-        try (var from = FileChannel.open(original)) {
-            try (var to = disk.create(copy)) {
-                copy(from, to, part);
-                disk.force(to);
-            }
-            disk.forceFolder(folder);
+        try {
+            copy(original, part.length(), folder.resolve(part.name() + "." + generation + COPY));
             disk.move(original, folder.resolve(part.name() + "." + generation + REPLACED));
         } catch (NoSuchFileException e) {
             log.debug("{} has already been replaced", original, e);
         }
     }
 
-    private void copy(FileChannel from, FileChannel to, PreparedPart part) throws IOException {
-        var buffer = ByteBuffer.allocate(OpenPart.BUFFER_BYTES);
-        for (long left = part.length(); left > 0; ) {
-            int read = from.read(buffer.clear().limit((int) Math.min(left, buffer.capacity())));
-            if (read < 0) {
-                throw new IOException(part.name() + " has " + from.size() + " bytes, but the snapshot covers "
-                        + part.length() + "; restore the file from a backup");
+    /** Creates a durable copy of the bytes of {@code original} that a snapshot covers. */
+    private void copy(Path original, long length, Path copy) throws IOException {
+        try (var from = FileChannel.open(original);
+                var to = disk.create(copy)) {
+            var buffer = ByteBuffer.allocate(OpenPart.BUFFER_BYTES);
+            for (long left = length == PreparedPart.WHOLE ? from.size() : length; left > 0; ) {
+                int read = from.read(buffer.clear().limit((int) Math.min(left, buffer.capacity())));
+                if (read < 0) {
+                    throw new IOException(original + " has " + from.size() + " bytes, but the snapshot covers " + length
+                            + "; restore the file from a backup");
+                }
+                disk.write(to, buffer.flip());
+                left -= read;
             }
-            disk.write(to, buffer.flip());
-            left -= read;
+            disk.force(to);
         }
+        disk.forceFolder(folder);
     }
 
     private void publishCopy(PreparedPart part, Path target) throws IOException {
-        for (var name : disk.list(folder)) {
-            if (name.startsWith(part.name() + ".") && name.endsWith(REPLACED)) {
-                // Each step must be durable before the next, or a power failure could bring the original back.
-                disk.forceFolder(folder);
-                moveOnce(folder.resolve(name.substring(0, name.length() - REPLACED.length()) + COPY), target);
-                disk.forceFolder(folder);
-                disk.delete(folder.resolve(name));
-            }
+        var replaced = replaced(folder, part);
+        if (replaced.isPresent()) {
+            // Each step must be durable before the next, or a power failure could bring the original back.
+            disk.forceFolder(folder);
+            moveOnce(folder.resolve(replaced.get() + COPY), target);
+            disk.forceFolder(folder);
+            disk.delete(folder.resolve(replaced.get() + REPLACED));
         }
+    }
+
+    /** Returns {@code <name>.<generation>} if a generation has replaced the file in {@code where} by its copy. */
+    private Optional<String> replaced(Path where, PreparedPart part) throws IOException {
+        return disk.list(where).stream()
+                .filter(name -> name.startsWith(part.name() + ".") && name.endsWith(REPLACED))
+                .map(name -> name.substring(0, name.length() - REPLACED.length()))
+                .findFirst();
+    }
+
+    /**
+     * Copies a file that is still hidden in the sink's previous folder to the hidden {@code name} in this one. The
+     * previous folder is only read, because the job behind a savepoint may still be using it.
+     *
+     * @return the copy, or empty if the file has been published or is in this folder
+     */
+    Optional<PreparedPart> fetch(PreparedPart part, String name) {
+        if (part.folder().equals(folder) || !Files.isDirectory(part.folder())) {
+            return Optional.empty();
+        }
+        return SinkFileSystem.on(part.folder().resolve(part.name()), "copied to " + folder, () -> {
+            // This folder comes first, since both paths may lead to it and an earlier generation may be publishing there.
+            if (unpublished(folder, part).isPresent() || Files.exists(folder.resolve(part.target()))) {
+                return Optional.empty();
+            }
+            var left = unpublished(part.folder(), part);
+            if (left.isEmpty()) {
+                return Optional.empty();
+            }
+            copy(left.get(), part.length(), folder.resolve(name));
+            log.info("{} was left unpublished, and appears as {}", left.get(), folder.resolve(part.target()));
+            return Optional.of(new PreparedPart(folder, name, part.target(), PreparedPart.WHOLE));
+        });
+    }
+
+    /** Returns the hidden file in {@code where} that holds the bytes of {@code part}. */
+    private Optional<Path> unpublished(Path where, PreparedPart part) throws IOException {
+        var original = where.resolve(part.name());
+        return Files.exists(original)
+                ? Optional.of(original)
+                : replaced(where, part).map(name -> where.resolve(name + COPY)).filter(Files::exists);
     }
 
     private void moveOnce(Path from, Path target) throws IOException {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +24,13 @@ import org.jspecify.annotations.Nullable;
  * it as finished.
  *
  * <p>No writer continues the file of another. After a recovery or a rescale, the {@link PartPublisher} publishes the
- * bytes that the snapshot covers, so neither the old writer nor a changed format can affect a file.
+ * bytes that the snapshot covers, so neither the old writer nor a changed format can affect a file. A file that was left
+ * in another folder is copied, and from then on counts as this writer's output: nothing else would tell the next
+ * generation that it has been published.
  */
 final class RollingWriter<T> implements Sink.Writer<T> {
+    private static final long NOT_LISTED = Long.MAX_VALUE;
+
     private final SinkFileSystem disk;
     private final Path folder;
     private final PartFileNames names;
@@ -39,20 +44,22 @@ final class RollingWriter<T> implements Sink.Writer<T> {
     private final byte[] header;
     private final List<FolderLevel.Namer<T>> namers;
 
-    /** The unpublished files, oldest first. */
+    /** The files that are open, or have rolled since the last snapshot, oldest first. */
     private final List<Part> parts = new ArrayList<>();
     /** Those of them that are open, by sub-folder, oldest first. */
     private final LinkedHashMap<String, Part> open = new LinkedHashMap<>();
+    /** The other unpublished files, each with the first snapshot that lists it as finished. */
+    private final LinkedHashMap<PreparedPart, Long> finished = new LinkedHashMap<>();
 
     /** The open file of the previous record, which usually takes the next one too. */
     private @Nullable Part current;
     /** A failed write, which has lost other records than its own, and which {@code onError} must not skip. */
-    private @Nullable StorageException failure;
+    private @Nullable RuntimeException failure;
 
     private long createdFiles;
     private boolean hasCommitted;
 
-    /** An unpublished file. */
+    /** A file that this writer has created. */
     private static final class Part {
         final String subfolder;
         final OpenPart content;
@@ -62,8 +69,6 @@ final class RollingWriter<T> implements Sink.Writer<T> {
         @Nullable String target;
 
         boolean isFinished;
-        /** The first snapshot that lists the file as finished. */
-        long finishedIn = Long.MAX_VALUE;
 
         Part(String subfolder, String name, OpenPart content, long createdNanos) {
             this.subfolder = subfolder;
@@ -92,8 +97,12 @@ final class RollingWriter<T> implements Sink.Writer<T> {
         this.header = layout.format().header();
         this.namers = layout.levels().stream().map(FolderLevel::newNamer).toList();
         var restored = new ArrayList<PreparedPart>();
-        context.prepared().forEach(committable -> restored.addAll(PreparedPart.parse(committable, names)));
+        context.prepared().forEach(committable -> restored.addAll(PreparedPart.parse(committable, folder, names)));
         publisher.deleteLeftovers(false);
+        for (var part : restored) {
+            var name = names.pending(generation, worker, 0, finished.size(), environment.clusterId());
+            publisher.fetch(part, name).ifPresent(copy -> finished.put(copy, NOT_LISTED));
+        }
         publisher.publish(restored);
     }
 
@@ -109,7 +118,7 @@ final class RollingWriter<T> implements Sink.Writer<T> {
             if (part.content.plainBytes() >= policy.bytes()) {
                 roll(part);
             }
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             throw failed(e);
         }
     }
@@ -152,8 +161,8 @@ final class RollingWriter<T> implements Sink.Writer<T> {
                 && environment.nanoTime() - open.firstEntry().getValue().createdNanos >= policy.ageNanos();
     }
 
-    private StorageException failed(IOException e) {
-        failure = SinkFileSystem.failure(folder, "written to", e);
+    private RuntimeException failed(Exception e) {
+        failure = e instanceof IOException io ? SinkFileSystem.failure(folder, "written to", io) : (RuntimeException) e;
         return failure;
     }
 
@@ -169,7 +178,7 @@ final class RollingWriter<T> implements Sink.Writer<T> {
     }
 
     @Override
-    public void finish() {
+    public void completeOutput() {
         requireIntact();
         try {
             for (var part : List.copyOf(open.values())) {
@@ -182,7 +191,7 @@ final class RollingWriter<T> implements Sink.Writer<T> {
 
     @Override
     public PendingOutput pendingOutput() {
-        return parts.size() > open.size() || isOldestDue() ? PendingOutput.SOME : PendingOutput.NONE;
+        return !finished.isEmpty() || parts.size() > open.size() || isOldestDue() ? PendingOutput.SOME : PendingOutput.NONE;
     }
 
     @Override
@@ -193,13 +202,15 @@ final class RollingWriter<T> implements Sink.Writer<T> {
                 roll(open.firstEntry().getValue());
             }
             nameNewParts(snapshot);
+            parts.stream()
+                    .filter(part -> part.isFinished)
+                    .forEach(part -> finished.put(prepared(part, PreparedPart.WHOLE), NOT_LISTED));
+            parts.removeIf(part -> part.isFinished);
+            finished.replaceAll((part, first) -> Math.min(first, snapshot));
             var committable = new ArrayList<Object>();
+            finished.keySet().forEach(part -> committable.add(part.stored()));
             for (var part : parts) {
-                if (part.isFinished) {
-                    part.finishedIn = Math.min(part.finishedIn, snapshot);
-                }
-                committable.add(prepared(part, part.isFinished ? PreparedPart.WHOLE : part.content.sync())
-                        .stored());
+                committable.add(prepared(part, part.content.sync()).stored());
             }
             return committable.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(committable));
         } catch (IOException e) {
@@ -215,7 +226,7 @@ final class RollingWriter<T> implements Sink.Writer<T> {
                 String target;
                 // Names may be taken by this worker before a rescale removed it, or by the job behind a savepoint.
                 do {
-                    name = names.pending(generation, worker, snapshot, number);
+                    name = names.pending(generation, worker, snapshot, number, environment.clusterId());
                     target = (part.subfolder.isEmpty() ? "" : part.subfolder + "/")
                             + names.part(snapshot, worker, number++)
                             + layout.fullSuffix();
@@ -230,17 +241,18 @@ final class RollingWriter<T> implements Sink.Writer<T> {
         }
     }
 
-    private static PreparedPart prepared(Part part, long length) {
-        return new PreparedPart(part.name, Objects.requireNonNull(part.target), length);
+    private PreparedPart prepared(Part part, long length) {
+        return new PreparedPart(folder, part.name, Objects.requireNonNull(part.target), length);
     }
 
     @Override
     public void committed(long snapshot) {
-        publisher.publish(parts.stream()
-                .filter(part -> part.finishedIn <= snapshot)
-                .map(part -> prepared(part, PreparedPart.WHOLE))
-                .toList());
-        parts.removeIf(part -> part.finishedIn <= snapshot);
+        var due = finished.entrySet().stream()
+                .filter(entry -> entry.getValue() <= snapshot)
+                .map(Map.Entry::getKey)
+                .toList();
+        publisher.publish(due);
+        due.forEach(finished::remove);
         if (!hasCommitted) {
             hasCommitted = true;
             publisher.deleteLeftovers(true);
@@ -249,7 +261,7 @@ final class RollingWriter<T> implements Sink.Writer<T> {
 
     @Override
     public void commit(Object preparedElsewhere) {
-        publisher.publish(PreparedPart.parse(preparedElsewhere, names));
+        publisher.publish(PreparedPart.parse(preparedElsewhere, folder, names));
     }
 
     @Override

@@ -56,7 +56,8 @@ import java.util.Optional;
  * <h2>Sinks</h2>
  *
  * <p>The sinks write each record as {@link String#valueOf(Object)} in UTF-8, followed by {@code \n}. Line breaks within
- * a record are not escaped. The page {@code docs/connectors/files.md} has further details and limits.
+ * a record are not escaped. For files that roll by size and age, use a {@link FileSink}. The page
+ * {@code docs/connectors/file-sinks.md} has further details and limits.
  */
 public final class TextFiles implements Source<String> {
     /**

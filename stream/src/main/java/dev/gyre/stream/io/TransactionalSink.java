@@ -14,7 +14,7 @@ record TransactionalSink(OutputFolder output) implements Sink<Object> {
 
     @Override
     public Writer<Object> open(Context context, SinkEnvironment environment) {
-        output.claim(context, environment, false);
+        output.open(environment, false);
         return new PartFileWriter(output, context);
     }
 

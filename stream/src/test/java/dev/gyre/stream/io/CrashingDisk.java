@@ -41,7 +41,16 @@ final class CrashingDisk extends SinkFileSystem {
     @Override
     FileChannel create(Path file) throws IOException {
         act();
-        var channel = super.create(file);
+        return opened(file, super.create(file));
+    }
+
+    @Override
+    FileChannel append(Path file) throws IOException {
+        act();
+        return opened(file, super.append(file));
+    }
+
+    private FileChannel opened(Path file, FileChannel channel) {
         files.put(channel, file);
         created.add(file);
         durable.put(file, 0L);

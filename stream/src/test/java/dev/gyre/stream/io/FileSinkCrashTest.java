@@ -118,7 +118,7 @@ class FileSinkCrashTest {
             kit.finish();
             snapshot();
             assertThat(observe()).containsExactlyInAnyOrderElementsOf(committed);
-            assertThat(disk.list(folder)).noneMatch(name -> name.startsWith(".") && !name.endsWith(".job"));
+            assertThat(disk.list(folder)).noneMatch(name -> name.startsWith("."));
             disk.closeAll();
             return hasCrashed;
         }

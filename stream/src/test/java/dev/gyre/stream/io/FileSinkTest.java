@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.entry;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.testing.SinkKit;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
@@ -127,14 +130,14 @@ class FileSinkTest {
 
     @Test
     void writerOfAnEarlierGenerationCannotChangeAPublishedFile() throws IOException {
-        try (var zombie = lines().open(new Sink.Context(0, 1, List.of()))) {
+        try (var zombie = lines().open(new Sink.Context(0, 1, List.of()), SinkEnvironment.UNKNOWN)) {
             zombie.write("a", 0);
             var committable = zombie.prepare(1).orElseThrow();
             zombie.write("replayed", 0);
             assertThat(zombie.prepare(2)).isPresent();
             lines().open(new Sink.Context(0, 2, List.of(committable))).close();
             zombie.write("later", 0);
-            zombie.finish();
+            zombie.completeOutput();
             assertThat(zombie.prepare(3)).isPresent();
             zombie.committed(1);
         }
@@ -150,6 +153,137 @@ class FileSinkTest {
         assertThatThrownBy(() -> SinkKit.of(lines())).hasMessageContaining("files from another run");
         original.copyFromSavepoint(lines()).close();
         assertThat(files(folder)).containsExactly(entry(FIRST, List.of("a")));
+    }
+
+    @Test
+    void sinksAreExactlyOnceBehindAWrapperThatForwardsOnlyTheCommit(@TempDir Path other) {
+        checkWrapped(lines(), folder);
+        checkWrapped(TextFiles.transactional(other), other);
+    }
+
+    private static void checkWrapped(Sink<? super String> sink, Path folder) {
+        Sink<String> wrapper = context -> new Sink.Writer<>() {
+            private final Sink.Writer<? super String> inner = sink.open(context);
+
+            @Override
+            public void write(String value, long time) {
+                inner.write(value, time);
+            }
+
+            @Override
+            public Optional<Object> prepare(long snapshot) {
+                return inner.prepare(snapshot);
+            }
+
+            @Override
+            public void committed(long snapshot) {
+                inner.committed(snapshot);
+            }
+
+            @Override
+            public void commit(Object prepared) {
+                inner.commit(prepared);
+            }
+        };
+        SinkKit.checkExactlyOnce(
+                wrapper,
+                number -> "record " + number,
+                () -> files(folder).values().stream().flatMap(List::stream).toList());
+    }
+
+    @Test
+    void pendingFileOfItsOwnDoesNotStopAJobWithoutASnapshot() throws IOException {
+        try (var kit = SinkKit.of(lines().rollOnEverySnapshot())) {
+            kit.write("a");
+            kit.prepare();
+            kit.crash();
+            kit.write("a");
+            kit.snapshot();
+        }
+        assertThat(files(folder).values()).containsExactly(List.of("a"));
+    }
+
+    @Test
+    void filesLeftInThePreviousFolderAppearOnceInTheNewOne(@TempDir Path next) throws IOException {
+        try (var kit = SinkKit.of(lines().rollAtBytes(5))) {
+            kit.write("published");
+            kit.snapshot();
+            kit.write("finished");
+            kit.write("a");
+            kit.prepare();
+            kit.commit();
+            kit.write("replayed");
+            kit.restart(FileSink.lines(next));
+            assertThat(files(next)).as("a consumer could remove them before the crash").isEmpty();
+            assertThat(kit.pendingOutput()).isEqualTo(PendingOutput.SOME);
+            kit.crash();
+            kit.snapshot();
+            kit.crash();
+        }
+        assertThat(files(folder).values()).containsExactly(List.of("published"));
+        assertThat(files(next).values()).containsExactly(List.of("finished"), List.of("a"));
+        assertThat(next.toFile().list()).hasSize(2);
+    }
+
+    @Test
+    void jobFromASavepointWithAnotherFolderDoesNotDisturbTheOriginal(@TempDir Path trial) throws IOException {
+        try (var original = SinkKit.of(lines())) {
+            original.write("a");
+            original.snapshot();
+            try (var copy = original.copyFromSavepoint(FileSink.lines(trial))) {
+                copy.snapshot();
+            }
+            original.write("b");
+            original.finish();
+            original.snapshot();
+        }
+        assertThat(files(trial)).containsExactly(entry(FIRST, List.of("a")));
+        assertThat(files(folder)).containsExactly(entry(FIRST, List.of("a", "b")));
+    }
+
+    @Test
+    void fileThatWasCopiedWithItsFolderAppearsOnce(@TempDir Path next) throws IOException {
+        try (var kit = SinkKit.of(lines())) {
+            kit.write("a");
+            kit.snapshot();
+            for (var name : new SinkFileSystem().list(folder)) {
+                Files.copy(folder.resolve(name), next.resolve(name));
+            }
+            kit.restart(FileSink.lines(next));
+            kit.crash();
+            kit.snapshot();
+        }
+        assertThat(files(next)).containsExactly(entry(FIRST, List.of("a")));
+    }
+
+    @Test
+    void openFileThatIsShorterThanItsSnapshotIsNotPublished() throws IOException {
+        try (var kit = SinkKit.of(lines())) {
+            kit.write("abc");
+            kit.snapshot();
+            Files.writeString(folder.resolve(new SinkFileSystem().list(folder).getFirst()), "a");
+            assertThatThrownBy(() -> kit.restart(lines())).hasMessageContaining("has 1 bytes, but the snapshot covers 4");
+        }
+        assertThat(files(folder)).isEmpty();
+    }
+
+    @Test
+    void failedCompressionFailsTheNextSnapshotToo() {
+        var broken = new Compression() {
+            @Override
+            public String suffix() {
+                return ".zst";
+            }
+
+            @Override
+            public OutputStream compress(OutputStream file) {
+                throw new IllegalStateException("no native library");
+            }
+        };
+        try (var kit = SinkKit.of(lines().compressed(broken))) {
+            assertThatThrownBy(() -> kit.write("a")).hasMessage("no native library");
+            assertThatThrownBy(kit::prepare).hasMessage("no native library");
+        }
     }
 
     @Test

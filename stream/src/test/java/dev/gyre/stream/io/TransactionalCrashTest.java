@@ -18,6 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 class TransactionalCrashTest {
     private static final int WORKERS = 2;
 
+    /** The end of a record that fills the writer's buffer, and so reaches the file before its snapshot. */
+    private static final String PADDING = "x".repeat(70_000);
+
     @TempDir
     private Path temporary;
 
@@ -39,9 +42,13 @@ class TransactionalCrashTest {
         }
 
         void write(int worker) {
-            var record = String.format("%d-%04d", worker, next++);
-            written.add(record);
-            kit.write(worker, record + "x".repeat(next % 3 == 0 ? 70_000 : 0));
+            var record = worker + "-" + (1000 + next++) + (next % 3 == 0 ? PADDING : "");
+            written.add(abbreviated(record));
+            kit.write(worker, record);
+        }
+
+        static String abbreviated(String line) {
+            return line.length() <= 6 ? line : line.substring(0, 6) + " of length " + line.length();
         }
 
         void commit() {
@@ -79,7 +86,7 @@ class TransactionalCrashTest {
 
         void check() throws IOException {
             var shown = TransactionalFilesTest.output(folder).stream()
-                    .map(line -> line.replace("x", ""))
+                    .map(Run::abbreviated)
                     .toList();
             assertThat(shown).containsExactlyInAnyOrderElementsOf(committed);
             for (int worker = 0; worker < WORKERS; worker++) {
@@ -142,8 +149,8 @@ class TransactionalCrashTest {
         run.commit();
         run.kit.tell();
         run.check();
-        assertThat(new SinkFileSystem().list(folder))
-                .allMatch(name -> name.startsWith("part-") || name.endsWith(".job"));
+        assertThat(run.disk.list(folder)).allMatch(name -> name.startsWith("part-"));
+        run.disk.closeAll();
         return hasCrashed;
     }
 }

@@ -29,7 +29,7 @@ class TransactionalFilesTest {
     }
 
     private List<String> names() throws IOException {
-        return disk.list(folder).stream().filter(name -> !name.endsWith(".job")).toList();
+        return disk.list(folder);
     }
 
     /** Returns the lines of all committed files, in order of file name. */
@@ -101,6 +101,7 @@ class TransactionalFilesTest {
     @Test
     void leftoversOfOlderGenerationsAreDeletedAndNothingElse() throws IOException {
         var kit = SinkKit.of(sink());
+        kit.snapshot();
         for (var name : List.of(
                 ".part-0-0.writing",
                 ".part-0-7-3.prepared",
@@ -179,6 +180,17 @@ class TransactionalFilesTest {
     }
 
     @Test
+    void preparedFileOfItsOwnDoesNotStopAJobWithoutASnapshot() throws IOException {
+        var kit = SinkKit.of(sink());
+        kit.write("a");
+        kit.prepare();
+        kit.crash();
+        kit.write("a");
+        kit.snapshot();
+        assertThat(names()).containsExactly("part-000000000002-00000");
+    }
+
+    @Test
     void folderThatIsNotThereIsMade() throws IOException {
         for (var name : List.of("transactional", "plain")) {
             var none = folder.resolve(name).resolve("out");
@@ -186,8 +198,7 @@ class TransactionalFilesTest {
             kit.write("a");
             kit.snapshot();
             try (var files = Files.list(none)) {
-                assertThat(files.filter(file -> !file.toString().endsWith(".job")))
-                        .hasSize(1);
+                assertThat(files).hasSize(1);
             }
         }
         Files.writeString(folder.resolve("file"), "");
@@ -248,6 +259,40 @@ class TransactionalFilesTest {
                 .hasMessageContaining("[../x], which was not prepared by the file sink with the prefix \"part\"");
         assertThatThrownBy(() -> TextFiles.transactional(folder, "a-b"))
                 .hasMessageContaining("a file prefix must consist of letters, digits and underscores");
+    }
+
+    @Test
+    void plainWriterFailsTheSnapshotAfterASkippedWriteHasLostItsBuffer() {
+        var fullOnce = new SinkFileSystem() {
+            private boolean hasFailed;
+
+            @Override
+            void write(FileChannel channel, ByteBuffer bytes) throws IOException {
+                if (!hasFailed) {
+                    hasFailed = true;
+                    throw new IOException("No space left on device");
+                }
+                super.write(channel, bytes);
+            }
+        };
+        try (var writer = new AppendingWriter(fullOnce, folder.resolve("lines"))) {
+            writer.write("buffered", 0);
+            assertThatThrownBy(() -> writer.write("x".repeat(100_000), 0)).hasMessageContaining("the disk is full");
+            assertThatThrownBy(() -> writer.prepare(1)).hasMessageContaining("the disk is full");
+        }
+    }
+
+    @Test
+    void plainWritersPreparedLinesSurviveAPowerFailure() throws IOException {
+        var crashing = new CrashingDisk();
+        try (var writer = new AppendingWriter(crashing, folder.resolve("lines"))) {
+            writer.write("a", 0);
+            assertThat(writer.prepare(1)).isEmpty();
+            writer.write("b", 0);
+            writer.flush();
+            crashing.lose();
+        }
+        assertThat(folder.resolve("lines")).hasContent("a");
     }
 
     @Test
