@@ -71,6 +71,8 @@
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
+    <!-- Tests are too short for the optimizing JIT compiler to pay off, and mutants load their classes anew. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
   </properties>
 
   <dependencyManagement>
@@ -376,6 +378,7 @@
       <!-- Runs the simulations with many more seeds. Each property can also be set on the command line. -->
       <id>soak</id>
       <properties>
+        <test.jit>-XX:TieredStopAtLevel=4</test.jit>
         <link.seeds>10000</link.seeds>
         <checker.histories>20000</checker.histories>
         <checker.transactions>100000</checker.transactions>
@@ -538,7 +541,7 @@
           <configuration>
             <!-- Mockito attaches an agent to its own JVM; class sharing would warn about that. Simulations make
                  short-lived garbage, which this collector handles at the least cost. -->
-            <argLine>-XX:+EnableDynamicAgentLoading -Xshare:off -Xmx1g -Xmn192m -XX:+UseParallelGC</argLine>
+            <argLine>-XX:+EnableDynamicAgentLoading -Xshare:off -Xmx1g -Xmn192m -XX:+UseParallelGC ${test.jit}</argLine>
             <!-- Tests use internal packages, so they run on the class path. -->
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +34,9 @@ class RollingUpgradeTest {
 
     /** So many in a row go to one node, if it answers. */
     private static final int WRITES_PER_NODE = 50;
+
+    /** Leaves the processors to the nodes that are starting, and limits the keys that must be read back. */
+    private static final Duration WRITE_PAUSE = Duration.ofMillis(10);
 
     private static final Duration CALL_PATIENCE = Duration.ofMillis(500);
 
@@ -70,6 +74,7 @@ class RollingUpgradeTest {
                             .isLessThan(OUTAGE_MAX);
                 }
                 acknowledged = key + 1;
+                LockSupport.parkNanos(WRITE_PAUSE.toNanos());
             }
         }
 
