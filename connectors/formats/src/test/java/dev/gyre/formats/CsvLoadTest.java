@@ -57,9 +57,7 @@ class CsvLoadTest {
                 var database = DriverManager.getConnection(server.url())) {
             var expected = generate(folder.resolve("orders.csv"));
             // Without a unique key, so that a duplicate would be stored and seen.
-            execute(
-                    database,
-                    """
+            execute(database, """
                     CREATE TABLE orders (id bigint, customer text, amount numeric CHECK (amount >= 0), day date, note text);
                     CREATE INDEX ON orders (id);
                     CREATE TABLE bad_rows (origin text, content bytea, reason text)""");
@@ -160,14 +158,11 @@ class CsvLoadTest {
     }
 
     private static void closeGates(Connection database, List<Long> gates) throws SQLException {
-        execute(
-                database,
-                """
+        execute(database, """
                 CREATE FUNCTION pass_gate() RETURNS trigger LANGUAGE plpgsql
                     AS 'BEGIN PERFORM pg_advisory_xact_lock_shared(NEW.id); RETURN NEW; END';
                 CREATE TRIGGER gates BEFORE INSERT ON orders FOR EACH ROW WHEN (NEW.id IN (%s))
-                    EXECUTE FUNCTION pass_gate()"""
-                        .formatted(gates.stream().map(String::valueOf).collect(joining(", "))));
+                    EXECUTE FUNCTION pass_gate()""".formatted(gates.stream().map(String::valueOf).collect(joining(", "))));
         for (long gate : gates) {
             execute(database, "SELECT pg_advisory_lock(" + gate + ")");
         }
@@ -182,12 +177,14 @@ class CsvLoadTest {
         try {
             await().atMost(TIMEOUT)
                     .pollInterval(Duration.ofMillis(20))
-                    .until(() -> !loader.isAlive() || !query(database, isReached).isEmpty());
+                    .until(() ->
+                            !loader.isAlive() || !query(database, isReached).isEmpty());
             assertThat(loader.isAlive()).as("%s", log(folder)).isTrue();
         } finally {
             loader.destroyForcibly().waitFor();
         }
-        long lastId = Long.parseLong(query(database, "SELECT coalesce(max(id), 0) FROM orders").getFirst());
+        long lastId = Long.parseLong(
+                query(database, "SELECT coalesce(max(id), 0) FROM orders").getFirst());
         assertThat(lastId).as("the last row that was committed before the kill").isBetween(1L, gate - 1);
         System.out.println("killed after row " + lastId + ", with the gate at row " + gate);
         execute(database, "SELECT pg_advisory_unlock(" + gate + ")");

@@ -185,7 +185,8 @@ class CsvReadingTest {
     @Test
     void followedFileEmitsARowOnceItsQuoteIsClosedAndReadsTheHeaderOfItsSuccessor() throws IOException {
         var file = Files.writeString(folder.resolve("items.csv"), "Report\n");
-        try (var kit = SourceKit.of(TextFiles.file(file).following(Duration.ofMillis(1)).as(CSV))) {
+        try (var kit = SourceKit.of(
+                TextFiles.file(file).following(Duration.ofMillis(1)).as(CSV))) {
             assertThat(kit.run()).isEmpty();
             Files.writeString(file, HEADER + "1,a,\n2,\"b\n", APPEND);
             assertThat(kit.run()).containsExactly(item(1, "a"));

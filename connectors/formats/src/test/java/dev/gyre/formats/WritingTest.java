@@ -53,7 +53,11 @@ class WritingTest {
                 plain,
                 plain.withoutHeader().decimalComma(),
                 plain.delimiter('\t').decimalPoint(),
-                plain.delimiter(';').decimalComma().missingValues("NULL").withByteOrderMark().withCrlf(),
+                plain.delimiter(';')
+                        .decimalComma()
+                        .missingValues("NULL")
+                        .withByteOrderMark()
+                        .withCrlf(),
                 plain.timestampPattern("dd.MM.yyyy HH:mm:ss.SSSSSSSSS").zone(ZoneId.of("Asia/Tokyo")));
     }
 
