@@ -372,9 +372,9 @@ public final class LocalJob implements AutoCloseable {
      * type may show only when the state is loaded or with the first records, so this method waits up to a second for
      * those. A mismatch that shows later is thrown by {@link #await()}.
      *
-     * @throws JobException if a source {@linkplain dev.gyre.stream.api.Source#checkInputAtStart cannot be read}, if the job is durable or takes periodic snapshots
-     *     and the initial value of some state cannot be serialized, or if the job does not fit the snapshot to resume
-     *     from. The snapshot is left intact
+     * @throws JobException if a source {@linkplain dev.gyre.stream.api.Source#checkInputAtStart cannot be read}, if the
+     *     job is durable or takes periodic snapshots and the initial value of some state cannot be serialized, or if
+     *     the job does not fit the snapshot to resume from. The snapshot is left intact
      * @throws IllegalArgumentException if the settings have more workers than the job has key groups, or if the job
      *     needs its {@linkplain Job#startingFrom savepoint} and that does not exist
      * @throws InterruptedException if the calling thread is interrupted; the job is then closed
