@@ -234,12 +234,7 @@ public interface Sink<T> {
          *
          * <p>More records may follow, and so may further calls. The default implementation does nothing.
          */
-        default void completeOutput() {
-            finish();
-        }
-
-        /** Does nothing. Override {@link #completeOutput} instead. */
-        default void finish() {}
+        default void completeOutput() {}
 
         /**
          * Makes all records written so far durable, as the first phase of a commit. This method is called when the
