@@ -1,5 +1,7 @@
 package dev.gyre.jdbc;
 
+import static java.time.temporal.ChronoField.NANO_OF_SECOND;
+
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLDataException;
@@ -129,7 +131,7 @@ record ValueBinder(Dialect dialect, boolean hasUuids, Optional<ZoneId> textZone)
             case Instant time -> asText(LocalDateTime.ofInstant(time, zone), zone);
             case LocalDateTime time -> time.toLocalDate() + " " + asText(time.toLocalTime(), zone);
             case LocalDate date -> date.toString();
-            case LocalTime time -> time.format(time.getNano() == 0 ? SECONDS : MICROSECONDS);
+            case LocalTime time -> time.format(time.get(NANO_OF_SECOND) == 0 ? SECONDS : MICROSECONDS);
             default -> value;
         };
     }
