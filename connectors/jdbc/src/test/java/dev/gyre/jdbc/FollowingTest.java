@@ -126,7 +126,10 @@ class FollowingTest {
             partition.pollUntilWarning("its greatest value is 2");
             tables.run("INSERT INTO t SELECT FROM generate_series(3, 6)");
             partition.pollUntilCount(6);
-            assertThat(partition.reader.partitionWarnings()).singleElement().asString().contains("rows that were skipped");
+            assertThat(partition.reader.partitionWarnings())
+                    .singleElement()
+                    .asString()
+                    .contains("rows that were skipped");
         }
     }
 
@@ -200,8 +203,8 @@ class FollowingTest {
             partition.pollUntilCaughtUp();
             tables.run("INSERT INTO t SELECT generate_series(11000, 30000, 1000)");
             await().pollInterval(Duration.ofMillis(5))
-                    .untilAsserted(
-                            () -> assertThat(partition.reader.inputLag().records()).hasValue(20));
+                    .untilAsserted(() ->
+                            assertThat(partition.reader.inputLag().records()).hasValue(20));
         }
     }
 

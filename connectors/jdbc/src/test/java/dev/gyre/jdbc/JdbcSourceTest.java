@@ -134,7 +134,9 @@ class JdbcSourceTest {
                 "INSERT INTO t SELECT i * 123456789, i FROM generate_series(1::bigint, 3000) i");
         var queries = new AtomicInteger();
         var database = beforeEachQuery(sql -> queries.incrementAndGet());
-        assertThat(readOnce(source(database, "id").partitions(4))).hasSize(3_000).doesNotHaveDuplicates();
+        assertThat(readOnce(source(database, "id").partitions(4)))
+                .hasSize(3_000)
+                .doesNotHaveDuplicates();
         assertThat(queries).hasValueLessThan(40);
     }
 
