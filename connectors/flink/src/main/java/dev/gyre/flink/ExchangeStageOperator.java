@@ -1,6 +1,7 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.hosted.HostedExchangeStage;
 import dev.gyre.stream.hosted.HostedStage;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.flink.api.common.operators.MailboxExecutor;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.streaming.api.operators.AbstractInput;
@@ -26,13 +28,18 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("serial") // see StageOperator
 final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
         implements MultipleInputStreamOperator<StageMessage>, BoundedMultiInput {
+    private static final long NANOS_A_MILLI = 1_000_000;
+
     @SuppressWarnings("rawtypes") // Flink's signatures are raw
     private final List<Input> inputs = new ArrayList<>();
 
+    private final MailboxExecutor mailbox;
     private @Nullable KeyGroupState groups;
+    private long wakeAt = Long.MAX_VALUE;
 
     ExchangeStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage) {
         super(parameters, stage, stage.root().inputs().size());
+        mailbox = parameters.getMailboxExecutor();
         for (int i = 0; i < stage.root().inputs().size(); i++) {
             inputs.add(new Port(i));
         }
@@ -70,6 +77,7 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
     }
 
     private void take(int input, StageMessage.Sent sent) throws Exception {
+        countReceived(sent.records());
         run(() -> {
             stage().offer(input, sent.sender(), sent.item());
             work();
@@ -86,11 +94,44 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
         wakeInTime();
     }
 
-    /** Fires the timers that are due while all input is idle. */
+    /**
+     * Waits until the sinks accept records. It processes the mailbox meanwhile, as they may be waiting for a
+     * checkpoint.
+     */
+    private void awaitSinks() throws InterruptedException {
+        while (!stage().isReady()) {
+            if (!mailbox.tryYield()) {
+                Thread.sleep(SINK_POLL_MILLIS);
+            }
+        }
+    }
+
+    /** Schedules the timers that fire while all input is idle, unless an earlier call is pending. */
+    private void wakeInTime() {
+        long at = stage().wakeAt();
+        if (at >= wakeAt) {
+            return;
+        }
+        wakeAt = at;
+        var clock = getProcessingTimeService();
+        long millis = Math.max(1, Math.ceilDiv(at - System.nanoTime(), NANOS_A_MILLI));
+        var unused = clock.registerTimer(clock.getCurrentProcessingTime() + millis, time -> {
+            if (wakeAt == at) { // otherwise an earlier call has replaced this one
+                wakeAt = Long.MAX_VALUE;
+                run(this::work);
+                flushSoon();
+            }
+        });
+    }
+
     @Override
-    void wake() throws InterruptedException {
-        work();
-        flushSoon();
+    boolean reportFullness() {
+        boolean isFull = stage().sinkWith(PendingOutput.FULL).isPresent();
+        if (isFull || fullSinks().isRegistered()) {
+            fullSinks().exchange(isFull, System.nanoTime());
+            return true;
+        }
+        return false;
     }
 
     /** Ends an input, whose number starts at 1. */

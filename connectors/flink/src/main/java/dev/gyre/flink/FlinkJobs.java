@@ -27,7 +27,7 @@ import org.apache.flink.streaming.runtime.partitioner.StreamPartitioner;
  * var environment = StreamExecutionEnvironment.getExecutionEnvironment();
  * environment.enableCheckpointing(10_000);
  * FlinkJobs.add(() -> job(args[0], args[1]), environment);
- * environment.execute("word count");
+ * environment.execute("spending");
  * }</pre>
  *
  * <p>Parallelism, checkpoints, the state backend, restarts and deployment are configured as for any Flink job. The

@@ -1,9 +1,11 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.Source;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.hosted.HostedSourceStage;
 import dev.gyre.stream.hosted.HostedStage;
 import java.io.Serializable;
 import java.util.List;
@@ -39,6 +41,11 @@ record JobStage(PerProcessJob shared, int index) implements Serializable {
 
     boolean isSource() {
         return root().part() instanceof Vertex.Part.Reads;
+    }
+
+    /** Returns the source of a stage that {@linkplain #isSource begins with one}. */
+    Source<?> source() {
+        return HostedSourceStage.source(plan());
     }
 
     /**

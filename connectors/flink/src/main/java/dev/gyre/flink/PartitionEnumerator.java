@@ -2,10 +2,13 @@ package dev.gyre.flink;
 
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.hosted.HostedSourceStage;
 import java.io.Serial;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,28 +24,49 @@ import org.jspecify.annotations.Nullable;
  * Lists the partitions of a source and assigns them to readers. It runs in Flink's job manager.
  *
  * <p>A reader that registers reports the partitions that it had in the checkpoint, and gets them back. A partition is
- * new only if no reader has reported it, so nothing is assigned until all readers have registered.
+ * new only if no reader has reported it, so nothing is assigned until all readers have registered. Readers always
+ * restart together, while the enumerator usually keeps running.
+ *
+ * <p>Partitions that the source does not select stay here with their positions, because the state of a reader is lost
+ * when it finishes.
  */
 final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, PartitionEnumeratorState> {
+    /** How soon a source is asked again that cannot list its partitions yet. */
+    private static final Duration RETRY = Duration.ofMillis(50);
+
     private final String name;
     private final Source<?> source;
     private final SplitEnumeratorContext<PartitionSplit> context;
+    /** Confined to the thread that lists. */
+    private final WarningLog warnings;
     /** All partitions that are, were or will be assigned to a reader. */
     private final TreeSet<String> known = new TreeSet<>();
-    /** The partitions that the source has listed. */
+    /** The partitions of the latest listing. */
     private final TreeSet<String> listed = new TreeSet<>();
-    /** The partitions that any reader may get, by name. */
+    /** The partitions that any reader may get if the source selects them, by name. */
     private final TreeMap<String, PartitionSplit> free = new TreeMap<>();
     /** The partitions that are reserved for each reader. */
     private final TreeMap<Integer, SortedMap<String, PartitionSplit>> waiting = new TreeMap<>();
-
-    private int turn;
+    /**
+     * The forgotten partitions that a restarted reader could still report, each with the last checkpoint that may
+     * contain it.
+     */
+    private final TreeMap<String, Long> forgotten = new TreeMap<>();
 
     private final TreeSet<Integer> served = new TreeSet<>();
+    private int turn;
+    private long latestCheckpoint;
     private boolean isListed;
+    private boolean hasFirstListing;
 
     /** An event that tells a reader that it has received all of its current partitions. */
     record Listed() implements SourceEvent {
+        @Serial
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** An event that tells a reader to drop the positions of these partitions, if it has them. */
+    record Unlisted(List<String> partitions) implements SourceEvent {
         @Serial
         private static final long serialVersionUID = 1L;
     }
@@ -57,10 +81,13 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
             String name,
             Source<?> source,
             SplitEnumeratorContext<PartitionSplit> context,
-            PartitionEnumeratorState before) {
+            PartitionEnumeratorState before,
+            WarningLog warnings) {
         this.name = name;
         this.source = source;
         this.context = context;
+        this.warnings = warnings;
+        hasFirstListing = before.hasFirstListing();
         known.addAll(before.given());
         before.waiting().forEach(split -> {
             known.add(split.name());
@@ -72,18 +99,35 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     public void start() {
         if (source.listedEvery().isPresent()) {
             long millis = Math.max(1, source.listedEvery().get().toMillis());
-            context.callAsync(source::partitions, this::found, 0, millis);
+            context.callAsync(this::list, this::found, 0, millis);
         } else {
-            context.callAsync(source::partitions, this::found);
+            context.callAsync(this::list, this::found);
         }
     }
 
-    private void found(@Nullable List<String> partitions, @Nullable Throwable failure) {
-        if (partitions == null || failure != null) {
-            var thrown = failure == null ? new NullPointerException("partitions() returned null") : failure;
-            throw FlinkFailures.of(new OperatorFailure(name, Optional.empty(), thrown));
+    /** Lists the partitions on Flink's worker thread, which Flink interrupts when it closes the enumerator. */
+    private List<String> list() throws InterruptedException {
+        while (!source.canListPartitions()) {
+            logWarnings();
+            Thread.sleep(RETRY);
         }
-        listed.addAll(partitions);
+        var partitions = List.copyOf(source.partitions());
+        logWarnings();
+        return partitions;
+    }
+
+    private void logWarnings() {
+        warnings.update(WarningLog.ofSource(name, source.sourceWarnings()), System.nanoTime());
+    }
+
+    private void found(@Nullable List<String> partitions, @Nullable Throwable failure) {
+        if (failure != null) {
+            throw FlinkFailures.of(new OperatorFailure(name, Optional.empty(), failure));
+        }
+        if (!source.remembersPartitions()) {
+            listed.clear();
+        }
+        listed.addAll(Objects.requireNonNull(partitions));
         isListed = true;
         assign();
     }
@@ -98,8 +142,8 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
         ReaderInfo info = context.registeredReaders().get(reader);
         if (info != null) {
             List<PartitionSplit> had = info.getReportedSplitsOnRegistration();
-            had.forEach(split -> waiting(reader).put(split.name(), split));
-            had.forEach(split -> known.add(split.name()));
+            hasFirstListing |= !had.isEmpty(); // a converted savepoint has no state of the enumerator
+            had.stream().filter(this::takeBack).forEach(split -> waiting(reader).put(split.name(), split));
         }
         assign();
     }
@@ -111,7 +155,21 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     @Override
     public void addSplitsBack(List<PartitionSplit> splits, int reader) {
         served.remove(reader);
-        splits.forEach(split -> waiting(reader).putIfAbsent(split.name(), split));
+        splits.stream().filter(this::takeBack).forEach(split -> waiting(reader).putIfAbsent(split.name(), split));
+    }
+
+    /** Takes note of a split from a restarted reader, and returns whether that reader is to get it again. */
+    private boolean takeBack(PartitionSplit split) {
+        if (forgotten.containsKey(split.name())) {
+            known.remove(split.name()); // if it is listed again, it is read from its beginning
+            return false;
+        }
+        known.add(split.name());
+        if (!split.isFinished() && !source.selectsPartition(split.name())) {
+            free.put(split.name(), split);
+            return false;
+        }
+        return true;
     }
 
     private void assign() {
@@ -119,24 +177,50 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
         if (!isListed || context.registeredReaders().size() < readers) {
             return;
         }
+        if (!source.remembersPartitions()) {
+            forgetUnlisted();
+        }
+        var start = hasFirstListing ? Optional.of(HostedSourceStage.DISCOVERED) : Optional.empty();
+        hasFirstListing = true;
         for (var partition : listed) {
             if (known.add(partition)) {
-                free.put(partition, new PartitionSplit(partition, Optional.empty(), false));
+                free.put(partition, new PartitionSplit(partition, start, false));
             }
         }
-        free.forEach((partition, split) -> waiting(turn++ % readers).put(partition, split));
-        free.clear();
-        for (int reader = 0; reader < readers; reader++) {
-            var own = waiting.remove(reader);
-            if (own != null) {
-                context.assignSplits(new SplitsAssignment<>(Map.of(reader, List.copyOf(own.values()))));
+        for (var split : List.copyOf(free.values())) {
+            if (split.isFinished() || source.selectsPartition(split.name())) {
+                waiting(turn++ % readers).put(split.name(), split);
+                free.remove(split.name());
             }
-            if (served.add(reader)) {
-                if (source.listedEvery().isEmpty()) {
-                    context.signalNoMoreSplits(reader);
-                } else {
-                    context.sendEventToSourceReader(reader, new Listed());
-                }
+        }
+        for (int reader = 0; reader < readers; reader++) {
+            serve(reader);
+        }
+    }
+
+    private void forgetUnlisted() {
+        var unlisted = known.stream().filter(one -> !listed.contains(one)).toList();
+        for (var partition : unlisted) {
+            known.remove(partition);
+            free.remove(partition);
+            waiting.values().forEach(splits -> splits.remove(partition));
+            forgotten.put(partition, latestCheckpoint);
+        }
+        if (!unlisted.isEmpty()) {
+            served.forEach(reader -> context.sendEventToSourceReader(reader, new Unlisted(unlisted)));
+        }
+    }
+
+    private void serve(int reader) {
+        var own = waiting.remove(reader);
+        if (own != null && !own.isEmpty()) {
+            context.assignSplits(new SplitsAssignment<>(Map.of(reader, List.copyOf(own.values()))));
+        }
+        if (served.add(reader)) {
+            if (source.listedEvery().isEmpty()) {
+                context.signalNoMoreSplits(reader);
+            } else {
+                context.sendEventToSourceReader(reader, new Listed());
             }
         }
     }
@@ -144,11 +228,17 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     /** Returns the state, which includes the unassigned splits because no reader stores those. */
     @Override
     public PartitionEnumeratorState snapshotState(long checkpoint) {
+        latestCheckpoint = checkpoint;
         var given = new TreeSet<>(known);
         var left = new ArrayList<>(free.values());
         waiting.values().forEach(splits -> left.addAll(splits.values()));
         left.forEach(split -> given.remove(split.name()));
-        return new PartitionEnumeratorState(given, left);
+        return new PartitionEnumeratorState(given, left, hasFirstListing);
+    }
+
+    @Override
+    public void notifyCheckpointComplete(long checkpoint) {
+        forgotten.values().removeIf(last -> last < checkpoint);
     }
 
     @Override

@@ -1,11 +1,6 @@
 package dev.gyre.flink;
 
-import dev.gyre.stream.api.OperatorFailure;
-import dev.gyre.stream.api.Polled;
-import dev.gyre.stream.api.Source;
 import dev.gyre.stream.hosted.HostedSourceStage;
-import dev.gyre.stream.operator.Operator;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,230 +8,231 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import org.apache.flink.api.common.eventtime.Watermark;
+import java.util.function.LongSupplier;
 import org.apache.flink.api.connector.source.ReaderOutput;
 import org.apache.flink.api.connector.source.SourceEvent;
-import org.apache.flink.api.connector.source.SourceOutput;
 import org.apache.flink.api.connector.source.SourceReader;
 import org.apache.flink.core.io.InputStatus;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the partitions of one subtask in turn, a batch at a time. Confined to the task's thread. */
+/**
+ * Drives the source stage of one subtask as a Flink source reader. Confined to the task's thread.
+ *
+ * <p>The stage belongs to the next operator of the chain, which a reader can reach only by emitting a record. The first
+ * poll therefore emits a {@link StageMessage.Connect}, and splits that arrive before it wait in this class.
+ */
 final class PartitionReader implements SourceReader<StageMessage, PartitionSplit> {
-    private static final long NANOS_A_MILLI = 1_000_000;
+    /** The least time between two reports of the watermarks, which Flink samples four times less often. */
+    private static final long REPORT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private final String name;
-    private final Source<Object> source;
-    private final ArrayList<Open> open = new ArrayList<>();
-    /** The final positions of finished partitions, with their event times. */
-    private final TreeMap<String, Object> finished = new TreeMap<>();
+    private final SourceMetrics metrics;
+    private final LongSupplier clock;
+    /** The splits that have arrived before the first poll, by name. */
+    private final TreeMap<String, PartitionSplit> early = new TreeMap<>();
+    /** The names of all splits that have arrived before the first poll, including those that were forgotten again. */
+    private final TreeSet<String> earlyNames = new TreeSet<>();
     /** The positions at each checkpoint that is not yet known to be complete. */
     private final TreeMap<Long, Map<String, Object>> positions = new TreeMap<>();
-    /** The partition events that have not yet been passed to the stage. */
-    private final ArrayDeque<StageMessage.FromSource> events = new ArrayDeque<>();
 
+    private @Nullable ChainedStage chained;
+    private @Nullable SplitOutputs outputs;
     private CompletableFuture<Void> woken = new CompletableFuture<>();
-    private int turn;
+    private long wakeAt = Long.MIN_VALUE;
+    private long reportAt = Long.MIN_VALUE;
+    private long emitted;
+    private boolean isListed;
     private boolean hasAll;
-    private boolean hasReportedQuiet;
+    private boolean isUnreported;
 
-    /** A partition that is being read. */
-    private static final class Open {
-        final String name;
-        final Source.Partition<Object> partition;
-        /** Adds the partition's event time to a position. Until the stage knows the partition, nothing has changed. */
-        UnaryOperator<Object> toStored;
-
-        long wakeAt = Long.MIN_VALUE;
-        boolean isPaused;
-
-        @Nullable SourceOutput<StageMessage> output;
-
-        Open(String name, Source.Partition<Object> partition, Optional<Object> stored) {
-            this.toStored = stored::orElse;
-            this.name = name;
-            this.partition = partition;
-        }
-
-        boolean mayHave(long now) {
-            return !isPaused && (wakeAt - now <= 0 || wakeAt == Long.MIN_VALUE || partition.isReady());
-        }
+    /** Creates a reader. {@code clock} is like {@link System#nanoTime}. */
+    PartitionReader(SourceMetrics metrics, LongSupplier clock) {
+        this.metrics = metrics;
+        this.clock = clock;
     }
 
-    /** Creates a reader of the source with the given name. */
-    PartitionReader(String name, Source<Object> source) {
-        this.name = name;
-        this.source = source;
+    private ChainedStage chained() {
+        return Objects.requireNonNull(chained, "the source is not chained to its stage");
     }
 
-    private <T> T named(Supplier<T> call) {
-        try {
-            return call.get();
-        } catch (OperatorFailure e) {
-            throw FlinkFailures.of(e);
-        } catch (Exception | Error e) {
-            throw FlinkFailures.of(new OperatorFailure(name, Optional.empty(), e));
+    private HostedSourceStage stage() {
+        return chained().stage();
+    }
+
+    private SplitOutputs outputs() {
+        return Objects.requireNonNull(outputs);
+    }
+
+    private void connect(ReaderOutput<StageMessage> out) {
+        out.collect(new StageMessage.Connect(operator -> chained = operator, metrics::update));
+        metrics.emitted(0);
+        outputs = new SplitOutputs(out);
+        early.values().forEach(this::open);
+        earlyNames.stream().filter(name -> !early.containsKey(name)).forEach(outputs()::release);
+        early.clear();
+        earlyNames.clear();
+    }
+
+    private void open(PartitionSplit split) {
+        if (split.isFinished()) {
+            split.position().ifPresent(position -> stage().keep(split.name(), position));
+            outputs().release(split.name());
+        } else {
+            stage().open(split.name(), split.position());
+            outputs().add(split.name());
         }
     }
 
     @Override
     public void addSplits(List<PartitionSplit> splits) {
         for (var split : splits) {
-            if (split.isFinished()) {
-                split.position().ifPresent(stored -> {
-                    finished.put(split.name(), stored);
-                    events.add(new StageMessage.PartitionKept(stored));
-                });
+            if (chained == null) {
+                early.put(split.name(), split);
+                earlyNames.add(split.name());
             } else {
-                var position = split.position().map(HostedSourceStage::position);
-                var one = new Open(split.name(), named(() -> source.open(split.name(), position)), split.position());
-                open.add(one);
-                events.add(
-                        new StageMessage.PartitionAdded(one.name, split.position(), attach -> one.toStored = attach));
+                FlinkFailures.translating(() -> open(split));
             }
         }
-        woken.complete(null);
+        wake();
     }
 
     @Override
     public void notifyNoMoreSplits() {
         hasAll = true;
-        woken.complete(null);
+        wake();
     }
 
     @Override
     public void handleSourceEvents(SourceEvent event) {
-        if (event instanceof PartitionEnumerator.Listed && open.isEmpty()) {
-            events.add(new StageMessage.NoPartitions());
-            woken.complete(null);
+        if (event instanceof PartitionEnumerator.Unlisted(var partitions)) {
+            partitions.forEach(this::forget);
+        }
+        isListed |= event instanceof PartitionEnumerator.Listed;
+        wake();
+    }
+
+    private void forget(String partition) {
+        if (chained == null) {
+            early.remove(partition);
+            return;
+        }
+        stage().forget(partition);
+        positions.values().forEach(stored -> stored.remove(partition));
+        if (outputs().contains(partition)) {
+            outputs().release(partition);
         }
     }
 
     @Override
     public void pauseOrResumeSplits(Collection<String> paused, Collection<String> resumed) {
-        for (var one : open) {
-            one.isPaused = (one.isPaused || paused.contains(one.name)) && !resumed.contains(one.name);
-        }
+        paused.forEach(partition -> stage().setPaused(partition, true));
+        resumed.forEach(partition -> stage().setPaused(partition, false));
+        wake();
+    }
+
+    private void wake() {
+        wakeAt = Long.MIN_VALUE;
+        isUnreported = true;
         woken.complete(null);
     }
 
     @Override
     public InputStatus pollNext(ReaderOutput<StageMessage> out) {
-        for (var event = events.poll(); event != null; event = events.poll()) {
-            out.collect(event);
-        }
-        if (open.isEmpty()) {
-            return hasAll ? InputStatus.END_OF_INPUT : InputStatus.NOTHING_AVAILABLE;
-        }
-        long now = System.nanoTime();
-        for (int i = 0; i < open.size(); i++) {
-            turn = turn + 1 < open.size() ? turn + 1 : 0;
-            var next = open.get(turn);
-            if (next.mayHave(now)) {
-                poll(next, now, out);
-                return InputStatus.MORE_AVAILABLE;
+        try {
+            if (chained == null) {
+                connect(out);
             }
-        }
-        if (!hasReportedQuiet) {
-            hasReportedQuiet = true;
-            out.collect(new StageMessage.Quiet());
-        }
-        return InputStatus.NOTHING_AVAILABLE;
-    }
-
-    private void poll(Open next, long now, ReaderOutput<StageMessage> out) {
-        hasReportedQuiet = false;
-        var to = next.output;
-        if (to == null) {
-            to = out.createOutputForSplit(next.name);
-            next.output = to;
-        }
-        var asked = new StageMessage.Poll(next.name, next.partition);
-        to.collect(asked);
-        if (asked.watermark != Operator.NO_TIME) { // for Flink's watermark alignment
-            to.emitWatermark(new Watermark(Math.floorDiv(asked.watermark, NANOS_A_MILLI)));
-        }
-        switch (asked.polled) {
-            case Polled.More more -> next.wakeAt = Long.MIN_VALUE;
-            case Polled.Later(var wait) -> next.wakeAt = now + Math.max(1, wait);
-            case Polled.Finished over -> {
-                open.remove(next);
-                finished.put(next.name, next.toStored.apply(position(next)));
-                next.partition.close();
-                out.releaseOutputForSplit(next.name);
-                out.collect(new StageMessage.PartitionFinished(next.name));
-                if (open.isEmpty() && source.listedEvery().isPresent()) {
-                    out.collect(new StageMessage.NoPartitions());
-                }
-            }
+            return poll(out);
+        } catch (RuntimeException e) {
+            throw FlinkFailures.of(e);
         }
     }
 
-    private Object position(Open one) {
-        return named(() -> Objects.requireNonNull(
-                one.partition.position(),
-                () -> "partition \"" + one.name + "\" returned a null position, and would be read from its"
-                        + " beginning again"));
+    private InputStatus poll(ReaderOutput<StageMessage> out) {
+        if (hasAll && outputs().isEmpty()) {
+            return InputStatus.END_OF_INPUT;
+        }
+        long backpressureNanos = chained().backpressureNanos();
+        boolean hasRead = backpressureNanos == 0 && read(out);
+        long now = clock.getAsLong();
+        if (hasRead) {
+            wakeAt = Long.MIN_VALUE;
+        } else {
+            wakeAt = backpressureNanos == 0 ? stage().wakeAt() : now + backpressureNanos;
+        }
+        if (isUnreported && now >= reportAt) {
+            isUnreported = false;
+            reportAt = now + REPORT_NANOS;
+            outputs().report(stage());
+        }
+        return hasRead ? InputStatus.MORE_AVAILABLE : InputStatus.NOTHING_AVAILABLE;
+    }
+
+    private boolean read(ReaderOutput<StageMessage> out) {
+        var stage = stage();
+        if (isListed) {
+            stage.allowIdleness();
+        }
+        boolean hasRead = stage.read(clock);
+        isUnreported = true;
+        chained().flushSoon();
+        stage.takeFinished().forEach(outputs()::release);
+        long records = stage.emitted() - emitted;
+        if (records > 0) {
+            emitted += records;
+            out.collect(new StageMessage.Read(records));
+            metrics.emitted(records);
+        }
+        return hasRead;
     }
 
     @Override
     public CompletableFuture<Void> isAvailable() {
-        long now = System.nanoTime();
-        long wait = Long.MAX_VALUE;
-        for (var one : open) {
-            if (one.mayHave(now)) {
-                return CompletableFuture.completedFuture(null);
-            }
-            wait = one.isPaused ? wait : Math.min(wait, one.wakeAt - now);
-        }
-        if (!events.isEmpty() || (hasAll && open.isEmpty())) {
+        long now = clock.getAsLong();
+        long at = isUnreported ? Math.min(wakeAt, reportAt) : wakeAt;
+        if (at <= now) {
             return CompletableFuture.completedFuture(null);
         }
         if (woken.isDone()) {
             woken = new CompletableFuture<>();
         }
-        if (wait < Long.MAX_VALUE) {
-            woken.completeOnTimeout(null, wait, TimeUnit.NANOSECONDS);
-        }
-        return woken;
+        return at == Long.MAX_VALUE ? woken : woken.completeOnTimeout(null, at - now, TimeUnit.NANOSECONDS);
     }
 
     @Override
     public List<PartitionSplit> snapshotState(long checkpoint) {
-        var splits = new ArrayList<PartitionSplit>();
-        finished.forEach((partition, end) -> splits.add(new PartitionSplit(partition, Optional.of(end), true)));
-        var now = new TreeMap<String, Object>();
-        for (var one : open) {
-            var position = position(one);
-            now.put(one.name, position);
-            splits.add(new PartitionSplit(one.name, Optional.of(one.toStored.apply(position)), false));
+        var splits = new ArrayList<>(early.values());
+        if (chained != null) {
+            FlinkFailures.translating(() -> {
+                var current = stage().positions();
+                positions.put(checkpoint, current);
+                current.forEach((name, position) ->
+                        splits.add(new PartitionSplit(name, Optional.of(position), stage().isFinished(name))));
+            });
         }
-        positions.put(checkpoint, now);
         return splits;
     }
 
     @Override
     public void notifyCheckpointComplete(long checkpoint) {
-        var read = positions.getOrDefault(checkpoint, Map.of());
+        var stored = positions.get(checkpoint);
         positions.headMap(checkpoint, true).clear();
-        for (var one : open) {
-            var position = read.get(one.name);
-            if (position != null) {
-                one.partition.committed(position);
-            }
+        if (stored != null) {
+            FlinkFailures.translating(() -> stage().committed(stored));
         }
+    }
+
+    @Override
+    public void notifyCheckpointAborted(long checkpoint) {
+        positions.remove(checkpoint);
     }
 
     @Override
     public void start() {}
 
+    /** Does nothing, because the stage closes the partitions. */
     @Override
-    public void close() {
-        open.forEach(one -> one.partition.close());
-        open.clear();
-    }
+    public void close() {}
 }

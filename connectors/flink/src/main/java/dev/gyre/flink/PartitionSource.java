@@ -1,7 +1,5 @@
 package dev.gyre.flink;
 
-import dev.gyre.core.InvariantViolation;
-import dev.gyre.stream.graph.Vertex;
 import org.apache.flink.api.connector.source.Boundedness;
 import org.apache.flink.api.connector.source.Source;
 import org.apache.flink.api.connector.source.SourceReader;
@@ -14,14 +12,6 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 /** A Flink source that wraps the source of a stage, with one split per partition. */
 record PartitionSource(JobStage stage)
         implements Source<StageMessage, PartitionSplit, PartitionEnumeratorState>, SupportsSplitReassignmentOnRecovery {
-    @SuppressWarnings("unchecked") // the graph was built through a type-safe API
-    private dev.gyre.stream.api.Source<Object> source() {
-        if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
-            return (dev.gyre.stream.api.Source<Object>) source;
-        }
-        throw new InvariantViolation(stage.root() + " is not a source");
-    }
-
     /**
      * Returns unbounded even for a source that ends. Flink might otherwise sort the input by key, which these operators
      * do not expect.
@@ -33,7 +23,7 @@ record PartitionSource(JobStage stage)
 
     @Override
     public SourceReader<StageMessage, PartitionSplit> createReader(SourceReaderContext context) {
-        return new PartitionReader(stage.root().name(), source());
+        return new PartitionReader(new SourceMetrics(context.metricGroup()), System::nanoTime);
     }
 
     @Override
@@ -45,7 +35,12 @@ record PartitionSource(JobStage stage)
     @Override
     public SplitEnumerator<PartitionSplit, PartitionEnumeratorState> restoreEnumerator(
             SplitEnumeratorContext<PartitionSplit> context, PartitionEnumeratorState before) {
-        return new PartitionEnumerator(stage.root().name(), source(), context, before);
+        return new PartitionEnumerator(
+                stage.root().name(),
+                stage.source(),
+                context,
+                before,
+                new WarningLog(stage.job().name()));
     }
 
     @Override

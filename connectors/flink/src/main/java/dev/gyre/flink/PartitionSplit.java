@@ -11,7 +11,8 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 /**
  * A partition of a source, with its position.
  *
- * @param position with the partition's event time attached; empty if the partition is to be read from its beginning
+ * @param position with the partition's event time attached; empty if the partition was in the source's first listing
+ *     and has not been opened
  * @param isFinished whether the partition has ended, and is kept only so that it is not read again
  */
 record PartitionSplit(String name, Optional<Object> position, boolean isFinished) implements SourceSplit {

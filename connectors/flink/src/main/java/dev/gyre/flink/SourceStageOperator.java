@@ -1,9 +1,15 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.hosted.HostedSourceStage;
 import dev.gyre.stream.hosted.HostedStage;
+import dev.gyre.stream.stage.OperatorChain;
+import dev.gyre.stream.stage.SourceSample;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.flink.streaming.api.operators.BoundedOneInput;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
@@ -12,12 +18,20 @@ import org.apache.flink.streaming.runtime.streamrecord.LatencyMarker;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.streaming.runtime.watermarkstatus.WatermarkStatus;
 
-/** The Flink operator for the stage that follows a source. It is chained to that source. */
+/** The Flink operator for the stage that begins with a source. It is chained to the {@link PartitionReader} of that. */
 @SuppressWarnings("serial") // see StageOperator
 final class SourceStageOperator extends StageOperator<HostedSourceStage>
-        implements OneInputStreamOperator<StageMessage, StageMessage>, BoundedOneInput {
+        implements OneInputStreamOperator<StageMessage, StageMessage>, BoundedOneInput, ChainedStage {
+    /** The interval at which a source that waits for a checkpoint checks whether the sinks have room again. */
+    private static final long FULL_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final boolean hasSinksBehindExchanges;
+    private Consumer<SourceSample> onSample = sample -> {};
+
     SourceStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage) {
         super(parameters, stage, 1);
+        hasSinksBehindExchanges = stage.all().stream()
+                .anyMatch(other -> !other.isSource() && !other.sinks().isEmpty());
     }
 
     @Override
@@ -26,36 +40,39 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
     }
 
     @Override
-    public void processElement(StreamRecord<StageMessage> element) throws Exception {
-        run(() -> take((StageMessage.FromSource) element.getValue()));
-    }
-
-    private void take(StageMessage.FromSource message) throws InterruptedException {
-        switch (message) {
-            case StageMessage.PartitionAdded(var partition, var stored, var attach) -> {
-                stage().addPartition(partition, stored);
-                attach.accept(position -> stage().toStored(partition, position));
+    public void processElement(StreamRecord<StageMessage> element) {
+        switch ((StageMessage.FromSource) element.getValue()) {
+            case StageMessage.Connect(var onStage, var samples) -> {
+                countReceived(0);
+                onSample = samples;
+                onStage.accept(this);
             }
-            case StageMessage.PartitionKept(var stored) -> stage().keepPartition(stored);
-            case StageMessage.PartitionFinished(var partition) -> stage().removePartition(partition);
-            case StageMessage.Poll turn -> {
-                awaitSinks();
-                turn.polled = stage().read(turn.name, turn.partition, System::nanoTime);
-                turn.watermark = stage().partitionTime(turn.name);
+            case StageMessage.Read(long records) -> {
+                countReceived(records);
+                if (hasSinksBehindExchanges) {
+                    fullSinks().exchange(false, System.nanoTime());
+                }
             }
-            case StageMessage.Quiet quiet -> {
-                stage().quiet(System.nanoTime());
-                wakeInTime();
-            }
-            case StageMessage.NoPartitions none -> stage().markIdle();
         }
-        flushSoon();
     }
 
-    /** Lets silent partitions become idle. */
     @Override
-    void wake() throws InterruptedException {
-        take(new StageMessage.Quiet());
+    public long backpressureNanos() {
+        if (fullSinks().isAnyFull()) {
+            fullSinks().exchange(false, System.nanoTime());
+            return FULL_POLL_NANOS;
+        }
+        if (stage().sinkWith(PendingOutput.FULL).isPresent()) {
+            return FULL_POLL_NANOS;
+        }
+        return stage().isReady() ? 0 : OperatorChain.SINK_POLL_NANOS;
+    }
+
+    @Override
+    List<String> sampleSource() {
+        var sample = stage().sample();
+        onSample.accept(sample);
+        return WarningLog.ofSource(stage().plan().root().name(), sample.warnings());
     }
 
     @Override

@@ -1,12 +1,9 @@
 package dev.gyre.flink;
 
-import dev.gyre.stream.api.Polled;
-import dev.gyre.stream.api.Source;
 import dev.gyre.stream.exchange.Item;
-import dev.gyre.stream.operator.Operator;
-import java.util.Optional;
+import dev.gyre.stream.exchange.Records;
+import dev.gyre.stream.stage.SourceSample;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 
 /** A message between the parts of a job, which Flink transports as one record. */
 sealed interface StageMessage {
@@ -18,47 +15,24 @@ sealed interface StageMessage {
      * @param receiver the index of the receiving subtask; not serialized
      * @param receivers the parallelism that the sender assumes; not serialized
      */
-    record Sent(int edge, int sender, int receiver, int receivers, Item item) implements StageMessage {}
+    record Sent(int edge, int sender, int receiver, int receivers, Item item) implements StageMessage {
+        /** Returns the number of the job's records in this message. */
+        int records() {
+            return item instanceof Records batch ? batch.size() : 0;
+        }
+    }
 
     /** A message from a source to the stage that is chained to it. It is passed by reference. */
     sealed interface FromSource extends StageMessage {}
 
     /**
-     * The source starts to read a partition.
+     * The first message of a reader.
      *
-     * @param stored its position and event time in the checkpoint, if it has any
-     * @param attach receives, before the call returns to the source, the function that adds the partition's current event
-     *     time to a position
+     * @param onStage receives the stage before the call returns to the reader
+     * @param onSample receives the condition of the partitions from time to time
      */
-    record PartitionAdded(String partition, Optional<Object> stored, Consumer<UnaryOperator<Object>> attach)
-            implements FromSource {}
+    record Connect(Consumer<ChainedStage> onStage, Consumer<SourceSample> onSample) implements FromSource {}
 
-    /** The checkpoint has a finished partition with this position and event time. */
-    record PartitionKept(Object stored) implements FromSource {}
-
-    /** A request to poll a partition. The stage fills in the results before the call returns to the source. */
-    final class Poll implements FromSource {
-        final String name;
-        final Source.Partition<Object> partition;
-
-        /** The result of the poll. */
-        Polled polled = Polled.MORE;
-
-        /** The partition's watermark, or {@link Operator#NO_TIME} if the job assigns no event time. */
-        long watermark = Operator.NO_TIME;
-
-        Poll(String name, Source.Partition<Object> partition) {
-            this.name = name;
-            this.partition = partition;
-        }
-    }
-
-    /** A partition has ended. */
-    record PartitionFinished(String partition) implements FromSource {}
-
-    /** No partition has records at the moment. */
-    record Quiet() implements FromSource {}
-
-    /** This subtask has no partition, but may get one later. */
-    record NoPartitions() implements FromSource {}
+    /** The stage has read and processed some records. Flink takes a source that emits nothing for idle. */
+    record Read(long records) implements FromSource {}
 }

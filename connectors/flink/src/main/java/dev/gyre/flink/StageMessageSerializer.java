@@ -93,7 +93,7 @@ final class StageMessageSerializer extends TypeSerializer<StageMessage> {
 
     @Override
     public StageMessage createInstance() {
-        return new StageMessage.Quiet();
+        return new StageMessage.Read(0);
     }
 
     @Override

@@ -1,22 +1,30 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.PendingOutput;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.hosted.HostedStage;
 import dev.gyre.stream.manifest.Manifest;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.apache.flink.api.common.operators.MailboxExecutor;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.configuration.CheckpointingOptions;
+import org.apache.flink.runtime.checkpoint.CheckpointOptions;
+import org.apache.flink.runtime.checkpoint.SavepointType;
+import org.apache.flink.runtime.metrics.groups.TaskIOMetricGroup;
+import org.apache.flink.runtime.state.CheckpointStreamFactory;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperatorV2;
+import org.apache.flink.streaming.api.operators.OperatorSnapshotFutures;
 import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.util.OutputTag;
@@ -33,44 +41,71 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     private static final long GATHER_MILLIS = 5;
 
     /** The interval at which a sink is polled, because sinks do not signal that they are ready. */
-    private static final long SINK_POLL_MILLIS = 1;
+    static final long SINK_POLL_MILLIS = 1;
+
+    /** The interval at which connectors are asked for their lag and their warnings. */
+    private static final long MONITOR_MILLIS = 1_000;
 
     /** The number of restarts between two checkpoints that generation numbers can distinguish. */
     private static final long ATTEMPTS = 1 << 20;
 
-    private static final long NANOS_A_MILLI = 1_000_000;
-
     private final JobStage jobStage;
     private final Job job;
     private final Plan.StagePlan plan;
-    private final MailboxExecutor mailbox;
+    private final boolean hasCheckpoints;
     private final boolean hasLastCheckpoint;
+    /** The name of a source that is known never to end. */
+    private final Optional<String> endlessSource;
+
+    private final TaskIOMetricGroup taskMetrics;
+    private final FullSinks fullSinks;
+    private final WarningLog warnings;
     private final TreeMap<Integer, OutputTag<StageMessage>> outputs = new TreeMap<>();
     private @Nullable S stage;
     private @Nullable ListState<byte[]> prepared;
     private @Nullable SignatureState signatures;
+    private @Nullable SavepointFlag savepointFlag;
     private long latestCheckpoint;
-    private long wakeAt = Long.MAX_VALUE;
+    private long written;
     private boolean isFlushDue;
     private boolean isFinished;
+    /** Whether the latest snapshot is a savepoint after which the job stops. */
+    private boolean isStopping;
 
     StageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage, int inputs) {
         super(parameters, inputs);
         jobStage = stage;
         job = stage.job();
         plan = stage.plan();
-        mailbox = parameters.getMailboxExecutor();
         var configuration = parameters.getContainingTask().getJobConfiguration();
-        hasLastCheckpoint = CheckpointingOptions.isCheckpointingEnabled(configuration)
-                && configuration.get(CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH);
+        hasCheckpoints = CheckpointingOptions.isCheckpointingEnabled(configuration);
+        hasLastCheckpoint =
+                hasCheckpoints && configuration.get(CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH);
+        endlessSource = stage.all().stream()
+                .filter(each -> each.isSource() && each.source().listedEvery().isPresent())
+                .map(each -> each.root().name())
+                .findFirst();
+        var task = parameters.getContainingTask().getEnvironment();
+        taskMetrics = task.getMetricGroup().getIOMetricGroup();
+        fullSinks = new FullSinks(
+                task.getGlobalAggregateManager(),
+                job.name(),
+                "subtask " + task.getTaskInfo().getIndexOfThisSubtask() + " of stage " + stage.index(),
+                Thread::startVirtualThread);
+        warnings = new WarningLog(job.name());
         stage.edges().forEach(edge -> outputs.put(edge.number(), stage.sideOutput(edge.number())));
     }
 
     /** Creates the stage of this subtask. */
     abstract S createStage(Job job, Plan.StagePlan own, HostedStage.Site site);
 
-    final S stage() {
+    /** Returns the stage of this subtask. */
+    public final S stage() {
         return Objects.requireNonNull(stage, "the operator is not open");
+    }
+
+    final FullSinks fullSinks() {
+        return fullSinks;
     }
 
     @Override
@@ -86,18 +121,28 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         long generation = (context.getRestoredCheckpointId().orElse(-1) + 1) * ATTEMPTS + task.getAttemptNumber();
         var manifest = new ManifestState(jobStage, context.getOperatorStateStore());
         signatures = new SignatureState(jobStage, context.getOperatorStateStore());
+        savepointFlag = new SavepointFlag(context.getOperatorStateStore());
+        var environment = SinkEnvironment.UNKNOWN.withClock(System::nanoTime).withSavepoint(savepointFlag.get());
         run(() -> {
             var site = new HostedStage.Site(
                     Assignment.of(0, job.plan().groups(), workers),
                     task.getIndexOfThisSubtask(),
                     generation,
-                    PreparedOutputCodec.read(job.types(), list.get()));
+                    PreparedOutputCodec.read(job.types(), list.get()),
+                    environment);
             manifest.check(site.prepared().keySet(), signatures().restored());
             var made = createStage(job, plan, site);
             stage = made;
             restore(made, site, manifest.restored(), context);
             manifest.update();
         });
+    }
+
+    @Override
+    public void open() throws Exception {
+        super.open();
+        var unused = getProcessingTimeService()
+                .scheduleWithFixedDelay(time -> run(this::monitor), MONITOR_MILLIS, MONITOR_MILLIS);
     }
 
     final SignatureState signatures() {
@@ -132,18 +177,27 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         var task = getRuntimeContext().getTaskInfo();
         var sent = new StageMessage.Sent(
                 edge, task.getIndexOfThisSubtask(), worker, task.getNumberOfParallelSubtasks(), item);
+        int records = sent.records();
         output.collect(Objects.requireNonNull(outputs.get(edge)), new StreamRecord<>(sent));
+        countOut(records - 1); // Flink has counted the message as one record
     }
 
-    /**
-     * Waits until the sinks accept records. It processes the mailbox meanwhile, as they may be waiting for a
-     * checkpoint.
-     */
-    final void awaitSinks() throws InterruptedException {
-        while (!stage().isReady()) {
-            if (!mailbox.tryYield()) {
-                Thread.sleep(SINK_POLL_MILLIS);
-            }
+    private void countWritten() {
+        long total = stage().written();
+        countOut(total - written);
+        written = total;
+    }
+
+    private void countOut(long records) {
+        getMetricGroup().getIOMetricGroup().getNumRecordsOutCounter().inc(records);
+        taskMetrics.getNumRecordsOutCounter().inc(records);
+    }
+
+    /** Counts the records of a message, which Flink has counted as one record. */
+    final void countReceived(long records) {
+        getMetricGroup().getIOMetricGroup().getNumRecordsInCounter().inc(records - 1);
+        if (!jobStage.isSource()) { // otherwise the task's input is that of the reader
+            taskMetrics.getNumRecordsInCounter().inc(records - 1);
         }
     }
 
@@ -155,36 +209,81 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     }
 
     /** Schedules a flush of the buffered output, unless one is pending. */
-    final void flushSoon() {
+    public final void flushSoon() {
         if (!isFlushDue) {
             isFlushDue = true;
             var clock = getProcessingTimeService();
             var unused = clock.registerTimer(clock.getCurrentProcessingTime() + GATHER_MILLIS, time -> {
                 isFlushDue = false;
-                run(stage()::flush);
+                run(this::flush);
             });
         }
     }
 
-    /** Schedules {@link #wake} for the time that the stage asks for, unless an earlier call is pending. */
-    final void wakeInTime() {
-        long at = stage().wakeAt();
-        if (at >= wakeAt) {
-            return;
+    private void flush() {
+        stage().flush();
+        countWritten();
+        if (!hasCheckpoints) {
+            refuseWaitingOutput();
         }
-        wakeAt = at;
-        var clock = getProcessingTimeService();
-        long millis = Math.max(1, Math.ceilDiv(at - System.nanoTime(), NANOS_A_MILLI));
-        var unused = clock.registerTimer(clock.getCurrentProcessingTime() + millis, time -> {
-            if (wakeAt == at) { // otherwise an earlier call has replaced this one
-                wakeAt = Long.MAX_VALUE;
-                run(this::wake);
-            }
-        });
+        boolean isReporting = reportFullness();
+        if (!stage().areSinksDrained() || isReporting) {
+            flushSoon();
+        }
     }
 
-    /** Does the work that is due at the stage's {@link HostedStage#wakeAt}. */
-    abstract void wake() throws InterruptedException;
+    /** Tells the sources if a sink of this stage is full, and returns whether that has to be repeated or revoked. */
+    boolean reportFullness() {
+        return false;
+    }
+
+    /** Fails a job without checkpointing if one of its sinks would wait for a checkpoint forever. */
+    private void refuseWaitingOutput() {
+        var waiting = stage().sinkWith(endlessSource.isPresent() ? PendingOutput.SOME : PendingOutput.FULL);
+        if (waiting.isPresent()) {
+            var reason = endlessSource
+                    .map(source -> "source \"" + source + "\" never ends")
+                    .orElse("its buffer is full");
+            throw new PermanentFailure(
+                    waiting.get(),
+                    "holds its output until a checkpoint or the end of the job, but checkpointing is disabled and "
+                            + reason + "; call enableCheckpointing(…) on the Flink environment");
+        }
+    }
+
+    /** Logs the stage's warnings, and notices sinks that have failed in the background. */
+    private void monitor() {
+        boolean unused = stage().haveSinksCommitted();
+        var current = new ArrayList<>(stage().notices());
+        current.addAll(sampleSource());
+        stage().sinkWith(PendingOutput.FULL)
+                .ifPresent(sink -> current.add("sink \"" + sink + "\" is full, and the job reads nothing until the next"
+                        + " checkpoint: shorten the checkpoint interval, or enlarge the sink's buffer"));
+        if (!hasCheckpoints && !isFinished) {
+            stage().sinkWith(PendingOutput.SOME)
+                    .ifPresent(sink -> current.add(
+                            "sink \"" + sink + "\" holds its output until the job ends, as checkpointing is disabled"));
+        }
+        warnings.update(current, System.nanoTime());
+    }
+
+    /** Updates the metrics of the stage's source, if it has one, and returns the warnings of its partitions. */
+    List<String> sampleSource() {
+        return List.of();
+    }
+
+    @Override
+    public OperatorSnapshotFutures snapshotState(
+            long checkpoint, long timestamp, CheckpointOptions options, CheckpointStreamFactory streams)
+            throws Exception {
+        boolean isSavepoint = options.getCheckpointType().isSavepoint();
+        isStopping = options.getCheckpointType() instanceof SavepointType type && type.isSynchronous();
+        Objects.requireNonNull(savepointFlag).set(isSavepoint && !isStopping);
+        if (isSavepoint) {
+            run(stage()::completeOutput);
+        }
+        return super.snapshotState(checkpoint, timestamp, options, streams);
+    }
 
     @Override
     public void prepareSnapshotPreBarrier(long checkpoint) throws Exception {
@@ -200,6 +299,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
             awaitCommitted();
             stage().prepare(latestCheckpoint)
                     .forEach((sink, one) -> entries.add(PreparedOutputCodec.toBytes(job.types(), sink, one)));
+            awaitCommitted(); // a sink without transactions makes its records durable in the background
         });
         Objects.requireNonNull(prepared).update(entries);
     }
@@ -209,7 +309,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         super.notifyCheckpointComplete(checkpoint);
         run(() -> {
             stage().committed(checkpoint);
-            if (isFinished) {
+            if (isFinished || isStopping) {
                 awaitCommitted(); // the task ends after this call
             }
         });
@@ -221,6 +321,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         isFinished = true;
         run(() -> {
             stage().flush();
+            countWritten();
+            monitor();
             if (!hasLastCheckpoint) {
                 stage().prepare(latestCheckpoint + 1);
                 stage().committed(latestCheckpoint + 1);

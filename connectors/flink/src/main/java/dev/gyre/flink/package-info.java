@@ -6,7 +6,7 @@
  * var environment = StreamExecutionEnvironment.getExecutionEnvironment();
  * environment.enableCheckpointing(10_000);
  * FlinkJobs.add(() -> job(args[0], args[1]), environment);
- * environment.execute("word count");
+ * environment.execute("spending");
  * }</pre>
  *
  * <h2>Design</h2>
@@ -24,6 +24,9 @@
  * inputs. They are also stored in the state, so a record that was late before a failure is late after it. Flink's own
  * watermarks are emitted too, for its web interface and for the watermark alignment that implements {@code maxDrift}.
  *
+ * <p><b>Sources</b> are read by the stage, which Flink's source reader drives. The enumerator in the job manager lists and
+ * assigns the partitions. The reader reports each partition's watermark and idleness to Flink, and passes its pauses on.
+ *
  * <p><b>State</b> lives on the heap. At each barrier, every key group that has changed is copied into Flink's keyed
  * state as one value. Any state backend therefore works, and the cost of a checkpoint depends on what has changed.
  *
@@ -32,7 +35,8 @@
  *
  * <p><b>Sinks</b> commit when Flink reports a completed checkpoint. Flink's {@code SupportsCommitter} is not used,
  * because it commits in a separate operator, while a {@link dev.gyre.stream.api.Sink.Writer} must itself learn of the
- * commit.
+ * commit. A sink cannot ask Flink for a checkpoint, so one that is full pauses the sources until the next; see
+ * {@code FullSinks}.
  *
  * <p><b>Functions</b> need not be serializable. Flink ships a {@link dev.gyre.flink.JobDefinition} and a stage number,
  * and each process builds the job from the definition once.

@@ -7,7 +7,9 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.hosted.HostedSourceStage;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -35,18 +37,27 @@ class PartitionEnumeratorTest {
     @SuppressWarnings("unchecked")
     private final Source<Object> source = mock(Source.class);
 
+    private final List<String> warnings = new ArrayList<>();
+    /** Lists the partitions again. */
+    private Callable<?> listing = () -> null;
+
     @BeforeEach
     @SuppressWarnings("unchecked")
     void answer() {
         when(source.partitions()).thenReturn(List.of("a", "b", "c"));
+        when(source.canListPartitions()).thenReturn(true);
+        when(source.selectsPartition(any())).thenReturn(true);
         when(source.listedEvery()).thenReturn(Optional.empty());
         when(context.currentParallelism()).thenReturn(2);
         when(context.registeredReaders()).thenReturn(readers);
         doAnswer(call -> {
                     Callable<Object> work = call.getArgument(0);
                     BiConsumer<Object, Throwable> then = call.getArgument(1);
-                    then.accept(work.call(), null);
-                    return null;
+                    listing = () -> {
+                        then.accept(work.call(), null);
+                        return null;
+                    };
+                    return listing.call();
                 })
                 .when(context)
                 .callAsync(any(), any());
@@ -63,7 +74,7 @@ class PartitionEnumeratorTest {
     }
 
     private PartitionEnumerator started(PartitionEnumeratorState before) {
-        var enumerator = new PartitionEnumerator("source", source, context, before);
+        var enumerator = new PartitionEnumerator("source", source, context, before, new WarningLog(warnings::add));
         enumerator.start();
         return enumerator;
     }
@@ -106,10 +117,9 @@ class PartitionEnumeratorTest {
     void checkpointKeepsWhatNoReaderHasYet() throws Exception {
         var enumerator = started(PartitionEnumeratorState.NONE);
         comes(enumerator, 1, A_AT_7);
-        var serializer = new PartitionEnumeratorState.Serializer(
-                new PartitionSplit.Serializer(PerProcessJob.of(() -> Sample.WORDS.job("open", "out"))));
+        var serializer = serializer();
 
-        var kept = serializer.deserialize(1, serializer.serialize(enumerator.snapshotState(1)));
+        var kept = serializer.deserialize(serializer.getVersion(), serializer.serialize(enumerator.snapshotState(1)));
         readers.clear();
         var next = started(kept);
         comes(next, 0);
@@ -123,11 +133,97 @@ class PartitionEnumeratorTest {
 
     @Test
     void partitionThatAReaderHasReadToItsEndIsNotGivenAgain() {
-        var enumerator = started(new PartitionEnumeratorState(new TreeSet<>(List.of("b")), List.of()));
+        var enumerator = started(new PartitionEnumeratorState(new TreeSet<>(List.of("b")), List.of(), true));
 
         comes(enumerator, 0);
         comes(enumerator, 1);
 
         assertThat(all()).containsExactly("a", "c");
+    }
+
+    private List<PartitionSplit> splits() {
+        return given.values().stream().flatMap(List::stream).toList();
+    }
+
+    private static PartitionSplit discovered(String name) {
+        return new PartitionSplit(name, Optional.of(HostedSourceStage.DISCOVERED), false);
+    }
+
+    private static PartitionEnumeratorState.Serializer serializer() {
+        return new PartitionEnumeratorState.Serializer(
+                new PartitionSplit.Serializer(PerProcessJob.of(() -> Sample.WORDS.job("open", "out"))));
+    }
+
+    @Test
+    void sourceIsListedOnlyWhenItCanAnswerAndItsWarningsAreLogged() {
+        when(source.canListPartitions()).thenReturn(false, true);
+        when(source.sourceWarnings()).thenReturn(List.of("no answer")).thenReturn(List.of());
+
+        started(PartitionEnumeratorState.NONE);
+
+        assertThat(warnings).containsExactly("source \"source\": no answer");
+    }
+
+    @Test
+    void partitionsAfterAnEmptyFirstListingCountAsDiscovered() throws Exception {
+        when(source.partitions()).thenReturn(List.of());
+        var enumerator = started(PartitionEnumeratorState.NONE);
+        comes(enumerator, 0);
+        comes(enumerator, 1);
+        var stored = serializer().serialize(enumerator.snapshotState(1));
+
+        when(source.partitions()).thenReturn(List.of("a"));
+        started(serializer().deserialize(serializer().getVersion(), stored));
+
+        assertThat(splits()).containsExactly(discovered("a"));
+    }
+
+    @Test
+    void stateOfVersionOneHasAFirstListingIfItHasPartitions() throws Exception {
+        var withA = serializer().deserialize(1, HexFormat.of().parseHex("01016100"));
+
+        assertThat(withA).isEqualTo(new PartitionEnumeratorState(new TreeSet<>(List.of("a")), List.of(), true));
+        assertThat(serializer().deserialize(1, new byte[2])).isEqualTo(PartitionEnumeratorState.NONE);
+    }
+
+    @Test
+    void unlistedPartitionIsKeptIfTheSourceRemembersIt() {
+        when(source.partitions()).thenReturn(List.of("b"));
+        when(source.remembersPartitions()).thenReturn(true);
+        var enumerator = started(PartitionEnumeratorState.NONE);
+
+        comes(enumerator, 0, A_AT_7);
+        comes(enumerator, 1);
+
+        assertThat(splits()).containsExactlyInAnyOrder(A_AT_7, discovered("b"));
+    }
+
+    @Test
+    void oldPositionOfAForgottenPartitionDoesNotReturnWithARestartedReader() throws Exception {
+        when(source.partitions()).thenReturn(List.of("a"));
+        var enumerator = started(PartitionEnumeratorState.NONE);
+        comes(enumerator, 0, A_AT_7);
+        comes(enumerator, 1);
+        enumerator.snapshotState(1);
+        when(source.partitions()).thenReturn(List.of());
+        listing.call();
+        enumerator.notifyCheckpointComplete(1);
+        when(source.partitions()).thenReturn(List.of("a"));
+        listing.call();
+
+        readers.clear();
+        given.clear();
+        enumerator.addSplitsBack(List.of(discovered("a")), 1);
+        comes(enumerator, 0, A_AT_7);
+        comes(enumerator, 1);
+        assertThat(splits()).containsExactly(discovered("a"));
+
+        enumerator.snapshotState(2);
+        enumerator.notifyCheckpointComplete(2);
+        readers.clear();
+        given.clear();
+        comes(enumerator, 0, A_AT_7);
+        comes(enumerator, 1);
+        assertThat(splits()).containsExactly(A_AT_7);
     }
 }

@@ -110,10 +110,10 @@ public final class HostedExchangeStage extends HostedStage {
         senders.forEach(sender -> intake.offer(input, sender, new Item.End()));
     }
 
-    /** Processes one queued item or a part of it. Returns false if there is none, or if a sink is not ready. */
+    /** Processes one queued item or a part of it, and returns false if there is none. Check {@link #isReady} first. */
     public boolean step(LongSupplier clock) {
         try {
-            return stage.step(clock);
+            return stage.processNext(clock);
         } catch (RuntimeException e) {
             throw explain(e);
         }

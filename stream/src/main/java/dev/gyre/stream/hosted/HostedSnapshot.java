@@ -67,7 +67,7 @@ public record HostedSnapshot(Plan plan, Types types, Share share, RestoredState 
                 .orElseGet(() -> restored.watermark(stage).orElse(Operator.NO_TIME));
     }
 
-    /** Returns the positions of a source's partitions by partition name, in the form of {@link HostedSourceStage#toStored}. */
+    /** Returns the positions of a source's partitions like {@link HostedSourceStage#positions}. */
     public SortedMap<String, Object> positions(String source) {
         return restored.positions(source);
     }

@@ -1,121 +1,210 @@
 package dev.gyre.stream.hosted;
 
-import dev.gyre.stream.api.Output;
-import dev.gyre.stream.api.Polled;
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.stage.AdaptiveBatchSize;
 import dev.gyre.stream.stage.OperatorChain;
+import dev.gyre.stream.stage.PartitionReaders;
 import dev.gyre.stream.stage.PartitionTimes;
+import dev.gyre.stream.stage.SourceSample;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
-/** A hosted stage that begins with a source. The host owns the partitions, and decides which one is read next. */
+/**
+ * A hosted stage that begins with a source. The host assigns the partitions, stores their positions, and pauses those
+ * that run ahead. All positions have the {@linkplain PartitionTimes event time} of their partition attached.
+ *
+ * <p>The host may stop calling {@link #read} at any time and without notice, for example under backpressure. A partition
+ * therefore becomes idle only within that method, and never while it is paused or its next poll is due.
+ */
 public final class HostedSourceStage extends HostedStage {
-    /**
-     * After a read that took this long, the silence of the other partitions does not count as idleness: they were not
-     * polled.
-     */
-    private static final long SLOW_READ_NANOS = 10_000_000;
+    /** The position of a partition that appeared after its source was first listed, and has not been opened. */
+    public static final Object DISCOVERED = PartitionReaders.UNREAD;
 
     private final Operator head;
-    private final Output<Object> output;
-    private final PartitionTimes times;
+    private final AbstractSourceOutput output;
+    private final PartitionReaders partitions;
+    /** The generators by which the host aligns partitions: those that limit the drift, or all if none does. */
+    private final List<AbstractWatermarkGenerator> aligned;
+
     private final AdaptiveBatchSize batchSize = new AdaptiveBatchSize();
+    private final TreeSet<String> paused = new TreeSet<>();
+    private final List<String> newlyFinished = new ArrayList<>();
+    private boolean mayBeIdle;
+    private boolean hasSentIdle;
 
     /** Creates the operators of {@code plan}, which is a stage of {@code whole}, and opens its sinks. */
     public HostedSourceStage(Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender) {
         super(whole, plan, types, site, sender);
         this.head = chain().heads().getFirst();
         this.output = chain().sourceOutput(plan);
-        this.times = PartitionTimes.of(whole, chain());
+        var limiting = chain().watermarkGenerators().stream()
+                .filter(generator -> generator.maxDrift() < Long.MAX_VALUE)
+                .toList();
+        this.aligned = limiting.isEmpty() ? chain().watermarkGenerators() : limiting;
+        this.partitions = new PartitionReaders(
+                plan.root().name(),
+                source(plan),
+                output,
+                newlyFinished::add,
+                chain(),
+                PartitionTimes.of(whole, chain()),
+                partition -> paused.contains(partition) && !isIdle(partition));
+    }
+
+    /** Returns the source with which a stage begins. */
+    public static Source<?> source(Plan.StagePlan plan) {
+        if (plan.root().part() instanceof Vertex.Part.Reads(var source)) {
+            return source;
+        }
+        throw new InvariantViolation(plan.root() + " is not a source");
     }
 
     /**
-     * Announces a partition that is or will be read here, so that the watermark waits for it.
+     * Opens a partition, for which the watermark then waits.
      *
-     * @param stored a result of {@link #toStored}, or nothing for a new partition
+     * @param position one of {@link #positions}, {@link #DISCOVERED}, or nothing for a partition of the first listing
      */
-    public void addPartition(String partition, Optional<Object> stored) {
-        if (stored.isPresent()) {
-            times.add(partition, stored.get());
-        } else {
-            head.partitionEvent(new PartitionEvent.Added(partition));
+    public void open(String partition, Optional<Object> position) {
+        hasSentIdle = false;
+        try {
+            partitions.open(partition, position);
+        } catch (Exception | Error e) {
+            throw failure(e);
         }
     }
 
-    /** Restores the event time of a finished partition from a result of {@link #toStored}. */
-    public void keepPartition(Object stored) {
-        times.keep(stored);
+    /** Keeps the final position of a partition that was finished in an earlier run. */
+    public void keep(String partition, Object position) {
+        partitions.keep(partition, position);
+    }
+
+    /** Drops the position of a partition, if this instance has it. It is closed when it has nothing more. */
+    public void forget(String partition) {
+        paused.remove(partition);
+        partitions.forget(partition);
     }
 
     /**
-     * Returns what the host must store for a partition that has been added and not yet removed: its position together
-     * with its event time.
+     * Declares that all partitions that the source has listed are assigned, and that it may list more. From then on this
+     * instance does not hold back the watermark while it has no open partition.
      */
-    public Object toStored(String partition, Object position) {
-        return times.attach(partition, position);
+    public void allowIdleness() {
+        mayBeIdle = true;
     }
 
-    /** Returns the position in a result of {@link #toStored}, at which the partition can be opened. */
-    public static Object position(Object stored) {
-        return PartitionTimes.position(stored);
-    }
-
-    /** Announces that a partition has been read to its end. */
-    public void removePartition(String partition) {
-        head.partitionEvent(new PartitionEvent.Removed(partition));
+    /** Pauses or resumes a partition. An idle partition is polled even if it is paused, to notice new records. */
+    public void setPaused(String partition, boolean isPaused) {
+        if (isPaused) {
+            paused.add(partition);
+        } else {
+            paused.remove(partition);
+        }
     }
 
     /**
-     * Polls a partition once, and processes the records that it emits.
+     * Polls the next partition that may have records, and processes them.
      *
      * @param clock returns the current time, like {@link System#nanoTime}
-     * @return the result of the poll
+     * @return whether there was such a partition. If not, call this method again at {@link #wakeAt}
      */
-    public Polled read(String name, Source.Partition<Object> partition, LongSupplier clock) {
-        long before = clock.getAsLong();
-        head.partitionEvent(new PartitionEvent.BatchStart(name, before));
+    public boolean read(LongSupplier clock) {
         try {
-            int asked = batchSize.size();
-            var polled = partition.poll(output, asked);
-            long nanos = clock.getAsLong() - before;
-            batchSize.record(polled instanceof Polled.More ? asked : 1, nanos);
-            head.endBatch();
-            if (nanos > SLOW_READ_NANOS) {
-                head.partitionEvent(new PartitionEvent.Resumed(clock.getAsLong()));
+            if (partitions.isEmpty()) {
+                announceNoPartitions();
+                return false;
             }
-            return polled;
+            long now = clock.getAsLong();
+            if (chain().wakeAt() <= now) {
+                partitions.holdUnpolled(now, partition -> areIdle(chain().watermarkGenerators(), partition));
+            }
+            int asked = batchSize.size();
+            if (!partitions.poll(now, asked)) {
+                head.partitionEvent(new PartitionEvent.Quiet(now));
+                return false;
+            }
+            batchSize.record(partitions.hadMore() ? asked : 1, clock.getAsLong() - now);
+            head.endBatch();
+            return true;
         } catch (Exception | Error e) {
-            throw chain().sourceFailure(plan().root().name(), e);
+            throw failure(e);
         }
     }
 
-    /** Announces that no partition has records at the moment. Call this again at {@link #wakeAt}. */
-    public void quiet(long nowNanos) {
-        head.partitionEvent(new PartitionEvent.Quiet(nowNanos));
+    private void announceNoPartitions() {
+        if (mayBeIdle && !hasSentIdle) {
+            hasSentIdle = true;
+            head.partitionEvent(new PartitionEvent.Exhausted());
+            head.idle();
+        }
     }
 
-    /** Declares this worker idle because it has no partition to read, so that it does not hold back the watermark. */
-    public void markIdle() {
-        head.partitionEvent(new PartitionEvent.Exhausted());
-        head.idle();
+    private RuntimeException failure(Throwable thrown) {
+        return chain().sourceFailure(plan().root().name(), thrown);
+    }
+
+    /** Returns the partitions that have been read to their end since the previous call. */
+    public List<String> takeFinished() {
+        var finished = List.copyOf(newlyFinished);
+        newlyFinished.clear();
+        finished.forEach(paused::remove);
+        return finished;
+    }
+
+    /** Returns the number of records that the partitions have emitted. */
+    public long emitted() {
+        return output.emitted();
+    }
+
+    /** Returns the positions of all partitions, finished or not, by name. */
+    public Map<String, Object> positions() {
+        return partitions.positions();
+    }
+
+    /** Returns whether a partition has been read to its end. */
+    public boolean isFinished(String partition) {
+        return partitions.finalPositions().containsKey(partition);
+    }
+
+    /** Notifies the open partitions that a snapshot with these {@link #positions} is complete. */
+    public void committed(Map<String, Object> positions) {
+        partitions.committed(positions);
+    }
+
+    /** Returns the lag and the warnings of the partitions. */
+    public SourceSample sample() {
+        return partitions.sample(false);
+    }
+
+    /** Returns whether the watermark does not wait for a partition. It is false if the stage assigns no timestamps. */
+    public boolean isIdle(String partition) {
+        return areIdle(aligned, partition);
+    }
+
+    private static boolean areIdle(List<AbstractWatermarkGenerator> generators, String partition) {
+        return !generators.isEmpty() && generators.stream().allMatch(generator -> generator.isIdle(partition));
     }
 
     /**
-     * Returns the event time of a single partition, or {@link Operator#NO_TIME} if the stage assigns no timestamps or
-     * the partition has had no record.
+     * Returns the watermark of a single partition, or {@link Operator#NO_TIME} if the stage assigns no timestamps or the
+     * partition has had no record.
      */
-    public long partitionTime(String partition) {
-        long least = Long.MAX_VALUE;
-        for (var generator : chain().watermarkGenerators()) {
-            least = Math.min(least, generator.partitionWatermark(partition));
-        }
-        return chain().watermarkGenerators().isEmpty() ? Operator.NO_TIME : least;
+    public long watermark(String partition) {
+        return aligned.stream()
+                .mapToLong(generator -> generator.partitionWatermark(partition))
+                .min()
+                .orElse(Operator.NO_TIME);
     }
 
     /**
@@ -129,15 +218,23 @@ public final class HostedSourceStage extends HostedStage {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Returns when {@link #quiet} should be called even if nothing is read, or {@link Long#MAX_VALUE} if never. */
+    /** Returns when {@link #read} has work, which may be in the past, or {@link Long#MAX_VALUE} if never. */
     @Override
     public long wakeAt() {
-        return chain().wakeAt();
+        return Math.min(partitions.wakeAt(), chain().wakeAt());
     }
 
     /** Ends the input, after the last partition has been finished. */
     public void end() {
+        partitions.closeForgotten();
         chain().finalWatermark();
         head.end();
+    }
+
+    /** Closes the partitions and the sink writers. */
+    @Override
+    public void close() {
+        partitions.close();
+        super.close();
     }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.hosted;
 
+import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
@@ -15,7 +16,9 @@ import dev.gyre.stream.operator.ItemTransport;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.stage.OperatorChain;
+import dev.gyre.stream.stage.OperatorNotice;
 import dev.gyre.stream.stage.SinkOperator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,8 +33,8 @@ import java.util.TreeMap;
  * the same.
  *
  * <p>When a barrier arrives, the host calls {@link #passBarrier}, {@link #prepare} and {@link #saveState}, in this
- * order. It calls {@link #committed} when the snapshot is complete. A hosted stage never runs out of credit, because
- * the host applies its own backpressure.
+ * order, and then waits for {@link #haveSinksCommitted}. It calls {@link #committed} when the snapshot is complete. A
+ * hosted stage never runs out of credit, because the host applies its own backpressure.
  *
  * <p>Not thread-safe.
  */
@@ -77,8 +80,14 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
      * @param worker the number of this instance
      * @param generation the execution attempt; see {@link Sink.Context}
      * @param prepared by sink name, the prepared output in the restored snapshot that this instance has to commit
+     * @param environment the environment of all sinks, to which the stage adds what is specific to each
      */
-    public record Site(Assignment assignment, int worker, long generation, SortedMap<String, List<Object>> prepared) {}
+    public record Site(
+            Assignment assignment,
+            int worker,
+            long generation,
+            SortedMap<String, List<Object>> prepared,
+            SinkEnvironment environment) {}
 
     HostedStage(Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender) {
         this.plan = plan;
@@ -94,7 +103,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
                 (name, sink, onError) -> SinkOperator.open(
                         sink,
                         new Sink.Context(site.worker, site.generation, site.prepared.getOrDefault(name, List.of())),
-                        SinkEnvironment.UNKNOWN.withName(name).withOnError(onError)));
+                        site.environment.withName(name).withOnError(onError)));
         this.chain = maker.create(plan.root());
         this.saver = new KeyGroupSaver(types);
         chain.outlets().forEach(outlets::add);
@@ -224,6 +233,42 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
         return !chain.isSinkFull();
     }
 
+    /** Returns the name of a sink that holds at least {@code level} of output for a snapshot, if there is one. */
+    public final Optional<String> sinkWith(PendingOutput level) {
+        for (var sink : chain.sinks()) {
+            if (sink.writer().pendingOutput().compareTo(level) >= 0) {
+                return Optional.of(sink.name());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns whether the sinks have sent all records. While they have not, the host must poll this method. */
+    public final boolean areSinksDrained() {
+        return chain.areSinksDrained();
+    }
+
+    /** Returns the number of records that the sinks have accepted. */
+    public final long written() {
+        return chain.sinks().stream().mapToLong(SinkOperator::written).sum();
+    }
+
+    /** Returns what the operators and sinks would put into the job's status, such as the number of skipped records. */
+    public final List<String> notices() {
+        var notices = new ArrayList<OperatorNotice>();
+        chain.notices(plan.root().name(), notices);
+        return notices.stream()
+                .filter(one -> !one.notice().text().isEmpty())
+                .map(HostedStage::describe)
+                .toList();
+    }
+
+    private static String describe(OperatorNotice one) {
+        long count = one.notice().count();
+        return (count == 0 ? "" : count + " records of ") + "\"" + one.operator() + "\" "
+                + one.notice().text();
+    }
+
     /** Sends partial batches and flushes the sinks. Call this within a few milliseconds of passing in records. */
     public final void flush() {
         chain.flush();
@@ -232,6 +277,11 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     /** Sends all buffered output, so that it precedes the host's barrier. */
     public final void passBarrier() {
         chain.outlets().forEach(outlet -> outlet.control(new Item.Barrier(0, 0)));
+    }
+
+    /** Has the sinks release the output that they hold back across snapshots. Call this before a savepoint. */
+    public final void completeOutput() {
+        chain.sinks().forEach(sink -> sink.writer().completeOutput());
     }
 
     /**
@@ -260,7 +310,8 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
 
     /**
      * Returns whether all sinks have finished committing. Until they have, the host must poll this method, and must
-     * neither complete a later snapshot nor close a stage whose input has ended.
+     * neither complete a snapshot nor close a stage whose input has ended. For a sink without transactions, this is also
+     * how the records before a barrier become durable.
      */
     public final boolean haveSinksCommitted() {
         boolean has = true;
@@ -271,7 +322,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     }
 
     /** Closes the sink writers. */
-    public final void close() {
+    public void close() {
         chain.sinks().forEach(sink -> sink.writer().close());
     }
 }

@@ -3,9 +3,7 @@ package dev.gyre.stream.hosted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
-import dev.gyre.stream.api.Output;
-import dev.gyre.stream.api.Polled;
-import dev.gyre.stream.api.Source;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.manifest.Manifest;
@@ -14,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class HostedStageTest {
     private static final int GROUPS = 4;
     private static final HostedStage.Site SITE =
-            new HostedStage.Site(Assignment.of(0, GROUPS, List.of(0)), 0, 0, new TreeMap<>());
+            new HostedStage.Site(Assignment.of(0, GROUPS, List.of(0)), 0, 0, new TreeMap<>(), SinkEnvironment.UNKNOWN);
 
     private final Job job = job("number");
     private final Store store = new Store();
@@ -76,20 +73,13 @@ class HostedStageTest {
                 job.types(),
                 SITE,
                 (edge, to, item) -> counting.offer(0, 0, item));
-        Source.Partition<Object> numbers = new Source.Partition<>() {
-            @Override
-            public Polled poll(Output<Object> out, int max) {
-                LongStream.range(0, 100).forEach(out::emit);
-                return Polled.FINISHED;
-            }
-
-            @Override
-            public Object position() {
-                return 0L;
-            }
-        };
-        reading.addPartition("all", Optional.empty());
-        reading.read("all", numbers, () -> 0);
+        for (var partition : HostedSourceStage.source(reading.plan()).partitions()) {
+            reading.open(partition, Optional.empty());
+        }
+        boolean hasRead = true;
+        while (hasRead) {
+            hasRead = reading.read(() -> 0);
+        }
         reading.flush();
         boolean hasMore = true;
         while (hasMore) {

@@ -1,0 +1,469 @@
+package dev.gyre.flink;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.formats.JsonLines;
+import dev.gyre.stream.Job;
+import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.PendingOutput;
+import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.Source;
+import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.io.TextFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.PipelineOptions;
+import org.apache.flink.core.execution.SavepointFormatType;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what sources and sinks can rely on when their job runs on Flink. */
+class FlinkConnectorsTest {
+    /** What the sources and sinks of the current test have observed. */
+    private static final Queue<String> EVENTS = new ConcurrentLinkedQueue<>();
+
+    /** The partitions that a {@link Listing} has. */
+    private static final Set<String> LISTED = ConcurrentHashMap.newKeySet();
+
+    private static FlinkCluster flink;
+
+    private final List<JobID> jobs = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    @BeforeAll
+    static void startCluster() throws Exception {
+        flink = new FlinkCluster();
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        flink.close();
+    }
+
+    @AfterEach
+    void cancelJobs() throws Exception {
+        for (var job : jobs) {
+            flink.cancel(job);
+            flink.cluster().requestJobResult(job).get();
+        }
+        EVENTS.clear();
+        LISTED.clear();
+    }
+
+    private static StreamExecutionEnvironment withoutCheckpoints() {
+        var environment = FlinkCluster.environment(1);
+        environment.getCheckpointConfig().disableCheckpointing();
+        return environment;
+    }
+
+    private JobID start(StreamExecutionEnvironment environment, JobDefinition... definitions) throws Exception {
+        for (var definition : definitions) {
+            FlinkJobs.add(definition, environment);
+        }
+        jobs.add(flink.start(environment.getStreamGraph()));
+        return jobs.getLast();
+    }
+
+    private JobID startFrom(String savepoint, JobDefinition definition) throws Exception {
+        EVENTS.clear();
+        var environment = withoutCheckpoints();
+        FlinkJobs.add(definition, environment);
+        var graph = environment.getStreamGraph();
+        graph.setSavepointRestoreSettings(SavepointRestoreSettings.forPath(savepoint));
+        jobs.add(flink.start(graph));
+        return jobs.getLast();
+    }
+
+    private String stop(JobID job) throws Exception {
+        flink.awaitRunning(job);
+        return flink.cluster()
+                .stopWithSavepoint(job, folder.toUri().toString(), false, SavepointFormatType.CANONICAL)
+                .get();
+    }
+
+    private static void awaitEvents(String... events) {
+        FlinkCluster.until(() -> EVENTS.containsAll(List.of(events)));
+    }
+
+    /** An endless source of the partitions in {@link #LISTED}, each of which has its name as its only record. */
+    private record Listing(String unselected) implements Source<String> {
+        @Override
+        public List<String> partitions() {
+            return List.copyOf(LISTED);
+        }
+
+        @Override
+        public Optional<Duration> listedEvery() {
+            return Optional.of(Duration.ofMillis(20));
+        }
+
+        @Override
+        public boolean selectsPartition(String partition) {
+            return !partition.equals(unselected);
+        }
+
+        @Override
+        public Partition<String> openDiscovered(String name) {
+            EVENTS.add("discovered " + name);
+            return open(name, Optional.empty());
+        }
+
+        @Override
+        public Partition<String> open(String name, Optional<Object> position) {
+            EVENTS.add("opened " + name + " at " + position.orElse(0L));
+            return new Partition<>() {
+                private long next = (Long) position.orElse(0L);
+
+                @Override
+                public Polled poll(Output<String> out, int max) {
+                    for (; next < 1; next++) {
+                        out.emit(name);
+                    }
+                    return Polled.later(Duration.ofMillis(20));
+                }
+
+                @Override
+                public Object position() {
+                    return next;
+                }
+
+                @Override
+                public void close() {
+                    EVENTS.add("closed " + name);
+                }
+            };
+        }
+    }
+
+    private static Job listing(String unselected, Sink<String> sink) {
+        return Job.named(
+                "listing", flow -> flow.source("names", new Listing(unselected)).sink("sink", sink));
+    }
+
+    private static Job listing(String unselected) {
+        return listing(unselected, Sinks.forEach(name -> EVENTS.add("read " + name)));
+    }
+
+    @Test
+    void exampleDivertsBadLinesAndFlinkCountsItsRecords() throws Exception {
+        var input = Files.createDirectory(folder.resolve("in")).toString();
+        var output = folder.resolve("out").toString();
+        Files.writeString(Path.of(input, "purchases.jsonl"), """
+                {"customer": "ann", "cents": 1}
+                not JSON
+                {"customer": "ann", "cents": 2}
+                {"customer": "ann", "cents": 4}
+                """);
+
+        var job = start(withoutCheckpoints(), () -> SpendingOnFlink.job(input, output));
+        flink.awaitEnd(job);
+
+        assertThat(FlinkJobsTest.lines(Path.of(output, "totals"))).containsExactly("ann,1", "ann,3", "ann,7");
+        assertThat(FlinkJobsTest.lines(Path.of(output, "bad"))).containsExactly("not JSON");
+        var counts = new ArrayList<String>();
+        for (var vertex : flink.cluster().getArchivedExecutionGraph(job).get().getVerticesTopologically()) {
+            var metrics =
+                    vertex.getTaskVertices()[0].getCurrentExecutionAttempt().getIOMetrics();
+            counts.add(metrics.getNumRecordsIn() + " in, " + metrics.getNumRecordsOut() + " out");
+        }
+        assertThat(counts).containsExactly("3 in, 4 out", "3 in, 3 out");
+    }
+
+    @Test
+    void badLineWithoutOnErrorEndsTheJobWithoutRestarts() throws Exception {
+        var input = Files.writeString(folder.resolve("bad.jsonl"), "not JSON\n").toString();
+
+        var job = start(
+                withoutCheckpoints(),
+                () -> Job.named(
+                        "strict",
+                        flow -> flow.source(
+                                        "lines",
+                                        TextFiles.file(Path.of(input)).as(JsonLines.of(SpendingOnFlink.Purchase.class)))
+                                .discard()));
+
+        assertThatThrownBy(() -> flink.awaitEnd(job)).hasStackTraceContaining("bad.jsonl cannot be read");
+        assertThat(flink.cluster().getArchivedExecutionGraph(job).get().getAllExecutionVertices())
+                .allMatch(task -> task.getCurrentExecutionAttempt().getAttemptNumber() == 0);
+    }
+
+    @Test
+    void partitionsAreDiscoveredForgottenAndKeptWhileUnselected() throws Exception {
+        LISTED.addAll(List.of("a", "b"));
+        var first = start(FlinkCluster.environment(2), () -> listing(""));
+        awaitEvents("read a", "read b");
+        assertThat(EVENTS).noneMatch(event -> event.startsWith("discovered"));
+        LISTED.remove("b");
+        awaitEvents("closed b");
+        var withA = stop(first);
+
+        LISTED.add("b");
+        var second = startFrom(withA, () -> listing("a"));
+        awaitEvents("discovered b", "read b");
+        var withoutA = stop(second);
+        assertThat(EVENTS).noneMatch(event -> event.startsWith("opened a"));
+
+        startFrom(withoutA, () -> listing(""));
+        awaitEvents("opened a at 1", "opened b at 1");
+    }
+
+    /** A source whose partition "quiet" has only minute 0, while "busy" gets the next minute with each poll. */
+    private record Minutes() implements Source<Long> {
+        static final int LAST = 30;
+
+        @Override
+        public List<String> partitions() {
+            return List.of("busy", "quiet");
+        }
+
+        @Override
+        public Partition<Long> open(String name, Optional<Object> position) {
+            return new Partition<>() {
+                private long next;
+
+                @Override
+                public Polled poll(Output<Long> out, int max) {
+                    if (next <= (name.equals("busy") ? LAST : 0)) {
+                        out.emit(next++);
+                    }
+                    return Polled.later(Duration.ofMillis(30));
+                }
+
+                @Override
+                public Object position() {
+                    return next;
+                }
+            };
+        }
+    }
+
+    private static Job minutes(String name) {
+        return Job.named(
+                name,
+                flow -> flow.source("meters", new Minutes())
+                        .assignMillis(minute -> 1_700_000_040_000L + 60_000 * minute)
+                        .idleAfter(Duration.ofMillis(500))
+                        .maxDrift(Duration.ofMinutes(1))
+                        .inOrder()
+                        .keyBy("all", minute -> "all")
+                        .window(Windows.tumbling(Duration.ofMinutes(1)))
+                        .count("count")
+                        .sink("counts", Sinks.forEach(count -> EVENTS.add(name))));
+    }
+
+    @Test
+    void idlePartitionDoesNotPauseTheOthers() throws Exception {
+        var strict = new Configuration().set(PipelineOptions.WATERMARK_ALIGNMENT_BUFFER_SIZE, 0);
+        for (int parallelism = 1; parallelism <= 2; parallelism++) {
+            var environment = FlinkCluster.environment(parallelism);
+            environment.configure(strict);
+            var name = "minutes on " + parallelism;
+            start(environment, () -> minutes(name));
+        }
+
+        FlinkCluster.until(() -> EVENTS.size() == 2 * Minutes.LAST);
+    }
+
+    /** An endless source, which notes when it has not been polled between two requests for its lag. */
+    private record Flood(String name) implements Source<Long> {
+        @Override
+        public List<String> partitions() {
+            return List.of("only");
+        }
+
+        @Override
+        public Partition<Long> open(String partition, Optional<Object> position) {
+            return new Partition<>() {
+                private long next;
+                private long sampled = -1;
+
+                @Override
+                public Polled poll(Output<Long> out, int max) {
+                    out.emit(next++);
+                    return Polled.later(Duration.ofMillis(1));
+                }
+
+                @Override
+                public Lag inputLag() {
+                    if (sampled == next && EVENTS.contains(name + " is full")) {
+                        EVENTS.add(name + " is paused");
+                    }
+                    sampled = next;
+                    return Lag.UNKNOWN;
+                }
+
+                @Override
+                public Object position() {
+                    return next;
+                }
+            };
+        }
+    }
+
+    /** A writer that is full from its tenth record until a checkpoint completes. */
+    private static final class Filling implements Sink.Writer<Long> {
+        private static final int ROOM = 10;
+
+        private final String name;
+        private int records;
+        private boolean hasCommitted;
+
+        Filling(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public void write(Long value, long time) {
+            if (++records == ROOM) {
+                EVENTS.add(name + (hasCommitted ? " is full again" : " is full"));
+            }
+        }
+
+        @Override
+        public PendingOutput pendingOutput() {
+            return records < ROOM ? PendingOutput.SOME : PendingOutput.FULL;
+        }
+
+        @Override
+        public void committed(long snapshot) {
+            records = 0;
+            hasCommitted = true;
+        }
+    }
+
+    private static Job flood(String name, boolean hasExchange) {
+        return Job.named(name, flow -> {
+            var numbers = flow.source("numbers", new Flood(name));
+            (hasExchange ? numbers.keyBy("all", number -> "all").values() : numbers)
+                    .sink("filling", context -> new Filling(name));
+        });
+    }
+
+    @Test
+    void fullSinkStopsTheSourcesUntilACheckpointCompletes() throws Exception {
+        var environment = FlinkCluster.environment(2);
+        var checkpoints = environment.getCheckpointConfig();
+        checkpoints.setMinPauseBetweenCheckpoints(checkpoints.getCheckpointInterval()); // the first comes at random
+        var job = start(environment, () -> flood("chained", false), () -> flood("keyed", true));
+        awaitEvents("chained is paused", "keyed is paused");
+
+        flink.checkpoint(job);
+
+        awaitEvents("chained is full again", "keyed is full again");
+    }
+
+    /** A writer that always has some output for the next checkpoint. */
+    private record Holding() implements Sink.Writer<String> {
+        @Override
+        public void write(String value, long time) {}
+
+        @Override
+        public PendingOutput pendingOutput() {
+            return PendingOutput.SOME;
+        }
+    }
+
+    @Test
+    void outputThatWouldWaitForeverWithoutCheckpointsFailsTheJob() throws Exception {
+        LISTED.add("a");
+        var waiting = start(withoutCheckpoints(), () -> listing("", context -> new Holding()));
+        var full = start(withoutCheckpoints(), () -> flood("keyed", true));
+
+        assertThatThrownBy(() -> flink.awaitEnd(waiting))
+                .rootCause()
+                .hasMessageContainingAll("\"sink\"", "source \"names\" never ends", "enableCheckpointing");
+        assertThatThrownBy(() -> flink.awaitEnd(full))
+                .rootCause()
+                .hasMessageContainingAll("\"filling\"", "its buffer is full", "enableCheckpointing");
+    }
+
+    /** A sink that notes the calls that it gets, and whose records are durable only after some polls. */
+    private record Noting() implements Sink<String> {
+        private static final int POLLS = 5;
+
+        @Override
+        public Writer<String> open(Context context) {
+            return open(context, SinkEnvironment.UNKNOWN);
+        }
+
+        @Override
+        public Writer<String> open(Context context, SinkEnvironment environment) {
+            EVENTS.add(environment.isFromSavepoint() ? "copy" : "original");
+            long openedNanos = environment.nanoTime();
+            return new Writer<>() {
+                private int polls;
+
+                @Override
+                public void write(String value, long time) {}
+
+                @Override
+                public void completeOutput() {
+                    EVENTS.add(environment.nanoTime() > openedNanos ? "complete" : "the clock stands still");
+                }
+
+                @Override
+                public Optional<Object> prepare(long snapshot) {
+                    EVENTS.add("prepare");
+                    polls = POLLS;
+                    return Optional.empty();
+                }
+
+                @Override
+                public void committed(long snapshot) {
+                    EVENTS.add("commit");
+                    polls = POLLS;
+                }
+
+                @Override
+                public boolean hasShown() {
+                    if (polls > 0 && --polls == 0) {
+                        EVENTS.add("done");
+                    }
+                    return polls == 0;
+                }
+            };
+        }
+    }
+
+    @Test
+    void savepointsWaitForSinksAndTellACopyWhetherTheOriginalRunsOn() throws Exception {
+        JobDefinition definition = () -> listing("", new Noting());
+        var original = start(withoutCheckpoints(), definition);
+        flink.awaitRunning(original);
+
+        var whileRunning = flink.cluster()
+                .triggerSavepoint(original, folder.toUri().toString(), false, SavepointFormatType.CANONICAL)
+                .get();
+        assertThat(EVENTS).containsExactly("original", "complete", "prepare", "done");
+        EVENTS.clear();
+        var atStop = stop(original);
+        assertThat(EVENTS).containsExactly("complete", "prepare", "done", "commit", "done");
+
+        flink.awaitRunning(startFrom(whileRunning, definition));
+        assertThat(EVENTS).containsExactly("copy");
+        flink.awaitRunning(startFrom(atStop, definition));
+        assertThat(EVENTS).containsExactly("original");
+    }
+}
