@@ -30,15 +30,28 @@ public final class Broker implements AutoCloseable {
     private static final String CONTROLLER = "CONTROLLER";
 
     private final Path folder;
+    private final boolean isTemporary;
     private final String servers;
     private final KafkaConfig config;
     private KafkaRaftServer server;
 
     /** Starts a broker. */
     public Broker() throws IOException {
-        folder = Files.createTempDirectory("gyre-orders");
+        this(Files.createTempDirectory("gyre-orders"), true);
+    }
+
+    /** Starts a broker in an existing folder, which is empty or has the data of an earlier broker, and is not deleted. */
+    Broker(Path folder) throws IOException {
+        this(folder, false);
+    }
+
+    private Broker(Path folder, boolean isTemporary) throws IOException {
+        this.folder = folder;
+        this.isTemporary = isTemporary;
         servers = HERE + freePort();
-        format();
+        if (!Files.exists(folder.resolve("meta.properties"))) {
+            format();
+        }
         config = new KafkaConfig(properties(HERE + freePort()), false);
         server = start();
     }
@@ -117,6 +130,8 @@ public final class Broker implements AutoCloseable {
     public void close() throws IOException {
         server.shutdown();
         server.awaitShutdown();
-        Utils.delete(folder.toFile());
+        if (isTemporary) {
+            Utils.delete(folder.toFile());
+        }
     }
 }

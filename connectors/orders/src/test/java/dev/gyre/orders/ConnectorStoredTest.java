@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.gyre.examples.released.Archive;
 import dev.gyre.jdbc.testing.PostgresServer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -32,18 +34,18 @@ class ConnectorStoredTest {
     /** One test for both engines, because starting the servers takes most of its time. */
     @ParameterizedTest
     @MethodSource("dev.gyre.examples.released.Archive#releases")
-    void jobResumesLocallyAndOnFlinkWithEachRecordOnce(Path release, @TempDir Path snapshots, @TempDir Path savepoint)
-            throws Exception {
+    void jobResumesLocallyAndOnFlinkWithEachRecordOnce(
+            Path release, @TempDir Path snapshots, @TempDir Path savepoint, @TempDir Path topics) throws Exception {
         try (PostgresServer database = OrdersTest.database();
-                var broker = new Broker()) {
-            var local = new RelayJob("local", broker.servers(), database.url(), true);
+                var broker = broker(release, topics)) {
+            var local = new RelayJob(RelayJob.LOCAL, broker.servers(), database.url(), true);
             local.create(broker, "X", "Y", "Z", "d", "e");
             try (var running = local.start(Archive.unpack(release.resolve(MakeConnectorRelease.LOCAL), snapshots))) {
                 assertOutput(local);
                 assertThat(running.failure()).isEmpty();
             }
 
-            var onFlink = new RelayJob("flink", broker.servers(), database.url(), true);
+            var onFlink = new RelayJob(RelayJob.FLINK, broker.servers(), database.url(), true);
             onFlink.create(broker, "X", "Y", "Z", "d", "e");
             Archive.unpack(release.resolve(MakeConnectorRelease.FLINK), savepoint);
             var flink = RelayJob.flink();
@@ -56,6 +58,17 @@ class ConnectorStoredTest {
                 flink.closeAsync().join();
             }
         }
+    }
+
+    /** Starts a broker with the empty input topics, which are those of the release if its positions have topic ids. */
+    private static Broker broker(Path release, Path folder) throws IOException, InterruptedException {
+        var archive = release.resolve(MakeConnectorRelease.BROKER);
+        if (Files.exists(archive)) {
+            return new Broker(Archive.unpack(archive, folder));
+        }
+        var broker = new Broker(folder);
+        RelayJob.createInputTopics(broker);
+        return broker;
     }
 
     private static void assertOutput(RelayJob job) throws SQLException {

@@ -41,6 +41,12 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * @param commits whether the sinks learn of completed snapshots; if not, their output stays in each snapshot
  */
 record RelayJob(String name, String brokers, String jdbc, boolean commits) implements JobDefinition {
+    /** The name of the job that runs in this process. */
+    static final String LOCAL = "local";
+
+    /** The name of the job that runs on Flink. */
+    static final String FLINK = "flink";
+
     /** The number of records that sinks which do not commit have received in this process. */
     static final AtomicInteger WITHHELD = new AtomicInteger();
 
@@ -91,9 +97,14 @@ record RelayJob(String name, String brokers, String jdbc, boolean commits) imple
         }
     }
 
-    /** Creates the topics and tables, and puts {@code letters} into both inputs. */
+    /** Creates the input topics of the jobs named {@link #LOCAL} and {@link #FLINK}. */
+    static void createInputTopics(Broker broker) throws IOException, InterruptedException {
+        broker.create(LOCAL + "_in", 1);
+        broker.create(FLINK + "_in", 1);
+    }
+
+    /** Creates the output topic and both tables, and puts {@code letters} into both inputs. */
     void create(Broker broker, String... letters) throws IOException, InterruptedException, SQLException {
-        broker.create(name + "_in", 1);
         broker.create(name + "_out", 1);
         try (var connection = RevenueJob.database(jdbc).getConnection();
                 var statement = connection.createStatement();
