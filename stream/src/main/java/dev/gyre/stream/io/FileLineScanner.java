@@ -125,7 +125,7 @@ final class FileLineScanner implements AutoCloseable {
     boolean seek(FileCursor to) {
         int fingerprinted = (int) Math.min(to.offset(), FINGERPRINT_BYTES);
         if (to.offset() > FINGERPRINT_BYTES) {
-            head = readHead();
+            head = readHead(FINGERPRINT_BYTES);
             if (head.length < FINGERPRINT_BYTES || (to.hasPrint() && !hasSameHead(head, to))) {
                 return false;
             }
@@ -150,10 +150,10 @@ final class FileLineScanner implements AutoCloseable {
         return true;
     }
 
-    /** Reads the first kilobyte, or all of a shorter file. */
-    byte[] readHead() {
-        var first = new byte[FINGERPRINT_BYTES];
-        return Arrays.copyOf(first, read(first, 0, FINGERPRINT_BYTES, 0));
+    /** Reads the first {@code count} bytes, or all of a shorter file. */
+    byte[] readHead(int count) {
+        var first = new byte[count];
+        return Arrays.copyOf(first, read(first, 0, count, 0));
     }
 
     /** Returns the first kilobyte as it was when it was read, or as much of it as has been read. */
@@ -171,7 +171,7 @@ final class FileLineScanner implements AutoCloseable {
      * @param knownHead the {@link #head} of that file, or no bytes if only the fingerprint is known
      */
     boolean isShorterCopy(FileCursor cursor, byte[] knownHead) {
-        var first = readHead();
+        var first = readHead(FINGERPRINT_BYTES);
         boolean beginsAlike = first.length == FINGERPRINT_BYTES
                 ? hasSameHead(first, cursor)
                 : first.length > 0 && Arrays.mismatch(first, knownHead) == first.length;
@@ -331,6 +331,8 @@ final class FileLineScanner implements AutoCloseable {
             throw corrupt("has a line of more than " + TextFiles.MAX_LINE_BYTES + " bytes at offset "
                     + (base + lineStart) + "; check that it is a text file");
         }
+        // The window of a file that was short when it was opened grows with the amount that is waiting.
+        boolean isTooSmall = end == bytes.length && bytes.length < BLOCK;
         int dropped = next - FINGERPRINT_BYTES;
         if (dropped > 0) {
             head = head();
@@ -341,7 +343,7 @@ final class FileLineScanner implements AutoCloseable {
             searched -= dropped;
             end -= dropped;
         }
-        if (end == bytes.length) {
+        if (isTooSmall || end == bytes.length) {
             bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, FINGERPRINT_BYTES));
         }
         var room = ByteBuffer.wrap(bytes, end, (int) Math.min(bytes.length - end, limit - end()));
@@ -376,8 +378,7 @@ final class FileLineScanner implements AutoCloseable {
     StorageException lineContinued() {
         return corrupt("continues at offset " + emittedUpTo + " in the middle of a line that starts at offset "
                 + (base + next) + " and was already emitted as complete; insert a line break at offset " + emittedUpTo
-                + " to read the rest as a separate line. For files that are still being written, use wholeLines() or"
-                + " following(…)");
+                + " to read the rest as a separate line. For files that are still being written, use wholeLines()");
     }
 
     private StorageException corrupt(String what) {

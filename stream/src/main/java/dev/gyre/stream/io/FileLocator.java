@@ -3,7 +3,6 @@ package dev.gyre.stream.io;
 import dev.gyre.core.StorageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -14,21 +13,21 @@ import java.util.TreeMap;
  * {@link FoundFile.Moving}.
  */
 final class FileLocator {
-    /** How much older than the last write that the reader has seen a copy of the same file can be. */
-    private static final Duration COPY_MARGIN = Duration.ofSeconds(2);
-
     private final String name;
     private final Path path;
     private final FileOptions options;
     private final Optional<InputFolderScanner> folder;
     private final TreeMap<Trouble, String> warnings = new TreeMap<>();
     private long truncations;
+    /** The rotated file that the reader has left last, with the size that it had then. */
+    private Optional<FoundFile> left = Optional.empty();
 
     private enum Trouble {
         ALIAS,
         TRUNCATED,
         LOST,
-        STRAY
+        STRAY,
+        LATE
     }
 
     /** Where reading resumes. */
@@ -51,9 +50,9 @@ final class FileLocator {
      *
      * @param file that file or its copy, or empty if neither is found
      * @param later the files with content that follow it
-     * @param isContinued whether the file with the partition's name has the same content, and so takes its place
+     * @param continuation the file with the partition's name, if it has the same content and so takes that one's place
      */
-    record Successors(Optional<FoundFile> file, List<FoundFile> later, boolean isContinued) {}
+    record Successors(Optional<FoundFile> file, List<FoundFile> later, Optional<FoundFile> continuation) {}
 
     FileLocator(String name, FileOptions options, Optional<InputFolderScanner> folder) {
         this.name = name;
@@ -67,7 +66,29 @@ final class FileLocator {
     }
 
     List<String> warnings() {
+        left.ifPresent(this::checkForLateWrites);
         return List.copyOf(warnings.values());
+    }
+
+    /** Notes that the reader leaves an uncompressed rotated file after {@code length} bytes. */
+    void leave(FoundFile file, long length) {
+        left.ifPresent(this::checkForLateWrites);
+        var stat = file.stat();
+        left = Optional.of(
+                new FoundFile(file.path(), new FileStat(stat.id(), length, stat.modified(), stat.created())));
+    }
+
+    private void checkForLateWrites(FoundFile file) {
+        var now = FileStat.at(file.path()).filter(file.stat()::mayBe);
+        if (now.isEmpty()) {
+            left = Optional.empty();
+        } else if (now.get().size() > file.stat().size()) {
+            warnings.put(
+                    Trouble.LATE,
+                    file.path() + " has been written after the source had moved on to the next file, so its lines from"
+                            + " offset " + file.stat().size() + " are not read. Make all writers reopen the log after"
+                            + " a rotation, or increase rotationWait(…)");
+        }
     }
 
     /** Returns whether the folder itself is missing, as it is while a file system is not mounted. */
@@ -117,8 +138,9 @@ final class FileLocator {
         if (other.isPresent() && position.offset() > 0) {
             warnings.put(
                     Trouble.ALIAS,
-                    path + " is not read further, because " + other.get() + " has the same content; its first "
-                            + position.offset() + " bytes may count twice. Exclude one of the names");
+                    path + " is not read further, because " + other.get()
+                            + " has the same content and is read instead; the first " + position.offset()
+                            + " bytes may have counted twice. Exclude one of the names");
         }
         return other.isPresent();
     }
@@ -184,7 +206,7 @@ final class FileLocator {
         Location location = opened.isPresent()
                 ? opened.get()
                 : new Passed(position.rotated().withEnd(position.offset()), after(copy.get(), files));
-        if (isTruncated(position, files)) {
+        if (files.isTruncated()) {
             warnTruncated();
         }
         return location;
@@ -226,9 +248,8 @@ final class FileLocator {
 
     /** Finds a copy that was taken before the last lines that have been read were written. */
     private Optional<FoundFile> shorterCopy(FilePosition position, byte[] head, RotatedFiles files) {
-        long earliest = position.file().modified() - COPY_MARGIN.toNanos();
         return files.closestInTime().stream()
-                .filter(file -> file.stat().modified() >= earliest && !isInput(file))
+                .filter(file -> files.isRecentEnough(file) && !isInput(file))
                 .filter(file -> {
                     try (var lines = file.open(options.charset(), false)) {
                         return lines.isShorterCopy(position.cursor(), head);
@@ -252,7 +273,7 @@ final class FileLocator {
         }
         boolean isLog = files.hasRotatedFiles()
                 || (options.isSingleFile() && options.following().isPresent());
-        if (isLog && isTruncated(position, files)) {
+        if (isLog && files.isTruncated()) {
             warnTruncated();
         } else if (options.skipsLostLines()) {
             warnLost("the file that was read up to offset " + position.offset()
@@ -261,17 +282,6 @@ final class FileLocator {
             throw replaced(position, files.current().orElseGet(later::getFirst));
         }
         return new Passed(position.afterLostFile(), later);
-    }
-
-    /** Returns whether the current file is the position's own, given that it has other content. */
-    private static boolean isTruncated(FilePosition position, RotatedFiles files) {
-        var own = position.file();
-        return !position.isRotated()
-                && files.withInode().isEmpty()
-                && files.current()
-                        .map(FoundFile::stat)
-                        .filter(now -> own.mayBe(now) && (own.created() == 0 || own.created() == now.created()))
-                        .isPresent();
     }
 
     /**
@@ -286,7 +296,7 @@ final class FileLocator {
             var opened = openAny(position, files);
             opened.ifPresent(copy -> copy.lines().close());
             if (opened.isPresent() && opened.get().isCurrent()) {
-                return new Successors(Optional.empty(), List.of(), true);
+                return new Successors(Optional.empty(), List.of(), files.current());
             }
             file = opened.map(Opened::file).or(() -> shorterCopy(position, head, files));
         }
@@ -295,7 +305,23 @@ final class FileLocator {
             warnLost("the rotated file is read to its end, but has been deleted, moved elsewhere or compressed with"
                     + " another program than gzip, so a recovery or a second rotation can lose lines");
         }
-        return new Successors(file, later, false);
+        var original = files.current().filter(current -> later.equals(List.of(current)));
+        if (file.isPresent() && original.isPresent() && isCopyOf(original.get(), file.get(), position)) {
+            return new Successors(file, List.of(), original);
+        }
+        return new Successors(file, later, Optional.empty());
+    }
+
+    /** Returns whether {@code file} is a copy of the log, which {@code copytruncate} has yet to truncate. */
+    private boolean isCopyOf(FoundFile current, FoundFile file, FilePosition position) {
+        if (position.cursor().isAmbiguous()
+                || RotatedNames.isCompressed(file.name())
+                || !current.stat().isOlderThan(file.stat())) {
+            return false;
+        }
+        var opened = open(current, position, true);
+        opened.ifPresent(same -> same.lines().close());
+        return opened.isPresent();
     }
 
     private List<FoundFile> after(FoundFile file, RotatedFiles files) {

@@ -4,6 +4,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
@@ -12,9 +13,12 @@ import java.util.stream.Stream;
 final class FileNameFilter {
     private static final Pattern UPLOAD = Pattern.compile(".*\\.(part|partial|filepart|crdownload|tmp)");
 
-    /** Hidden files, editors' backups, and the marker files of Hadoop, Spark and Windows. */
-    private static final Pattern NO_DATA = Pattern.compile("\\..*|.*~|~\\$.*|#.*#"
-            + "|_SUCCESS|_temporary|_(common_|spark_)?metadata|_(committed|started)_.*|(?i:desktop\\.ini|thumbs\\.db)");
+    /** The marker files of Hadoop, Spark and Windows. */
+    private static final Pattern MARKER = Pattern.compile(
+            "_SUCCESS|_temporary|_(common_|spark_)?metadata|_(committed|started)_.*|(?i:desktop\\.ini|thumbs\\.db)");
+
+    /** Hidden files and editors' backups. */
+    private static final Pattern HIDDEN = Pattern.compile("\\..*|.*~|~\\$.*|#.*#", Pattern.DOTALL);
 
     private static final String ANY_FOLDER = "**/";
 
@@ -130,11 +134,18 @@ final class FileNameFilter {
         return excluded.stream().anyMatch(glob -> glob.matches(path));
     }
 
-    static boolean isUpload(String name) {
-        return UPLOAD.matcher(name).matches();
+    /** Returns why a name is skipped by default, unless it is not, or nobody would expect it to be read. */
+    static Optional<String> reasonToSkip(String name) {
+        if (HIDDEN.matcher(name).matches()) {
+            return Optional.empty();
+        }
+        if (UPLOAD.matcher(name).matches()) {
+            return Optional.of("it has the name of an unfinished upload");
+        }
+        return MARKER.matcher(name).matches() ? Optional.of("it has the name of a marker file") : Optional.empty();
     }
 
     private static boolean isSkippedByDefault(String name) {
-        return isUpload(name) || NO_DATA.matcher(name).matches();
+        return HIDDEN.matcher(name).matches() || reasonToSkip(name).isPresent();
     }
 }

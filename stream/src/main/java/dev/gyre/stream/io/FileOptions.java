@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param lastLineAfter how long a file must be unchanged before an unterminated last line is emitted, or empty for the
  *     default
  * @param rotatedTo further folders in which to look for rotated files
+ * @param rotationWait how long a rotated file may still be written after the next one has content
  * @param skipsLostLines whether to continue if the file of a position cannot be found
  */
 record FileOptions(
@@ -29,14 +30,26 @@ record FileOptions(
         Optional<Charset> charset,
         Optional<Duration> lastLineAfter,
         List<Path> rotatedTo,
+        Duration rotationWait,
         boolean skipsLostLines) {
     /** The value of {@code lastLineAfter} for a source that emits only whole lines. */
     static final Duration NEVER = ChronoUnit.FOREVER.getDuration();
 
+    /** Long enough for the processes of a server to reopen their log one after another. */
+    private static final Duration DEFAULT_ROTATION_WAIT = Duration.ofSeconds(5);
+
     static FileOptions of(Path path, boolean isSingleFile) {
         var filter = FileNameFilter.all(path.getFileSystem());
         return new FileOptions(
-                path, isSingleFile, filter, Optional.empty(), Optional.empty(), Optional.empty(), List.of(), false);
+                path,
+                isSingleFile,
+                filter,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                DEFAULT_ROTATION_WAIT,
+                false);
     }
 
     /** Returns the file of a partition. */
@@ -45,30 +58,62 @@ record FileOptions(
     }
 
     FileOptions withFilter(FileNameFilter value) {
-        return new FileOptions(path, isSingleFile, value, following, charset, lastLineAfter, rotatedTo, skipsLostLines);
+        return new FileOptions(
+                path, isSingleFile, value, following, charset, lastLineAfter, rotatedTo, rotationWait, skipsLostLines);
     }
 
     FileOptions withFollowing(Duration value) {
         return new FileOptions(
-                path, isSingleFile, filter, Optional.of(value), charset, lastLineAfter, rotatedTo, skipsLostLines);
+                path,
+                isSingleFile,
+                filter,
+                Optional.of(value),
+                charset,
+                lastLineAfter,
+                rotatedTo,
+                rotationWait,
+                skipsLostLines);
     }
 
     FileOptions withCharset(Charset value) {
         return new FileOptions(
-                path, isSingleFile, filter, following, Optional.of(value), lastLineAfter, rotatedTo, skipsLostLines);
+                path,
+                isSingleFile,
+                filter,
+                following,
+                Optional.of(value),
+                lastLineAfter,
+                rotatedTo,
+                rotationWait,
+                skipsLostLines);
     }
 
     FileOptions withLastLineAfter(Duration value) {
         return new FileOptions(
-                path, isSingleFile, filter, following, charset, Optional.of(value), rotatedTo, skipsLostLines);
+                path,
+                isSingleFile,
+                filter,
+                following,
+                charset,
+                Optional.of(value),
+                rotatedTo,
+                rotationWait,
+                skipsLostLines);
     }
 
     FileOptions withRotatedTo(Path folder) {
         var folders = Stream.concat(rotatedTo.stream(), Stream.of(folder)).toList();
-        return new FileOptions(path, isSingleFile, filter, following, charset, lastLineAfter, folders, skipsLostLines);
+        return new FileOptions(
+                path, isSingleFile, filter, following, charset, lastLineAfter, folders, rotationWait, skipsLostLines);
+    }
+
+    FileOptions withRotationWait(Duration value) {
+        return new FileOptions(
+                path, isSingleFile, filter, following, charset, lastLineAfter, rotatedTo, value, skipsLostLines);
     }
 
     FileOptions withSkipsLostLines() {
-        return new FileOptions(path, isSingleFile, filter, following, charset, lastLineAfter, rotatedTo, true);
+        return new FileOptions(
+                path, isSingleFile, filter, following, charset, lastLineAfter, rotatedTo, rotationWait, true);
     }
 }

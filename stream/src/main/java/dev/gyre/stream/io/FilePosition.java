@@ -29,7 +29,9 @@ record FilePosition(FileCursor cursor, FileStat file, long seen, Phase phase) {
         /** The file has grown after the reader had reached its end. */
         GROWING(1),
         /** The file has lost the partition's name. */
-        ROTATED(2);
+        ROTATED(2),
+        /** In addition, a later file has been seen with content. */
+        SUPERSEDED(3);
 
         private final long stored;
 
@@ -101,7 +103,7 @@ record FilePosition(FileCursor cursor, FileStat file, long seen, Phase phase) {
     }
 
     boolean isRotated() {
-        return phase == Phase.ROTATED;
+        return phase == Phase.ROTATED || phase == Phase.SUPERSEDED;
     }
 
     /** Returns whether the file has been read to its end after it was rotated. */
@@ -140,6 +142,11 @@ record FilePosition(FileCursor cursor, FileStat file, long seen, Phase phase) {
     /** Returns this position in a file that has lost the partition's name. */
     FilePosition rotated() {
         return isRotated() ? this : new FilePosition(cursor, file, UNSEEN, Phase.ROTATED);
+    }
+
+    /** Returns this position in a rotated file whose successor has content. */
+    FilePosition superseded() {
+        return new FilePosition(cursor, file, seen, Phase.SUPERSEDED);
     }
 
     /** Returns this position in a rotated file that has the same content, such as a compressed copy. */

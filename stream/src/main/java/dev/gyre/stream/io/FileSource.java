@@ -88,10 +88,16 @@ public final class FileSource<T> implements Source<T> {
     }
 
     @Override
-    public boolean selects(String partition) {
+    public boolean selectsPartition(String partition) {
         return options.isSingleFile()
                 ? partition.equals(TextFiles.name(options.path()))
                 : options.filter().selects(options.path().getFileSystem().getPath(partition));
+    }
+
+    /** Returns a warning if the latest listing of the folder has skipped entries that may be meant as input. */
+    @Override
+    public List<String> sourceWarnings() {
+        return folder.flatMap(InputFolderScanner::warning).stream().toList();
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.gyre.stream.api.Source;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +21,11 @@ import org.slf4j.LoggerFactory;
  * has the name now is the <i>current</i> one. A {@link FileLocator} finds the others.
  *
  * <p>The position stays at the end of a rotated file until a line of the next file has been read. An empty file has no
- * fingerprint, and could not be recognized after further rotations. Content in the next file also shows that the writer
- * has reopened its log.
+ * fingerprint, and could not be recognized after further rotations.
+ *
+ * <p>Content in the next file also shows that a writer has reopened its log. Until then, the rotated file is followed
+ * without a limit of time. Other writers may reopen later still, so the file is left only when it has not grown during
+ * one more wait. The position records how far that has come.
  *
  * <p>A file of a folder is open only while there is something to read, because a job may follow thousands. A single
  * followed file stays open, so that it can be read to its end whatever a rotation does with it.
@@ -32,6 +36,9 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
 
     /** The same for a followed file, where waiting delays only one line. */
     private static final Duration FOLLOWED_QUIET_PERIOD = Duration.ofMinutes(1);
+
+    /** Writers fill buffers of a multiple of this size, and flush them in the middle of a line. */
+    private static final int WRITE_BUFFER_BYTES = 4 << 10;
 
     /** The wait for a rotation to finish renaming files. */
     private static final Duration RETRY = Duration.ofMillis(20);
@@ -61,6 +68,9 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
     /** The size of the rotated files that follow the open one, when they were last listed. */
     private long backlogBytes;
 
+    /** For how long writes to the open rotated file have kept the reader from the next one. */
+    private Duration heldUp = Duration.ZERO;
+
     private ReadStatus status = ReadStatus.BEHIND;
 
     private record Watch(Path path, Optional<FileStat> stat) {
@@ -80,7 +90,9 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
     @Override
     public Polled poll(Output<T> out, int max) {
         if (!watched.isEmpty() && !wakes()) {
-            return Polled.later(options.following().orElseThrow());
+            return readLateLines(out, max)
+                    ? Polled.MORE
+                    : Polled.later(options.following().orElseThrow());
         }
         status = ReadStatus.BEHIND;
         try {
@@ -98,12 +110,17 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
                 return Polled.MORE;
             }
             if (current.isEmpty()) {
-                return atEndOfRotated(records, out);
+                return atEndOfRotated(records, out, max);
             }
             return options.following().isPresent() ? atEndOfFollowed(records, out) : atEndOfBounded(records, out);
         } catch (FoundFile.Moving e) {
             return Polled.later(RETRY);
         }
+    }
+
+    /** Reads from a rotated file that is still open, and returns whether it has more. It may have no name to watch. */
+    private boolean readLateLines(Output<T> out, int max) {
+        return reader != null && current.isEmpty() && reader.read(out, max);
     }
 
     /** Returns whether there may be something to read again, and if so, stops watching. */
@@ -155,14 +172,16 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
         }
     }
 
-    private void start(FoundFile file, FileLineScanner lines, boolean isCurrent) {
-        reader = new FileRecordReader<>(lines, format);
+    private FileRecordReader<T> start(FoundFile file, FileLineScanner lines, boolean isCurrent) {
         current = isCurrent ? Optional.of(file.stat()) : Optional.empty();
         head = new byte[0];
+        heldUp = Duration.ZERO;
+        reader = new FileRecordReader<>(lines, format);
+        return reader;
     }
 
     /** Leaves the file that has been read for the first of {@code later}. */
-    private void advance(List<FoundFile> later) {
+    private FileRecordReader<T> advance(List<FoundFile> later) {
         var next = later.getFirst();
         var lines = next.openAt(FileCursor.START, options.charset(), true).orElseThrow();
         close();
@@ -175,7 +194,7 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
                 .filter(file -> !file.path().equals(path))
                 .mapToLong(file -> file.stat().size())
                 .sum();
-        start(next, lines, isCurrent);
+        return start(next, lines, isCurrent);
     }
 
     private Polled missing(Watch watch) {
@@ -189,7 +208,9 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
         } else if (locator.isFolderMissing()) {
             return unreachable();
         }
-        return await(ReadStatus.GONE, List.of(watch));
+        // Deleting a file that has been read is routine in a folder, and deserves no notice.
+        boolean isConsumed = !options.isSingleFile() && wasThere && (!mark.hasTime() || mark.seen() == mark.offset());
+        return await(isConsumed ? ReadStatus.DORMANT : ReadStatus.GONE, List.of(watch));
     }
 
     private Polled unreachable() {
@@ -243,15 +264,18 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
         if (lines.isCut()) {
             current = Optional.empty(); // its last line is never due
         }
-        boolean isOnlyFile = options.isSingleFile()
-                && before.id() != 0
-                && before.id() == mark.file().id();
-        if (!isOnlyFile
-                || lines.isCompressed()
-                || (predecessor != null && lines.cursor().isAtStart())) {
+        if (!staysOpen(lines) || before.id() != mark.file().id()) {
             close();
         }
         return await(ReadStatus.CAUGHT_UP, List.of(new Watch(path, Optional.of(before))));
+    }
+
+    /** Returns whether a followed file is kept open while it has nothing to read. */
+    private boolean staysOpen(FileLineScanner lines) {
+        return options.isSingleFile()
+                && mark.file().id() != 0
+                && !lines.isCompressed()
+                && (predecessor == null || !lines.cursor().isAtStart());
     }
 
     /** Returns the latest attributes of the current file, and notes its time if all of it has been read. */
@@ -266,7 +290,9 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
 
     /** Returns whether a followed file has been unchanged for so long that its last line needs no terminator. */
     private boolean isComplete(FileStat stat) {
-        boolean mayBeComplete = !options.isSingleFile() && mark.phase() == FilePosition.Phase.ARRIVED;
+        boolean mayBeComplete = !options.isSingleFile()
+                && mark.phase() == FilePosition.Phase.ARRIVED
+                && stat.size() % WRITE_BUFFER_BYTES != 0;
         var period = options.lastLineAfter().orElse(mayBeComplete ? FOLLOWED_QUIET_PERIOD : FileOptions.NEVER);
         return stat.quiet().compareTo(period) >= 0;
     }
@@ -275,7 +301,7 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
         return options.lastLineAfter().equals(Optional.of(FileOptions.NEVER));
     }
 
-    private Polled atEndOfRotated(FileRecordReader<T> records, Output<T> out) {
+    private Polled atEndOfRotated(FileRecordReader<T> records, Output<T> out, int max) {
         if (options.following().isPresent() && locator.isFolderMissing()) {
             watched = List.of(new Watch(path, Optional.empty()));
             return unreachable();
@@ -283,7 +309,8 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
         var lines = records.lines();
         var watch = new Watch(path, FileStat.at(path));
         var found = locator.successors(mark.withCursor(lines.cursor()), lines.head());
-        if (found.isContinued()) {
+        if (found.continuation().isPresent()) {
+            mark = mark.current().withFile(found.continuation().get().stat());
             close();
             return Polled.MORE;
         }
@@ -292,34 +319,64 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
             return Polled.MORE; // written before the writer turned to the next file
         }
         var later = found.later();
-        boolean isCompressed = !lines.isCut()
-                && found.file()
-                        .filter(file -> RotatedNames.isCompressed(file.name()))
-                        .isPresent();
-        boolean hasGrown = mark.seen() != lines.end();
-        mark = mark.withEnd(lines.end());
-        // Some of several writers may still have the file open, unless it has been superseded twice.
-        if (hasGrown && later.size() < (isCompressed ? 1 : 2)) {
-            return Polled.later(QUIET_PERIOD);
+        var before = mark;
+        mark = later.isEmpty()
+                ? mark.withEnd(lines.end())
+                : mark.withEnd(lines.end()).superseded();
+        var own = found.file()
+                .filter(file -> !lines.isCompressed()
+                        && file.stat().id() == before.file().id());
+        var wait = mark.equals(before) ? Duration.ZERO : waitForWriters(lines, own, later);
+        if (wait.isPositive()) {
+            heldUp = later.isEmpty() ? Duration.ZERO : heldUp.plus(wait);
+            return Polled.later(wait);
         }
         requireUncut(lines);
-        if (!later.isEmpty() || isCompressed || (options.following().isEmpty() && !hasWholeLines())) {
+        if (!later.isEmpty() || lines.isCompressed() || (options.following().isEmpty() && !hasWholeLines())) {
             if (!records.readRest(out)) {
                 return Polled.MORE;
             }
             records.end();
         }
-        if (!later.isEmpty()) {
-            advance(later);
-            return Polled.MORE;
+        if (later.isEmpty()) {
+            return awaitSuccessor(lines, watch, found.file());
         }
-        if (found.file().isEmpty()) {
-            return await(watch.stat().isPresent() ? ReadStatus.CAUGHT_UP : ReadStatus.GONE, List.of(watch));
+        var next = advance(later);
+        own.ifPresent(file -> locator.leave(file, lines.end()));
+        next.read(out, max); // only this moves the position into the next file
+        return Polled.MORE;
+    }
+
+    /**
+     * Returns how long to wait for more at the end of a rotated file that has just grown or been superseded.
+     *
+     * @param own the open file, unless it is compressed or has been deleted
+     */
+    private Duration waitForWriters(FileLineScanner lines, Optional<FoundFile> own, List<FoundFile> later) {
+        if (lines.isCompressed()) {
+            return lines.isCut() ? QUIET_PERIOD : Duration.ZERO;
         }
-        var file = found.file().get();
-        withheld = found.file().filter(any -> lines.hasRest());
-        close();
-        return await(ReadStatus.CAUGHT_UP, List.of(watch, new Watch(file.path(), Optional.of(file.stat()))));
+        if (later.isEmpty()) {
+            return options.following().isPresent() ? Duration.ZERO : QUIET_PERIOD;
+        }
+        var sinceNextWritten = later.getFirst().stat().quiet();
+        // After a second rotation, a writer that never reopens its log does not hold up the others any longer.
+        var sinceOwnWritten = later.size() > 1
+                ? sinceNextWritten
+                : own.map(file -> file.stat().quiet()).orElse(Duration.ZERO);
+        return options.rotationWait().minus(Collections.min(List.of(sinceNextWritten, sinceOwnWritten)));
+    }
+
+    /** Ends a poll at the end of a rotated file, which is found as {@code file}, while no later one has content. */
+    private Polled awaitSuccessor(FileLineScanner lines, Watch log, Optional<FoundFile> file) {
+        if (file.isEmpty()) {
+            return await(log.stat().isPresent() ? ReadStatus.CAUGHT_UP : ReadStatus.GONE, List.of(log));
+        }
+        withheld = file.filter(any -> lines.hasRest());
+        if (!staysOpen(lines)) {
+            close();
+        }
+        return await(ReadStatus.CAUGHT_UP, List.of(log, new Watch(file.get().path(), file.map(FoundFile::stat))));
     }
 
     private static void requireUncut(FileLineScanner lines) {
@@ -332,13 +389,13 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
     }
 
     @Override
-    public ReadStatus status() {
+    public ReadStatus statusAfterPoll() {
         return status;
     }
 
     /** Returns the bytes that are left on disk. It is an estimate if files are compressed, or have not been listed. */
     @Override
-    public Lag lag() {
+    public Lag inputLag() {
         if (status == ReadStatus.GONE || status == ReadStatus.DORMANT) {
             return Lag.ofBytes(0);
         }
@@ -358,12 +415,16 @@ final class FileSourcePartition<T> implements Source.Partition<T> {
     }
 
     @Override
-    public List<String> warnings() {
+    public List<String> partitionWarnings() {
         var all = new ArrayList<>(locator.warnings());
         withheld.filter(file -> file.stat().quiet().compareTo(FOLLOWED_QUIET_PERIOD) > 0 && !hasWholeLines())
                 .ifPresent(file -> all.add(file.path() + " has ended in an incomplete record for more than a minute,"
                         + " which is not read until the rest is written. If the file is complete and only lacks a line"
                         + " break, use lastLineAfter(…)"));
+        if (heldUp.minus(options.rotationWait()).compareTo(FOLLOWED_QUIET_PERIOD) > 0) {
+            all.add(path + " is not read yet, because the file that has been rotated from it is still being written;"
+                    + " make all writers reopen the log after a rotation");
+        }
         return all;
     }
 

@@ -53,6 +53,16 @@ record FileStat(long id, long size, long modified, long created) {
         return created != 0 ? created == later.created : modified == 0 || later.created <= modified;
     }
 
+    /** Returns the creation time, given that the JDK and the file system report such times. */
+    long birth() {
+        return created != 0 ? created : modified;
+    }
+
+    /** Returns whether this file is known to have been created before {@code other}, which is on the same disk. */
+    boolean isOlderThan(FileStat other) {
+        return (created != 0 || other.created != 0) && birth() < other.birth();
+    }
+
     /** Returns the time since the last modification, or zero if a file server's clock is ahead of the local one. */
     Duration quiet() {
         var quiet = Duration.between(Instant.EPOCH.plusNanos(modified), Instant.now());

@@ -28,7 +28,7 @@ record FoundFile(Path path, FileStat stat) {
     /**
      * Opens the file at its beginning.
      *
-     * @throws Moving if the path does not lead to this file any more
+     * @throws Moving if the path does not lead to this file any more, or the file has been truncated
      */
     FileLineScanner open(Optional<Charset> charset, boolean skipsHole) {
         var source = SinkFileSystem.on(path, "read", () -> {
@@ -42,7 +42,7 @@ record FoundFile(Path path, FileStat stat) {
         return keepIf(
                         lines,
                         opened -> FileStat.at(path)
-                                .filter(now -> now.id() == stat.id())
+                                .filter(now -> stat.mayBe(now) && now.size() >= stat.size())
                                 .isPresent())
                 .orElseThrow(Moving::new);
     }
@@ -52,10 +52,10 @@ record FoundFile(Path path, FileStat stat) {
         return keepIf(open(charset, skipsHole), lines -> lines.seek(cursor));
     }
 
-    /** Returns the first kilobyte of the content. */
-    byte[] head() {
+    /** Returns the first {@code count} bytes of the content, or all of a shorter one. */
+    byte[] head(int count) {
         try (var lines = open(Optional.empty(), false)) {
-            return lines.readHead();
+            return lines.readHead(count);
         }
     }
 

@@ -12,11 +12,12 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -36,10 +37,11 @@ final class InputFolderScanner {
      */
     private static final int ROUNDS_TO_NOTICE = 2;
 
-    private static final int MAX_WARNINGS = 20;
+    /** The most entries that one listing names in the log. Later listings name the others. */
+    private static final int MAX_WARNINGS = 100;
 
-    /** A file with the name of an upload that has been unchanged for this long may be meant as input. */
-    private static final Duration STALLED_UPLOAD = Duration.ofMinutes(1);
+    /** How much of {@code a} and {@code a.gz} is compared. Different files can share a long header. */
+    private static final int COMPARED_BYTES = 256 << 10;
 
     private static final String GZIP = ".gz";
 
@@ -115,9 +117,11 @@ final class InputFolderScanner {
             }
             int depth = filter.isRecursive() ? Integer.MAX_VALUE : 1;
             Files.walkFileTree(path, EnumSet.of(FileVisitOption.FOLLOW_LINKS), depth, listing);
-            listing.dropLinks();
-            listing.dropCompressedCopies();
+            listing.findLinks();
+            listing.findCompressedCopies();
+            listing.dropAliases();
         });
+        warnAbout(listing.skipped);
         latest = listing;
         return listing;
     }
@@ -129,6 +133,10 @@ final class InputFolderScanner {
         /** For each name that is not listed because another has the same content, that other name. */
         final TreeMap<String, String> aliases = new TreeMap<>();
 
+        /** The entries that may be meant as input but are not listed, with the reasons. */
+        final TreeMap<Path, String> skipped = new TreeMap<>();
+
+        private final Map<Twins, Boolean> compared = new LinkedHashMap<>();
         private final TreeMap<Path, FileStat> folders = new TreeMap<>();
         /** The file keys, because ids are only their hashes. */
         private final TreeMap<String, Object> keys = new TreeMap<>();
@@ -146,20 +154,21 @@ final class InputFolderScanner {
         public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
             var relative = path.relativize(file);
             if (!filter.lists(relative)) {
-                if (FileNameFilter.isUpload(TextFiles.name(file))
-                        && filter.selects(relative)
-                        && FileStat.of(attributes).quiet().compareTo(STALLED_UPLOAD) > 0) {
-                    warnAbout(
-                            file, "it has the name of an unfinished upload; rename it, or select it with matching(…)");
+                if (attributes.isRegularFile() && attributes.size() > 0 && filter.selects(relative)) {
+                    FileNameFilter.reasonToSkip(TextFiles.name(file))
+                            .ifPresent(why -> skipped.put(
+                                    file,
+                                    why + ", which is read only if the job already has a position in it."
+                                            + " Select it with matching(…), or leave it out with excluding(…)"));
                 }
             } else if (attributes.isRegularFile()) {
                 var name = partitionName(file, relative);
                 files.put(name, FileStat.of(attributes));
                 keys.put(name, attributes.fileKey());
             } else if (attributes.isDirectory()) {
-                warnAbout(file, "it is a folder; use recursive() to read it");
+                skipped.put(file, "it is a folder; read it with recursive(), or leave it out with excluding(…)");
             } else {
-                warnAbout(
+                skipped.put(
                         file,
                         attributes.isSymbolicLink() ? "it is a broken symbolic link" : "it is a pipe or a device");
             }
@@ -178,8 +187,8 @@ final class InputFolderScanner {
             return FileVisitResult.CONTINUE;
         }
 
-        /** Keeps one name of each file: the first in order, among those without a symbolic link if there are any. */
-        void dropLinks() {
+        /** Chooses one name of each file: the first in order, among those without a symbolic link if there are any. */
+        void findLinks() {
             files.forEach((name, stat) -> {
                 var first = stat.id() == 0 ? null : byId.putIfAbsent(stat.id(), name);
                 if (first != null && Objects.equals(keys.get(first), keys.get(name))) {
@@ -191,18 +200,37 @@ final class InputFolderScanner {
             keys.clear();
         }
 
-        /** Drops {@code a.gz} if it begins like {@code a}, as it does while it is being written. */
-        void dropCompressedCopies() {
+        /** Takes {@code a.gz} for an alias if it begins like {@code a}, as it does while it is being written. */
+        void findCompressedCopies() {
             files.forEach((name, stat) -> {
                 var packed = files.get(name + GZIP);
-                if (packed != null
-                        && beginAlike(
-                                new FoundFile(path.resolve(name), stat),
-                                new FoundFile(path.resolve(name + GZIP), packed))) {
-                    aliases.put(name + GZIP, name);
+                if (packed != null) {
+                    var twins = new Twins(
+                            new FoundFile(path.resolve(name), stat), new FoundFile(path.resolve(name + GZIP), packed));
+                    if (compare(twins)) {
+                        aliases.put(name + GZIP, name);
+                    }
                 }
             });
-            aliases.keySet().forEach(files::remove);
+        }
+
+        private boolean compare(Twins twins) {
+            var known = latest == null ? null : latest.compared.get(twins);
+            try {
+                boolean areAlike = known == null ? twins.beginAlike() : known;
+                compared.put(twins, areAlike);
+                return areAlike;
+            } catch (FoundFile.Moving e) {
+                return true; // the next listing decides
+            }
+        }
+
+        void dropAliases() {
+            aliases.forEach((name, other) -> {
+                files.remove(name);
+                skipped.put(
+                        path.resolve(name), "it has the same content as " + other + "; leave it out with excluding(…)");
+            });
         }
 
         /** Returns whether the folder of the file {@code name} has changed since this listing. */
@@ -223,21 +251,39 @@ final class InputFolderScanner {
         return false;
     }
 
-    private static boolean beginAlike(FoundFile plain, FoundFile packed) {
-        try {
-            var unpacked = packed.head();
-            int difference = Arrays.mismatch(unpacked, plain.head());
+    /** A file and the one that has its name with {@code .gz}. */
+    private record Twins(FoundFile plain, FoundFile packed) {
+        boolean beginAlike() {
+            var unpacked = packed.head(COMPARED_BYTES);
+            int difference = Arrays.mismatch(unpacked, plain.head(COMPARED_BYTES));
             return difference < 0 || difference == unpacked.length;
-        } catch (FoundFile.Moving e) {
-            return true; // the next listing decides
         }
     }
 
-    /** Warns once about an entry that is skipped, because the user may expect it to be read. */
-    private void warnAbout(Path entry, String why) {
-        if (warnedAbout.size() < MAX_WARNINGS && warnedAbout.add(entry)) {
-            log.warn("{} is not read: {}", entry, why);
+    /** Logs each entry once for as long as it is skipped, because the user may expect it to be read. */
+    private void warnAbout(Map<Path, String> skipped) {
+        warnedAbout.retainAll(skipped.keySet());
+        var unnamed = skipped.keySet().stream()
+                .filter(entry -> !warnedAbout.contains(entry))
+                .toList();
+        for (var entry : unnamed.subList(0, Math.min(unnamed.size(), MAX_WARNINGS))) {
+            log.warn("{} is not read: {}", entry, skipped.get(entry));
+            warnedAbout.add(entry);
         }
+        if (unnamed.size() > MAX_WARNINGS) {
+            log.warn("{} more entries of {} are not read", unnamed.size() - MAX_WARNINGS, path);
+        }
+    }
+
+    /** Returns a summary of the entries that the latest listing has skipped, if there are any. */
+    synchronized Optional<String> warning() {
+        if (latest == null || latest.skipped.isEmpty()) {
+            return Optional.empty();
+        }
+        var first = latest.skipped.firstEntry();
+        int others = latest.skipped.size() - 1;
+        return Optional.of("skips " + first.getKey() + ": " + first.getValue()
+                + (others == 0 ? "" : " (and " + others + " more, which the log names)"));
     }
 
     /** Returns the path of a file within the folder, with slashes on every system. */

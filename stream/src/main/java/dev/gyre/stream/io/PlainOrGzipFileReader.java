@@ -53,9 +53,6 @@ abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
         return isCompressed() ? new Gzip(channel) : new Plain(channel);
     }
 
-    /** Returns whether the content is known to be shorter than {@code offset}. */
-    abstract boolean endsBefore(long offset) throws IOException;
-
     @Override
     public void close() throws IOException {
         channel.close();
@@ -70,11 +67,6 @@ abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
         @Override
         int read(ByteBuffer buffer, long offset) throws IOException {
             return channel.read(buffer, offset);
-        }
-
-        @Override
-        boolean endsBefore(long offset) throws IOException {
-            return size() < offset;
         }
 
         @Override
@@ -135,11 +127,6 @@ abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
             from.skipNBytes(offset - at);
             at = offset;
             return from;
-        }
-
-        @Override
-        boolean endsBefore(long offset) {
-            return false;
         }
 
         @Override

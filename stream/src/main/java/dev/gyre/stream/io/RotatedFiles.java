@@ -34,6 +34,9 @@ final class RotatedFiles {
     /** How long logrotate's {@code renamecopy} is given to move {@code app.log.tmp} to its final name. */
     private static final Duration MAX_TRANSIT = Duration.ofMinutes(1);
 
+    /** How much older than the last write that the reader has seen a copy of the same file can be. */
+    private static final Duration COPY_MARGIN = Duration.ofSeconds(2);
+
     private static final String IN_TRANSIT = ".tmp";
 
     private final Path target;
@@ -57,7 +60,7 @@ final class RotatedFiles {
                 try {
                     addCandidates(entry);
                 } catch (AccessDeniedException e) {
-                    continue; // as usual for the subfolders of /var/log
+                    // It cannot hold files that the job could read. This is usual for the subfolders of /var/log.
                 }
             }
         }
@@ -149,10 +152,30 @@ final class RotatedFiles {
         for (var packed : List.copyOf(rotated.values())) {
             var plain = rotated.get(packed.path().resolveSibling(RotatedNames.uncompressed(packed.name())));
             if (plain != null && !plain.equals(packed)) {
-                boolean isStale = plain.stat().modified() < position.file().modified() && !hasInode(plain.stat());
+                boolean isStale = !isRecentEnough(plain) && !hasInode(plain.stat());
                 rotated.remove(isStale ? plain.path() : packed.path());
             }
         }
+    }
+
+    /** Returns whether a file has been written late enough to be a copy of the position's. */
+    boolean isRecentEnough(FoundFile file) {
+        return file.stat().modified() >= position.file().modified() - COPY_MARGIN.toNanos();
+    }
+
+    /** Returns whether the current file is the position's own, given that it has other content. */
+    boolean isTruncated() {
+        if (position.isRotated() || withInode().isPresent() || current.isEmpty()) {
+            return false;
+        }
+        var own = position.file();
+        var now = current.get().stat();
+        // A folder has been modified since its creation, so it shows whether creation times are reported.
+        boolean hasBirths = own.created() != 0
+                || FileStat.at(folderOf(target))
+                        .filter(folder -> folder.created() != 0)
+                        .isPresent();
+        return own.mayBe(now) && (!hasBirths || !position.hasTime() || own.birth() == now.birth());
     }
 
     private boolean hasInode(FileStat stat) {
@@ -222,7 +245,8 @@ final class RotatedFiles {
         long time = position.hasTime()
                 ? Math.min(position.file().modified(), file.stat().modified())
                 : file.stat().modified();
-        var own = new FoundFile(file.path(), new FileStat(0, 0, time, 0));
+        var own =
+                new FoundFile(file.path(), new FileStat(0, 0, time, file.stat().created()));
         var series = names.oldestFirst(rotated.values().stream()
                 .filter(other -> isSameSeries(file, other))
                 .map(other -> other.equals(file) ? own : other)
@@ -270,6 +294,6 @@ final class RotatedFiles {
 
     private static boolean hasContent(FoundFile file) {
         long size = file.stat().size();
-        return size > MAX_EMPTY_GZIP_BYTES || (size > 0 && file.head().length > 0);
+        return size > MAX_EMPTY_GZIP_BYTES || (size > 0 && file.head(1).length > 0);
     }
 }

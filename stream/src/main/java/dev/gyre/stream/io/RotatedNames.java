@@ -121,8 +121,17 @@ final class RotatedNames {
             return inTime;
         }
         // logrotate gives the number 1 to the newest file, and Log4j 2 to the oldest.
-        boolean countsUp = inTime.equals(ascending) && byTime.compare(inTime.getFirst(), inTime.getLast()) < 0;
+        boolean countsUp = inTime.equals(ascending)
+                && byTime.compare(inTime.getFirst(), inTime.getLast()) < 0
+                && !isLateWrite(inTime);
         return countsUp ? ascending : ascending.reversed();
+    }
+
+    /** Returns whether the later of two files was created first. A compressed file is created too late to tell. */
+    private static boolean isLateWrite(List<FoundFile> inTime) {
+        return inTime.size() == 2
+                && inTime.stream().noneMatch(file -> isCompressed(file.name()))
+                && inTime.getLast().stat().isOlderThan(inTime.getFirst().stat());
     }
 
     private static boolean isDate(String stamp) {

@@ -36,8 +36,9 @@ import java.util.Optional;
  *
  * <p>When a log has been rotated, the source finds the file that it was reading by its inode or its content, also if it
  * has been compressed with gzip. It reads the rest of that file, then all files that have been rotated since, and then
- * the log itself. It looks in the log's folder, in the direct subfolders, and in {@link #rotatedTo}. Rotation by
- * {@code copytruncate} is followed with a warning, because that mode itself can lose lines.
+ * the log itself. It looks in the log's folder, in the direct subfolders, and in {@link #rotatedTo}. It waits for
+ * writers that reopen the log late; see {@link #rotationWait}. Rotation by {@code copytruncate} is followed with a
+ * warning, because that mode itself can lose lines.
  *
  * <h2>Text</h2>
  *
@@ -49,15 +50,17 @@ import java.util.Optional;
  * <h2>An unterminated last line</h2>
  *
  * <p>A bounded source emits a last line without a terminator once the file has been unchanged for two seconds. A source
- * that follows a folder does so after a minute, in files that it has not seen growing. Otherwise the line waits for its
- * terminator or for a rotation, with a warning after a minute. {@link #wholeLines} and {@link #lastLineAfter} change
- * this. If a line grows after it has been emitted, the job fails, because part of it would count twice.
+ * that follows a folder does so after a minute, unless it has seen the file grow, or the file ends at a multiple of
+ * 4 KiB as a writer's buffer does. Otherwise the line waits for its terminator or for a rotation, with a warning after a
+ * minute. {@link #wholeLines} and {@link #lastLineAfter} change this. If a line grows after it has been emitted, the job
+ * fails, because part of it would count twice.
  *
  * <h2>Sinks</h2>
  *
  * <p>The sinks write each record as {@link String#valueOf(Object)} in UTF-8, followed by {@code \n}. Line breaks within
- * a record are not escaped. For files that roll by size and age, use a {@link FileSink}. The page
- * {@code docs/connectors/file-sinks.md} has further details and limits.
+ * a record are not escaped. For a job that keeps running, {@link FileSink} writes fewer and larger files.
+ *
+ * <p>The pages {@code files.md} and {@code file-sinks.md} in {@code docs/connectors} have further details and limits.
  */
 public final class TextFiles implements Source<String> {
     /**
@@ -90,7 +93,10 @@ public final class TextFiles implements Source<String> {
      * </ul>
      *
      * <p>A file that has several names, through links or as {@code a.txt} beside {@code a.txt.gz}, is read once.
-     * Subfolders, pipes, devices and broken links are skipped with a warning.
+     * Subfolders, pipes, devices and broken links are skipped.
+     *
+     * <p>A warning names each entry that is skipped, except for hidden files, backups, empty files and what the
+     * patterns leave out. A file in which the job already has a position is read on even if it has a name from the list.
      */
     public static TextFiles in(Path folder) {
         return new TextFiles(FileOptions.of(folder, false));
@@ -109,7 +115,8 @@ public final class TextFiles implements Source<String> {
      * Returns a source that reads only the files that match one of {@code globs}, or a pattern of an earlier call.
      *
      * <pre>{@code
-     * Source<String> exports = TextFiles.in(inbox).recursive().matching("*.csv", "*.csv.gz").excluding("drafts");
+     * Source<String> exports =
+     *         TextFiles.in(inbox).recursive().matching("*.csv", "*.csv.gz").excluding("drafts");
      * }</pre>
      *
      * <p>Patterns have the {@linkplain java.nio.file.FileSystem#getPathMatcher glob syntax}. One without a slash is
@@ -217,6 +224,24 @@ public final class TextFiles implements Source<String> {
     }
 
     /**
+     * Returns a source that moves on from a rotated file when the next one has had content for {@code wait}, and the
+     * rotated one has not grown for as long. The default is five seconds.
+     *
+     * <p>A log with one writer needs no wait, however late that reopens it. The wait is for logs with several, such as
+     * the processes of a web server, of which some still write to the old file while others use the new one. It delays
+     * the first lines of each new file. Lines that are written to a file after the source has left it are not read, and
+     * cause a warning.
+     *
+     * @throws IllegalArgumentException if {@code wait} is negative
+     */
+    public TextFiles rotationWait(Duration wait) {
+        if (wait.isNegative()) {
+            throw new IllegalArgumentException("rotationWait: the time must not be negative, but was " + wait);
+        }
+        return new TextFiles(options.withRotationWait(wait));
+    }
+
+    /**
      * Returns a source that continues with a warning if the file that it was reading has been replaced and cannot be
      * found, as when old logs are deleted while the job is stopped. It reads the rotated files that are newer, and then
      * the new file from its beginning. An edited file is therefore read again. By default the job fails instead.
@@ -256,8 +281,13 @@ public final class TextFiles implements Source<String> {
     }
 
     @Override
-    public boolean selects(String partition) {
-        return lines.selects(partition);
+    public boolean selectsPartition(String partition) {
+        return lines.selectsPartition(partition);
+    }
+
+    @Override
+    public List<String> sourceWarnings() {
+        return lines.sourceWarnings();
     }
 
     /** Returns the kind of this source; see {@link FileSource#snapshotIdentity}. */

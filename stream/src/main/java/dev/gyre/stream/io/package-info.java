@@ -1,6 +1,7 @@
 /**
- * Built-in sources and sinks: text files ({@link TextFiles}), collections and ranges ({@link Sources}, {@link Sinks}),
- * and the entries of a Raft log ({@link LogSource}). The connectors for Kafka and JDBC are separate artifacts.
+ * Built-in sources and sinks: text files ({@link TextFiles}, {@link FileSink}), collections and ranges
+ * ({@link Sources}, {@link Sinks}), and the entries of a Raft log ({@link LogSource}). The connectors for Kafka and JDBC
+ * are separate artifacts, and so are the formats CSV and JSON lines.
  *
  * <pre>{@code
  * var job = Job.named(
@@ -11,7 +12,7 @@
  * }</pre>
  *
  * <p>The file source and sinks perform blocking I/O on the worker's thread. They read a block at a time, buffer their
- * writes, and fsync once for each snapshot. The page {@code docs/connectors/files.md} describes their guarantees and
- * limits.
+ * writes, and fsync once for each snapshot. The pages {@code files.md} and {@code file-sinks.md} in
+ * {@code docs/connectors} describe their guarantees and limits.
  */
 package dev.gyre.stream.io;

@@ -4,22 +4,32 @@ import static dev.gyre.stream.io.RotationTest.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.testing.SourceKit;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.Resources;
 
 /** Tests which files are read, formats, origins, and the contract for sources that run unattended. */
 class FileSourceTest {
@@ -90,6 +100,127 @@ class FileSourceTest {
         create("a.csv", "b.csv.part", "_SUCCESS", "_committed_1", "desktop.ini");
         assertThat(TextFiles.in(inbox).matching("*").partitions()).containsExactly("a.csv");
         assertThat(TextFiles.in(inbox).matching("*.part").partitions()).containsExactly("b.csv.part");
+    }
+
+    @Test
+    @ResourceLock(Resources.SYSTEM_ERR)
+    void eachFileThatIsSkippedWithoutAPatternIsNamedInAWarning() throws IOException {
+        create("a.txt", "b.tmp", "_committed_1", "excluded.tmp", ".hidden");
+        Files.createFile(inbox.resolve("_SUCCESS"));
+        Files.createSymbolicLink(inbox.resolve("current"), file);
+        RotationTest.gzip(file);
+        var files = TextFiles.in(inbox).excluding("excluded.*");
+        var logged = new ByteArrayOutputStream();
+        var before = System.err;
+        System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
+        try {
+            assertThat(files.partitions()).containsExactly("a.txt").isEqualTo(files.partitions());
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(logged.toString(StandardCharsets.UTF_8).lines().filter(line -> line.contains(inbox.toString())))
+                .map(line -> line.replaceAll(".*/(\\S+) is not read: .*", "$1"))
+                .containsExactly("_committed_1", "a.txt.gz", "b.tmp", "current");
+        assertThat(files.sourceWarnings()).singleElement().asString().contains("_committed_1", "3 more");
+    }
+
+    @Test
+    void skippedNameWithAStoredPositionIsReadToItsEnd() throws IOException, InterruptedException {
+        create("a.tmp");
+        var settings = LocalJob.Settings.workers(1).durableIn(home.resolve("state"));
+        assertThat(run(TextFiles.in(inbox).matching("*.tmp"), settings)).containsExactly("a.tmp");
+        append(inbox.resolve("a.tmp"), "more\n");
+        create("b.tmp");
+        assertThat(run(TextFiles.in(inbox), settings)).containsExactly("more");
+    }
+
+    private static List<String> run(Source<String> source, LocalJob.Settings settings) throws InterruptedException {
+        var lines = new ArrayList<String>();
+        var job = Job.named("files", flow -> flow.source("in", source).sink("out", Sinks.collecting(lines)));
+        try (var running = LocalJob.start(job, settings)) {
+            running.await();
+        }
+        return lines;
+    }
+
+    @Test
+    void malformedLineFailsTheJobWithoutARestart() throws IOException {
+        Files.writeString(file, "ok\ncaf\u00e9\n", StandardCharsets.ISO_8859_1);
+        var attempts = new AtomicInteger();
+        var counted = TextFiles.file(file).<String>as(() -> (text, out) -> attempts.incrementAndGet());
+        assertThatThrownBy(() -> run(counted, LocalJob.Settings.workers(1)))
+                .hasMessageContainingAll("line 2 of " + file, "is not valid UTF-8", "onError");
+        assertThat(attempts).hasValue(1);
+    }
+
+    @Test
+    void compressedFileThatSharesOnlyALongHeaderIsRead() throws IOException {
+        var header = "column,".repeat(1_000) + "\n";
+        RotationTest.gzip(Files.writeString(file, header + "old\n"));
+        Files.writeString(file, header + "new\n");
+        assertThat(TextFiles.in(inbox).partitions()).containsExactly("a.txt", "a.txt.gz");
+    }
+
+    @Test
+    void deletedFileIsGoneOnlyIfItHadMoreToRead() throws IOException {
+        for (var text : List.of("one\n", "one\ntw")) {
+            append(file, text);
+            try (var run =
+                    new PartitionRun(TextFiles.in(inbox).following(SECOND).wholeLines(), "a.txt")) {
+                run.read();
+                Files.delete(file);
+                run.read();
+                assertThat(run.status).isEqualTo(text.endsWith("\n") ? ReadStatus.DORMANT : ReadStatus.GONE);
+            }
+        }
+    }
+
+    @Test
+    void fileThatEndsWithAFullBufferIsNotTakenForComplete() throws IOException {
+        Files.setLastModifiedTime(Files.writeString(file, "one\n" + "x".repeat(8_188)), FileTime.fromMillis(1));
+        var kit = SourceKit.of(TextFiles.in(inbox).following(SECOND));
+        assertThat(kit.run()).containsExactly("one");
+        assertThat(kit.warnings()).singleElement().asString().contains(file.toString());
+    }
+
+    /** Parses records that are enclosed in brackets, which cannot be nested. */
+    private static final class BracketParser implements FileFormat.Parser<String> {
+        private boolean isNested;
+
+        @Override
+        public boolean continues(String line, boolean isFirst) {
+            isNested = !isFirst && line.startsWith("[");
+            return !isNested && !line.endsWith("]");
+        }
+
+        @Override
+        public boolean abandons() {
+            return isNested;
+        }
+
+        @Override
+        public void parse(FileFormat.Text text, Output<String> out) {
+            out.emit(text.line() + text.content());
+        }
+    }
+
+    @Test
+    void abandonedRecordCostsOnlyItsFirstLine() throws IOException {
+        append(file, "[a\n[b\nc]\n[d]\n");
+        var kit = SourceKit.of(TextFiles.file(file).following(SECOND).as(BracketParser::new));
+        assertThat(kit.run()).containsExactly("2[b\nc]", "4[d]");
+        assertThat(kit.rejected()).extracting(bad -> bad.record().text()).containsExactly("[a");
+    }
+
+    @Test
+    void recordThatOutgrowsTheLimitIsAbandoned() throws IOException {
+        var half = "x".repeat(TextFiles.MAX_LINE_BYTES / 2);
+        append(file, "[a\n" + half + "\n" + half + "\nb]\n[c]\n");
+        var kit = SourceKit.of(TextFiles.file(file).following(SECOND).as(BracketParser::new));
+        assertThat(kit.run()).map(String::length).containsExactly(half.length() + "3\nb]".length(), "5[c]".length());
+        assertThat(kit.rejected())
+                .map(bad -> bad.record().origin())
+                .containsExactly("line 1 of " + file, "line 2 of " + file);
     }
 
     @Test

@@ -2,13 +2,13 @@ package dev.gyre.stream.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.testing.SourceKit;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,8 @@ class IoExamplesTest {
 
         var lines = new ArrayList<String>();
         try (var parts = Files.list(output)) {
-            for (var part : parts.toList()) {
+            for (var part :
+                    parts.filter(file -> !TextFiles.name(file).startsWith(".")).toList()) {
                 assertThat(part.getFileName().toString()).matches("part-\\d{12}-\\d{5}");
                 lines.addAll(Files.readAllLines(part));
             }
@@ -54,14 +55,6 @@ class IoExamplesTest {
 
     record Request(String path, int status) {}
 
-    private static Request read(ObjectMapper json, String line) {
-        try {
-            return json.readValue(line, Request.class);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     @Test
     void jobReadsJsonAndKeepsBadLinesWithTheirNumbers() throws IOException, InterruptedException {
         var log = Files.writeString(folder.resolve("app.log"), "{\"path\":\"/a\",\"status\":503}\noops\n");
@@ -69,22 +62,30 @@ class IoExamplesTest {
         var rejected = folder.resolve("rejected");
 
         var json = new ObjectMapper();
-        var job = Job.named(
-                "failures",
-                flow -> flow.source("log", TextFiles.file(log).withOrigin())
-                        .onError(failed -> failed.map(bad -> bad.record().line() + ": "
-                                        + bad.record().value())
-                                .sink("dead letters", TextFiles.transactional(rejected)))
-                        .map(line -> read(json, line.value()))
-                        .filter(request -> request.status() >= 500)
-                        .map(Request::path)
-                        .sink("paths", TextFiles.transactional(output)));
+        FileFormat<Request> requests = () -> (text, out) -> {
+            try {
+                out.emit(json.readValue(text.content(), Request.class));
+            } catch (JsonProcessingException e) {
+                out.reject(text.raw(), e);
+            }
+        };
+        var job = Job.named("failures", flow -> {
+            var checked = flow.onError(failed ->
+                    failed.map(bad -> bad.record().toString()).sink("dead letters", TextFiles.transactional(rejected)));
+            checked.source("log", TextFiles.file(log).as(requests))
+                    .filter(request -> request.status() >= 500)
+                    .map(Request::path)
+                    .sink("paths", TextFiles.transactional(output));
+        });
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
             running.await();
         }
 
         assertThat(SourceKit.of(TextFiles.in(output)).run()).containsExactly("/a");
-        assertThat(SourceKit.of(TextFiles.in(rejected)).run()).containsExactly("2: oops");
+        assertThat(SourceKit.of(TextFiles.in(rejected)).run())
+                .singleElement()
+                .asString()
+                .contains("line 2 of " + log, "oops");
     }
 
     @Test

@@ -5,43 +5,66 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
+import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Writes one log for each mode of the real logrotate, which rotates them all every second. Each is read by a job, by a
- * reader that restarts after every poll, and by one that runs only at the start and at the end.
+ * Writes one log for each mode of the real logrotate. Each is read by a reader that stays open, by one that restarts
+ * after every poll, and by one that runs only at the start and at the end. Wherever the mode allows it, the writer
+ * continues in the rotated file for a while, as a server does until it reopens its log.
+ *
+ * <p>In an ordinary build, the writers, logrotate and the readers take turns, so nothing depends on timing. With
+ * {@code -Dlogrotate.seconds=120} they also run at the same time, beside a job, with a rotation every second.
  */
 class LogrotateTest {
-    private static final int SECONDS = Integer.getInteger("logrotate.seconds", 3);
-    private static final Path LOGROTATE = Path.of("/usr/sbin/logrotate");
+    private static final Path LOGROTATE = Stream.of(System.getenv("PATH").split(File.pathSeparator, 0))
+            .map(bin -> Path.of(bin, "logrotate"))
+            .filter(Files::isExecutable)
+            .findFirst()
+            .orElse(Path.of("/usr/sbin/logrotate"));
+
     private static final Duration INTERVAL = Duration.ofMillis(20);
 
+    /** The number of lines that a late writer adds to a rotated file. */
+    private static final int LATE_LINES = 5;
+
+    /** ROUND keeps the names of two rotations apart that have the same date. */
     private static final List<String> MODES = List.of(
             "create",
             "nocreate",
             "create;compress",
             "create;compress;delaycompress",
-            "create;dateext;dateformat -%s",
-            "create;dateext;dateformat -%Y-%m-%d-%H%M%S;compress;extension .log",
+            "create;dateext;dateformat -%s-ROUND",
+            "create;dateext;dateformat -%Y-%m-%d-ROUND;compress;extension .log",
             "create;extension .log;start 0",
             "create;olddir old;compress",
             "create;olddir ../archive;compress;delaycompress",
             "renamecopy;olddir old",
             "create;compress;# through a link",
+            "create;compress;delaycompress;# as part of a folder",
             "copy",
             "copytruncate",
             "copytruncate;compress");
@@ -49,17 +72,24 @@ class LogrotateTest {
     @TempDir
     private Path folder;
 
+    private final List<Log> logs = new ArrayList<>();
+    private final SoftAssertions softly = new SoftAssertions();
+    private int written;
+
     /** A log with its writer and its readers. */
     private static final class Log {
         final String mode;
         final Path file;
-        /** Exists while the log is open, so that logrotate can wait, as it does for a server to reopen its log. */
+        /** Exists during a write, so that logrotate can wait before it deletes the file that is being written. */
         final Path writing;
 
         final TextFiles source;
+        final PartitionRun steady;
         final PartitionRun restarting;
         final PartitionRun rare;
         final BlockingQueue<String> ofJob = new LinkedBlockingQueue<>();
+
+        private @Nullable OutputStream writer;
 
         Log(String mode, Path home) throws IOException {
             this.mode = mode;
@@ -67,116 +97,212 @@ class LogrotateTest {
             writing = home.resolve("writing");
             var archive = Files.createDirectory(home.resolve("archive"));
             var path = mode.contains("link") ? Files.createSymbolicLink(home.resolve("app.log"), file) : file;
-            var log = TextFiles.file(path).following(INTERVAL);
-            source = mode.contains("archive") ? log.rotatedTo(archive) : log;
+            var log = mode.contains("folder")
+                    ? TextFiles.in(home.resolve("logs")).matching("*.log")
+                    : TextFiles.file(path);
+            source = (mode.contains("archive") ? log.rotatedTo(archive) : log).following(INTERVAL);
+            steady = new PartitionRun(source, "app.log");
             restarting = new PartitionRun(source, "app.log");
             rare = new PartitionRun(source, "app.log");
         }
 
-        void write(int number) throws IOException {
+        /** Returns whether logrotate deletes the rotated file at once, so that the writer must not be late. */
+        boolean deletesAtOnce() {
+            return mode.contains("renamecopy") || (mode.contains("compress") && !mode.contains("delaycompress"));
+        }
+
+        boolean truncates() {
+            return mode.contains("copytruncate");
+        }
+
+        void write(String line) throws IOException {
             Files.createFile(writing);
-            try (var out = new FileOutputStream(file.toFile(), true)) {
-                out.write((line(number) + "\n").getBytes(StandardCharsets.UTF_8));
+            if (writer == null) {
+                writer = new FileOutputStream(file.toFile(), true);
+            }
+            writer.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+            if (deletesAtOnce()) {
+                closeWriter();
             }
             Files.delete(writing);
         }
 
-        String configuration() {
-            return file + " {\nrotate " + (SECONDS + 5) + "\nmissingok\n" + mode.replace(';', '\n')
-                    + "\npostrotate\nwhile [ -e " + writing + " ]; do sleep 0.01; done\nendscript\n}\n";
+        void closeWriter() throws IOException {
+            if (writer != null) {
+                writer.close();
+                writer = null;
+            }
         }
+
+        String configuration(int round) {
+            var directives = mode.replace(';', '\n').replace("ROUND", Integer.toString(round));
+            var script = "postrotate\nwhile [ -e " + writing + " ]; do sleep 0.01; done\nendscript\n";
+            return file + " {\nrotate " + (round + 2) + "\n" + directives + "\n" + (deletesAtOnce() ? script : "")
+                    + "}\n";
+        }
+    }
+
+    @BeforeEach
+    void startLogs() throws IOException {
+        assumeTrue(Files.isExecutable(LOGROTATE) || "true".equals(System.getenv("CI")), "logrotate is not installed");
+        for (var mode : MODES) {
+            logs.add(new Log(mode, folder.resolve("log" + logs.size())));
+        }
+        writeAndPoll();
+        for (var log : logs) {
+            log.rare.read();
+            log.rare.close();
+        }
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        reopenLogs();
+        for (var log : logs) {
+            List.of(log.steady, log.restarting, log.rare).forEach(PartitionRun::close);
+        }
+    }
+
+    @Test
+    void logsArriveCompleteInEveryModeAndCopytruncateWarns() throws IOException, InterruptedException {
+        for (int round = 0; round < 4; round++) {
+            awaitSuccess(startLogrotate(round));
+            for (int line = 0; line < LATE_LINES; line++) {
+                writeAndPoll();
+            }
+            reopenLogs();
+            // The rounds differ in how far the readers are behind at the next rotation.
+            for (int line = 0; line <= 2 * round; line++) {
+                writeAndPoll();
+            }
+        }
+        checkReaders(false);
+        softly.assertAll();
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "logrotate.seconds", matches = "\\d+")
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void logsThatAreRotatedEverySecondArriveComplete() throws IOException, InterruptedException {
+        var job = Job.named("logs", flow -> {
+            for (var log : logs) {
+                flow.source(log.mode, log.source).sink("to " + log.mode, Sinks.forEach(log.ofJob::add));
+            }
+        });
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2).restarts(0))) {
+            for (var log : logs) {
+                assertThat(readUpToLastLine(log, running)).containsExactly(line(0));
+            }
+            long start = System.nanoTime();
+            for (int round = 0; round < Integer.getInteger("logrotate.seconds"); round++) {
+                var logrotate = startLogrotate(round);
+                while (logrotate.isAlive()) {
+                    tick();
+                }
+                awaitSuccess(logrotate);
+                for (int line = 0; line < LATE_LINES; line++) {
+                    tick();
+                }
+                reopenLogs();
+                do {
+                    tick();
+                } while (System.nanoTime() - start < TimeUnit.SECONDS.toNanos(round + 1));
+            }
+            for (var log : logs) {
+                var read = new ArrayList<>(List.of(line(0)));
+                read.addAll(readUpToLastLine(log, running));
+                checkLines(log.mode + ", job", read, log.truncates());
+            }
+        }
+        checkReaders(true);
+        softly.assertAll();
     }
 
     private static String line(int number) {
         return "request " + number + " has been answered";
     }
 
-    @Test
-    void logsArriveCompleteInEveryModeAndCopytruncateWarns() throws Exception {
-        assumeTrue(Files.isExecutable(LOGROTATE) || "true".equals(System.getenv("CI")), "logrotate is not installed");
-        var logs = new ArrayList<Log>();
-        var configuration = new StringBuilder();
-        for (var mode : MODES) {
-            var log = new Log(mode, folder.resolve("log" + logs.size()));
-            logs.add(log);
-            configuration.append(log.configuration());
-            log.write(0);
-            log.restarting.read();
-            log.rare.read();
-            log.rare.close();
+    private void writeAndPoll() throws IOException {
+        for (var log : logs) {
+            log.write(line(written));
+            log.steady.poll();
+            log.restarting.poll();
+            log.restarting.close();
         }
-        var job = Job.named("logs", flow -> {
-            for (var log : logs) {
-                flow.source(log.mode, log.source).sink("to " + log.mode, Sinks.forEach(log.ofJob::add));
-            }
-        });
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).restarts(0))) {
-            for (var log : logs) {
-                assertThat(log.ofJob.poll(60, TimeUnit.SECONDS)).isEqualTo(line(0));
-            }
-            int count = writeAndRotate(logs, Files.writeString(folder.resolve("logrotate.conf"), configuration));
-            var written =
-                    IntStream.range(0, count).mapToObj(LogrotateTest::line).toList();
-            var softly = new SoftAssertions();
-            for (var log : logs) {
-                var ofJob = new ArrayList<>(List.of(line(0)));
-                while (!ofJob.getLast().equals(written.getLast())) {
-                    var next = log.ofJob.poll(30, TimeUnit.SECONDS);
-                    assertThat(next).as("%s: %s", log.mode, running.failure()).isNotNull();
-                    ofJob.add(next);
-                }
-                check(softly, log.mode + ", job", ofJob, written);
-                for (var run : List.of(log.restarting, log.rare)) {
-                    run.read();
-                    run.close();
-                    check(softly, log.mode + (run == log.rare ? ", rare" : ", restarting"), run.lines, written);
-                    if (log.mode.contains("copytruncate")) {
-                        softly.assertThat(run.warnings).isNotEmpty().allMatch(text -> text.contains("copytruncate"));
-                    } else {
-                        softly.assertThat(run.warnings).as(log.mode).isEmpty();
-                    }
-                }
-            }
-            softly.assertAll();
+        written++;
+    }
+
+    private void tick() throws IOException, InterruptedException {
+        writeAndPoll();
+        Thread.sleep(INTERVAL);
+    }
+
+    private void reopenLogs() throws IOException {
+        for (var log : logs) {
+            log.closeWriter();
+        }
+    }
+
+    private Process startLogrotate(int round) throws IOException {
+        var text = new StringBuilder();
+        logs.forEach(log -> text.append(log.configuration(round)));
+        var configuration = Files.writeString(folder.resolve("logrotate.conf"), text);
+        Files.setPosixFilePermissions(configuration, PosixFilePermissions.fromString("rw-------"));
+        return new ProcessBuilder(LOGROTATE.toString(), "-f", "-s", folder + "/state", configuration.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("logrotate.out").toFile())
+                .start();
+    }
+
+    private void awaitSuccess(Process logrotate) throws IOException, InterruptedException {
+        int status = logrotate.waitFor();
+        assertThat(status).as(Files.readString(folder.resolve("logrotate.out"))).isZero();
+    }
+
+    private List<String> readUpToLastLine(Log log, LocalJob running) throws InterruptedException {
+        var read = new ArrayList<String>();
+        while (read.isEmpty() || !read.getLast().equals(line(written - 1))) {
             assertThat(running.failure()).isEmpty();
+            Stream.ofNullable(log.ofJob.poll(1, TimeUnit.SECONDS)).forEach(read::add);
+        }
+        return read;
+    }
+
+    /**
+     * Lets the readers catch up, and checks their lines and warnings.
+     *
+     * @param wasConcurrent whether lines may have been written between a copy and the truncation
+     */
+    private void checkReaders(boolean wasConcurrent) throws IOException {
+        // Without creation times, a new log with the inode of the old one looks truncated.
+        boolean hasCreationTimes = RotationTest.hasCreationTimes(folder);
+        for (var log : logs) {
+            log.steady.read();
+            log.restarting.readRestarting();
+            log.rare.read();
+            Map.of("steady", log.steady, "restarting", log.restarting, "rare", log.rare)
+                    .forEach((name, run) -> {
+                        var what = log.mode + ", " + name;
+                        checkLines(what, run.lines, wasConcurrent && log.truncates());
+                        if (log.truncates() || !hasCreationTimes) {
+                            softly.assertThat(run.warnings).as(what).allMatch(text -> text.contains("copytruncate"));
+                        }
+                        if (log.truncates() || hasCreationTimes) {
+                            softly.assertThat(run.warnings.isEmpty())
+                                    .as("%s: %s", what, run.warnings)
+                                    .isEqualTo(!log.truncates());
+                        }
+                    });
         }
     }
 
-    private static void check(SoftAssertions softly, String what, List<String> read, List<String> written) {
-        if (what.contains("copytruncate")) {
-            softly.assertThat(written).as(what).containsSubsequence(read);
-            softly.assertThat(read).as(what).endsWith(written.getLast()).hasSizeGreaterThan(written.size() / 2);
+    private void checkLines(String what, List<String> read, boolean mayHaveGaps) {
+        var all = IntStream.range(0, written).mapToObj(LogrotateTest::line).toList();
+        if (mayHaveGaps) {
+            softly.assertThat(all).as(what).containsSubsequence(read);
+            softly.assertThat(read).as(what).endsWith(all.getLast()).hasSizeGreaterThan(written / 2);
         } else {
-            softly.assertThat(read).as(what).isEqualTo(written);
+            softly.assertThat(read).as(what).isEqualTo(all);
         }
-    }
-
-    /** Writes lines before, during and after each rotation, and returns their number. */
-    private int writeAndRotate(List<Log> logs, Path configuration) throws IOException, InterruptedException {
-        int count = 1;
-        var report = folder.resolve("logrotate.out");
-        for (int second = 0; second < SECONDS; second++) {
-            var logrotate = new ProcessBuilder(
-                            LOGROTATE.toString(), "-f", "-s", folder + "/state", configuration.toString())
-                    .redirectErrorStream(true)
-                    .redirectOutput(report.toFile())
-                    .start();
-            // Names with a date differ only if a full second lies between two runs.
-            long next = Long.MAX_VALUE;
-            while (System.nanoTime() < next) {
-                for (var log : logs) {
-                    log.write(count);
-                    log.restarting.poll();
-                    log.restarting.close();
-                }
-                count++;
-                if (next == Long.MAX_VALUE && !logrotate.isAlive()) {
-                    next = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
-                }
-                Thread.sleep(INTERVAL);
-            }
-            assertThat(logrotate.exitValue()).as(Files.readString(report)).isZero();
-        }
-        return count;
     }
 }

@@ -4,6 +4,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,10 @@ final class PartitionRun implements Output<String>, AutoCloseable {
     final Set<String> warnings = new LinkedHashSet<>();
     Optional<Object> position = Optional.empty();
     Source<String> source;
+    /** The result of the last poll. */
+    Polled polled = Polled.MORE;
+    /** The status after the last poll. */
+    ReadStatus status = ReadStatus.BEHIND;
 
     private final String name;
     private Source.@Nullable Partition<String> partition;
@@ -28,11 +33,27 @@ final class PartitionRun implements Output<String>, AutoCloseable {
 
     /** Polls until the partition has caught up, and returns the new lines. */
     List<String> read() {
+        return read(() -> {});
+    }
+
+    /** Does the same, but closes the partition after every poll. */
+    List<String> readRestarting() {
+        return read(this::close);
+    }
+
+    /** Polls until the partition asks for a pause, and returns that. */
+    Duration readUntilPause() {
+        poll();
+        return polled instanceof Polled.Later(var nanos) ? Duration.ofNanos(nanos) : readUntilPause();
+    }
+
+    private List<String> read(Runnable betweenPolls) {
         int before = lines.size();
         for (int polls = 0; !poll(); polls++) {
             if (polls > 10_000) {
                 throw new AssertionError(name + " does not catch up");
             }
+            betweenPolls.run();
         }
         return List.copyOf(lines.subList(before, lines.size()));
     }
@@ -41,14 +62,15 @@ final class PartitionRun implements Output<String>, AutoCloseable {
     boolean poll() {
         var open = partition == null ? source.open(name, position) : partition;
         partition = open;
-        var polled = open.poll(this, 100);
+        polled = open.poll(this, 100);
+        status = open.statusAfterPoll();
         position = Optional.of(open.position());
-        warnings.addAll(open.warnings());
+        warnings.addAll(open.partitionWarnings());
         if (polled instanceof Polled.Finished) {
             close();
             return true;
         }
-        return open.status() != ReadStatus.BEHIND;
+        return status != ReadStatus.BEHIND;
     }
 
     @Override

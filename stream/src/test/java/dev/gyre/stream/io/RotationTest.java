@@ -2,12 +2,17 @@ package dev.gyre.stream.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32;
@@ -22,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests single steps of rotations, and the cases that {@link LogrotateTest} meets only by chance or not at all. */
 class RotationTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
+    private static final Duration DAY = Duration.ofDays(1);
 
     @TempDir
     private Path home;
@@ -33,7 +39,7 @@ class RotationTest {
     void readFirstLine() throws IOException {
         log = Files.createDirectory(home.resolve("logs")).resolve("app.log");
         append(log, "one\n");
-        run = new PartitionRun(TextFiles.file(log).following(SECOND), "app.log");
+        run = new PartitionRun(TextFiles.file(log).following(SECOND).rotationWait(DAY), "app.log");
         assertThat(run.read()).containsExactly("one");
     }
 
@@ -55,6 +61,27 @@ class RotationTest {
         Files.setLastModifiedTime(packed, Files.getLastModifiedTime(file));
     }
 
+    /** Makes a file look as if it was written some minutes from now. */
+    private void touch(Path file, int minutes) throws IOException {
+        Files.setLastModifiedTime(file, FileTime.from(Instant.now().plus(Duration.ofMinutes(minutes))));
+    }
+
+    /** Gives the next file a later creation time than {@code file}. The clock of a file system is coarse. */
+    private void awaitLaterCreationTimes(Path file) throws IOException {
+        var probe = home.resolve("probe");
+        var created = Files.readAttributes(file, BasicFileAttributes.class).creationTime();
+        do {
+            append(probe, ".");
+        } while (Files.getLastModifiedTime(probe).compareTo(created) <= 0);
+        assumeTrue(hasCreationTimes(home), "creation times are not reported");
+    }
+
+    static boolean hasCreationTimes(Path folder) throws IOException {
+        var probe = Files.createTempFile(folder, "probe", "");
+        Files.setLastModifiedTime(probe, FileTime.from(Instant.now().plusSeconds(60)));
+        return FileStat.at(probe).orElseThrow().created() != 0;
+    }
+
     private Path rotate(String name, String newText) throws IOException {
         var rotated = Files.move(log, log.resolveSibling(name.replace(".gz", "")));
         append(log, newText);
@@ -68,6 +95,7 @@ class RotationTest {
     @ParameterizedTest
     @CsvSource({
         "app.log.10.gz, app.log.9.gz, app.log.8",
+        "app-1.log.gz, app-2.log.gz, app-3.log",
         "app.2026-02-28.log, app.2026-03-01.log.gz, app.2026-03-02.log",
         "app-2026-03-01.9.log.gz, app-2026-03-01.10.log.gz, app-2026-03-02.0.log.gz"
     })
@@ -75,9 +103,11 @@ class RotationTest {
         run.close();
         append(log, "two\n");
         rotate(first, "three\n");
+        touch(log, 1);
         rotate(second, "four");
+        touch(log, 2);
         rotate(third, "five\n");
-        append(log.resolveSibling("app-1.log"), "of another process\n");
+        append(log.resolveSibling("app_1.log"), "of another process\n");
         assertThat(run.read()).containsExactly("two", "three", "four", "five");
         assertThat(run.warnings).isEmpty();
     }
@@ -91,6 +121,85 @@ class RotationTest {
         append(rotated, "ee\n");
         append(log, "four\n");
         assertThat(run.read()).containsExactly("three", "four");
+    }
+
+    @Test
+    void waitForOtherWritersStartsWhenTheNewFileHasContentAndAgainWithEachWrite() throws IOException {
+        var rotated = rotate("app.log.1", "");
+        assertThat(run.read()).isEmpty();
+        append(log, "four\n");
+        assertThat(run.readUntilPause()).isGreaterThan(DAY.dividedBy(2));
+        append(rotated, "two\n");
+        assertThat(run.readUntilPause()).isGreaterThan(DAY.dividedBy(2));
+        assertThat(run.warnings).singleElement().asString().contains("is still being written");
+        append(rotated, "three\n");
+        assertThat(run.read()).containsExactly("three", "four");
+        assertThat(run.lines).containsExactly("one", "two", "three", "four");
+    }
+
+    @Test
+    void rotationThatIsLongPastIsNotWaitedFor() throws IOException {
+        touch(rotate("app.log.1", "two\n"), -3_000);
+        touch(log, -2_000);
+        assertThat(run.readUntilPause()).isEqualTo(SECOND);
+        assertThat(run.lines).containsExactly("one", "two");
+    }
+
+    @Test
+    void writerThatReopensOnlyAfterTheCompressionLosesNothing() throws IOException {
+        try (var writer = Files.newOutputStream(log, StandardOpenOption.APPEND)) {
+            var rotated = rotate("app.log.1", "");
+            assertThat(run.read()).isEmpty();
+            gzip(rotated);
+            Files.delete(rotated);
+            writer.write("tw".getBytes(StandardCharsets.UTF_8));
+            assertThat(run.read()).isEmpty();
+            writer.write("o\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(run.read()).containsExactly("two");
+        }
+        append(log, "three\n");
+        assertThat(run.readRestarting()).containsExactly("three");
+        assertThat(run.warnings).isEmpty();
+    }
+
+    @Test
+    void writeToAFileThatHasBeenLeftIsReported() throws IOException {
+        var rotated = rotate("app.log.1", "two\n");
+        assertThat(run.read()).containsExactly("two");
+        assertThat(run.warnings).isEmpty();
+        append(rotated, "too late\n");
+        assertThat(run.read()).isEmpty();
+        assertThat(run.warnings).singleElement().asString().contains(rotated.toString(), "offset 4", "rotationWait");
+    }
+
+    @Test
+    void lateWriteDoesNotMakeAnOldFileLookLikeTheNextOne() throws IOException {
+        awaitLaterCreationTimes(log);
+        touch(rotate("app.log.1", "two\n"), 1);
+        assertThat(run.read()).containsExactly("two");
+        Files.move(log.resolveSibling("app.log.1"), log.resolveSibling("app.log.2"));
+        rotate("app.log.1", "three\n");
+        assertThat(run.read()).containsExactly("three");
+    }
+
+    @Test
+    void logThatHasBeenCopiedButNotYetTruncatedIsReadOnce() throws IOException {
+        awaitLaterCreationTimes(log);
+        Files.copy(log, log.resolveSibling("app.log.2"));
+        Files.writeString(log, "two\nthree\n");
+        Files.copy(log, log.resolveSibling("app.log.1"));
+        assertThat(run.read()).containsExactly("two", "three");
+        Files.writeString(log, "four\n");
+        assertThat(run.read()).containsExactly("four");
+    }
+
+    @Test
+    void laterFileOfAnotherSeriesIsReported() throws IOException {
+        rotate("app.log.1", "two\n");
+        var stray = Files.writeString(log.resolveSibling("app.log-20260301"), "between\n");
+        touch(stray, 60);
+        assertThat(run.read()).containsExactly("two");
+        assertThat(run.warnings).singleElement().asString().contains(stray + " is not read");
     }
 
     @Test
