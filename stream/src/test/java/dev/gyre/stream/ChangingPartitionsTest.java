@@ -222,7 +222,8 @@ class ChangingPartitionsTest {
         var program = files.startingFrom(folder.resolve("savepoint"));
         new ClusterScript(2, node -> program)
                 .then(cluster -> cluster.restartAll(program))
-                .then(cluster -> Files.writeString(Files.move(away, input.resolve("b")), "3\n", StandardOpenOption.APPEND))
+                .then(cluster ->
+                        Files.writeString(Files.move(away, input.resolve("b")), "3\n", StandardOpenOption.APPEND))
                 .then(cluster -> assertThat(read).containsExactlyInAnyOrder(1L, 2L, 3L))
                 .play();
     }

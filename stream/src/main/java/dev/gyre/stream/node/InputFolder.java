@@ -102,7 +102,13 @@ final class InputFolder {
         all.addAll(saved);
         var before = view;
         view = Optional.of(new Observation.InputSeen(
-                state.generation(), source, place, List.copyOf(all), List.copyOf(skipped), following.isEmpty(), intervalNanos));
+                state.generation(),
+                source,
+                place,
+                List.copyOf(all),
+                List.copyOf(skipped),
+                following.isEmpty(),
+                intervalNanos));
         if (view.equals(before)) {
             return Optional.empty();
         }

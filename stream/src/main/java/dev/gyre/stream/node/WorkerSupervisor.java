@@ -590,7 +590,14 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 .withClock(node::nowNanos);
         var setup = new WorkerSetup(workerId, generation, assignment, joining, restored, snapshots, sinks);
         var output = new FencedWorkerOutput(
-                generation, transport, reports, parts, this::objectName, this::restored, this::scheduleStep, discovery::isMissing);
+                generation,
+                transport,
+                reports,
+                parts,
+                this::objectName,
+                this::restored,
+                this::scheduleStep,
+                discovery::isMissing);
         worker = new Worker(settings.plan(), setup, output);
         sourceMonitor.begin(worker.sources());
         return worker;

@@ -29,7 +29,8 @@ public abstract class AbstractSourceOutput implements Output<Object> {
             guard.reject(input, cause);
             return;
         }
-        var problem = input.origin() + " cannot be read: " + cause + ". The input is \"" + DisplayText.of(input.text()) + "\"";
+        var problem = input.origin() + " cannot be read: " + cause + ". The input is \"" + DisplayText.of(input.text())
+                + "\"";
         if (FailedRecordSkipper.isFatal(cause)) {
             throw new IllegalStateException(problem, cause);
         }
