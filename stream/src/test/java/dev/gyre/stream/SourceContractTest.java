@@ -153,17 +153,22 @@ class SourceContractTest {
         assertThat(late).isEmpty();
     }
 
-    @Test
-    void partitionsDoNotBecomeIdleWhileAFullSinkKeepsThemFromBeingPolled() {
-        var names = List.of("a", "b", "c", "d");
-        names.forEach(name -> source.append(name, 0L));
+    /** Each worker reads two partitions. In one of the cases, it polls the one that is ahead first. */
+    @ParameterizedTest
+    @ValueSource(strings = {"ab", "cd"})
+    void partitionsDoNotBecomeIdleWhileAFullSinkKeepsThemFromBeingPolled(String ahead) {
+        List.of("a", "b", "c", "d").forEach(name -> source.append(name, 0L));
         simulate(job(time -> time.idleAfter(Duration.ofSeconds(5))), script -> {
             script.at(0, () -> pendingOutput = PendingOutput.FULL);
-            // Whichever partition a worker polls first is ahead of some records of its other one.
-            script.at(0.5, () -> names.forEach(name -> source.append(name, 1L, 2L, 3L)));
+            script.at(
+                    0.5,
+                    () -> source.shards.forEach((name, shard) -> {
+                        shard.recordsPerPoll = 1;
+                        shard.records.addAll(ahead.contains(name) ? List.of(10L) : List.of(1L, 2L, 3L));
+                    }));
             script.at(5, () -> assertThat(read).hasSize(4));
             script.at(5.1, () -> pendingOutput = PendingOutput.NONE);
-            script.at(6, () -> assertThat(windows).containsExactly(4L, 4L, 4L));
+            script.at(6, () -> assertThat(windows).containsExactly(4L, 2L, 2L));
         });
         assertThat(late).isEmpty();
     }

@@ -204,21 +204,24 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
     void readAhead(long limitBytes, LongSupplier heldBytes) {
         partitions.unfinished().forEach(name -> partitions.pollUntilAnswered(name, 1));
         long[] peak = {0};
-        BooleanSupplier hasGrown = () -> {
+        Runnable measure = () -> {
             long held = heldBytes.getAsLong();
             require(
                     held <= limitBytes,
                     "the source holds " + held + " bytes that it has not emitted, but the limit is " + limitBytes);
-            boolean isHigher = held > peak[0];
             peak[0] = Math.max(peak[0], held);
-            return isHigher;
+        };
+        BooleanSupplier hasGrown = () -> {
+            long before = peak[0];
+            measure.run();
+            return peak[0] > before;
         };
         boolean isFetching = true;
         while (isFetching) {
             isFetching = SETTLING.holds(hasGrown);
         }
         require(peak[0] > 0, "the source holds no bytes: give it a backlog that is several times the limit");
-        drain(partitions, hasGrown::getAsBoolean);
+        drain(partitions, measure);
         partitions.closeAll();
         patience()
                 .await(
