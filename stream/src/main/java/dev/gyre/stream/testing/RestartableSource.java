@@ -80,8 +80,8 @@ final class RestartableSource<T> {
     }
 
     /** Returns the names of the unfinished partitions, as a copy. */
-    TreeSet<String> unfinished() {
-        return new TreeSet<>(unfinished);
+    List<String> unfinished() {
+        return List.copyOf(unfinished);
     }
 
     boolean isUnfinished(String name) {
