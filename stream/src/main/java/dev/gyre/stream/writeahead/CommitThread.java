@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,12 +29,12 @@ final class CommitThread {
 
     private final Destination<?> destination;
     private final Thread thread;
+    private final AtomicLong finished = new AtomicLong();
     /** The tasks. The writer bounds their number by applying backpressure. */
     private final LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
     private long submitted;
     private long submittedNanos;
-    private volatile long finished;
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
     private boolean isStopped;
@@ -57,7 +58,7 @@ final class CommitThread {
     /** Returns whether a task has succeeded, and throws the exception of any task that has failed. */
     boolean hasFinished(long task) {
         return switch (failure) {
-            case null -> finished >= task;
+            case null -> finished.get() >= task;
             case RuntimeException known -> throw known;
             case Throwable other -> throw new IllegalStateException(other);
         };
@@ -89,7 +90,7 @@ final class CommitThread {
                     task = tasks.poll(IDLE_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
                 }
                 task.run();
-                finished = finished + 1; // only this thread writes it
+                finished.incrementAndGet();
             }
         } catch (Exception | Error e) {
             failure = e;
@@ -113,8 +114,9 @@ final class CommitThread {
             isStopped = true;
             isComplete = isAllQueued;
         });
-        var wait = finished == submitted ? CLOSE_TIMEOUT : DRAIN_TIMEOUT.minusNanos(System.nanoTime() - submittedNanos);
-        if (!awaitEnd(wait) && finished < submitted) {
+        boolean isIdle = finished.get() == submitted;
+        var wait = isIdle ? CLOSE_TIMEOUT : DRAIN_TIMEOUT.minusNanos(System.nanoTime() - submittedNanos);
+        if (!awaitEnd(wait) && finished.get() < submitted) {
             destination.abandon();
             Thread.ofPlatform()
                     .name(thread.getName() + " closing")
