@@ -8,6 +8,9 @@ import org.awaitility.core.ThrowingRunnable;
 
 /** Waits for brokers and jobs, on the test's own thread. */
 final class Eventually {
+    /** Far more than anything takes, even while the other tests share the broker. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
     private Eventually() {}
 
     static ConditionFactory within(Duration timeout) {
@@ -20,10 +23,10 @@ final class Eventually {
     }
 
     static void holds(Callable<Boolean> condition) {
-        within(Duration.ofSeconds(45)).until(condition);
+        within(TIMEOUT).until(condition);
     }
 
     static void passes(ThrowingRunnable assertions) {
-        within(Duration.ofSeconds(45)).untilAsserted(assertions);
+        within(TIMEOUT).untilAsserted(assertions);
     }
 }

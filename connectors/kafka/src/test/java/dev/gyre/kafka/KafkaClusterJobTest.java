@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the connector in a cluster of nodes. {@link KafkaSoakTest} does so with a cluster of brokers. */
-@Timeout(180)
+@Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
 class KafkaClusterJobTest {
     @Test

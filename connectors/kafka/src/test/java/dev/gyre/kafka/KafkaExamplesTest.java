@@ -1,7 +1,6 @@
 package dev.gyre.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
@@ -13,7 +12,6 @@ import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the examples of the Javadoc against a broker. */
-@Timeout(120)
+@Timeout(240)
 class KafkaExamplesTest {
     private final String servers = TestTopic.servers();
 
@@ -50,7 +48,7 @@ class KafkaExamplesTest {
         var records = new CopyOnWriteArrayList<T>();
         var job = Job.named("read", flow -> flow.source("topic", source).sink("list", Sinks.forEach(records::add)));
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
-            await().atMost(Duration.ofSeconds(60)).until(() -> !records.isEmpty());
+            Eventually.holds(() -> !records.isEmpty());
             assertThat(running.failure()).isEmpty();
         }
         return records.getFirst();
@@ -62,7 +60,7 @@ class KafkaExamplesTest {
         var sink = KafkaSink.entries(servers, "totals", StringSerializer::new, LongSerializer::new)
                 .property("compression.type", "zstd");
         write(sink, new Keyed<>("tea", 3L));
-        await().until(() -> !topic.committed(new LongDeserializer()).isEmpty());
+        Eventually.holds(() -> !topic.committed(new LongDeserializer()).isEmpty());
         assertThat(topic.committed(new LongDeserializer()))
                 .map(record -> record.key() + " " + record.value())
                 .containsExactly("tea 3");

@@ -1,7 +1,6 @@
 package dev.gyre.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
@@ -25,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests complete jobs from Kafka to Kafka. A read-committed consumer must see every count of every word exactly once.
  */
-@Timeout(60)
+@Timeout(240)
 class KafkaJobTest {
     private static final List<String> WORDS = List.of("to", "be", "or", "not", "that");
 
@@ -82,9 +81,7 @@ class KafkaJobTest {
 
     private void awaitCounts() {
         long expected = (long) written * WORDS.size();
-        await().atMost(Duration.ofSeconds(20))
-                .pollInterval(Duration.ofMillis(50))
-                .until(() -> counts.committed(new LongDeserializer()).size() >= expected);
+        Eventually.holds(() -> counts.committed(new LongDeserializer()).size() >= expected);
     }
 
     private void assertEachOnce() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests the sink's groups and transactional ids through recoveries, copies and changes of the program. */
-@Timeout(120)
+@Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
 class KafkaLedgersTest {
     private final TestTopic topic = TestTopic.create("ledgers", 1);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests that client properties reach the clients and their plugins, and what logins and permissions lead to. */
-@Timeout(120)
+@Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
 class KafkaPropertiesTest {
     private final TestTopic topic = TestTopic.create("properties", 1);

@@ -2,13 +2,11 @@ package dev.gyre.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.codec.Types;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the sink's writers with snapshots, crashes and zombie workers. */
-@Timeout(60)
+@Timeout(240)
 class KafkaSinkTest {
     private final TestTopic topic = TestTopic.create("out", 2);
     private final KafkaSink<String> sink = KafkaSink.values(TestTopic.servers(), topic.name(), StringSerializer::new);
@@ -40,15 +38,11 @@ class KafkaSinkTest {
     }
 
     private static void ready(Sink.Writer<?> writer) {
-        await().atMost(Duration.ofSeconds(20))
-                .pollInterval(Duration.ofMillis(5))
-                .until(writer::isReady);
+        Eventually.holds(writer::isReady);
     }
 
     private static void shown(Sink.Writer<?> writer) {
-        await().atMost(Duration.ofSeconds(20))
-                .pollInterval(Duration.ofMillis(5))
-                .until(writer::hasShown);
+        Eventually.holds(writer::hasShown);
     }
 
     private static void write(Sink.Writer<String> writer, String... values) {
@@ -141,7 +135,7 @@ class KafkaSinkTest {
         var writer = open(sink.atLeastOnce());
         write(writer, "a", "b");
         writer.flush();
-        await().atMost(Duration.ofSeconds(20)).until(() -> topic.values().size() == 2);
+        Eventually.holds(() -> topic.values().size() == 2);
         writer.prepare(1);
         writer.committed(1);
         shown(writer);

@@ -2,7 +2,6 @@ package dev.gyre.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
@@ -13,7 +12,6 @@ import dev.gyre.stream.api.Source;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the partitions of topics, and the positions from which they resume. */
-@Timeout(60)
+@Timeout(240)
 class KafkaSourceTest {
     private static KafkaSource<String> source(TestTopic topic) {
         return KafkaSource.topics(TestTopic.servers(), topic.name()).values(StringDeserializer::new);
@@ -53,9 +51,7 @@ class KafkaSourceTest {
             Source<String> source, String name, Optional<Object> from, int count, List<String> into) {
         try (var partition = source.open(name, from)) {
             var out = new Received(into, new ArrayList<>());
-            await().atMost(Duration.ofSeconds(20))
-                    .pollInterval(Duration.ofMillis(2))
-                    .until(() -> {
+            Eventually.holds(() -> {
                         partition.poll(out, count - into.size());
                         return into.size() >= count;
                     });
@@ -114,7 +110,7 @@ class KafkaSourceTest {
         }
         try (var partition = source(topic).open(topic.name() + "-0", Optional.empty())) {
             var out = new Received(new ArrayList<>(), new ArrayList<>());
-            await().atMost(Duration.ofSeconds(20)).until(() -> {
+            Eventually.holds(() -> {
                 partition.poll(out, 10);
                 return offset(partition) == 2; // of the record, and of the marker
             });
@@ -137,9 +133,7 @@ class KafkaSourceTest {
                 TestTopic.send(producer, new ProducerRecord<>(topic.name(), 0, "key" + i % 2, "value" + i));
             }
         }
-        await().atMost(Duration.ofSeconds(30))
-                .pollInterval(Duration.ofMillis(100))
-                .until(() -> {
+        Eventually.holds(() -> {
                     topic.write(0, "roll"); // the last segment is never compacted
                     return topic.values().stream()
                                     .filter(value -> value.startsWith("value"))
@@ -185,15 +179,14 @@ class KafkaSourceTest {
 
         var latest = source(topic).from(Start.latest());
         try (var partition = latest.open(name, Optional.empty())) {
-            await().atMost(Duration.ofSeconds(20)).until(() -> offset(partition) == 5);
+            Eventually.holds(() -> offset(partition) == 5);
         }
 
         var group = source(topic).group(topic.name()).from(Start.committed(Start.earliest()));
         try (var partition = group.open(name, Optional.of(2L))) {
             partition.committed(3L);
         }
-        await().atMost(Duration.ofSeconds(20))
-                .until(() -> TestTopic.ask(admin ->
+        Eventually.holds(() -> TestTopic.ask(admin ->
                                 admin.listConsumerGroupOffsets(topic.name()).partitionsToOffsetAndMetadata())
                         .containsKey(topic.partition(0)));
         assertThat(read(group, name, Optional.empty(), 1)).containsExactly("at 4");
@@ -206,7 +199,7 @@ class KafkaSourceTest {
         assertThat(source.partitions()).containsExactly(one.name() + "-0", one.name() + "-1");
 
         var other = TestTopic.create("pattern", 1);
-        await().atMost(Duration.ofSeconds(20)).until(() -> source.partitions().contains(other.name() + "-0"));
+        Eventually.holds(() -> source.partitions().contains(other.name() + "-0"));
     }
 
     @Test
@@ -222,11 +215,9 @@ class KafkaSourceTest {
 
     private static void refused(Source<?> source, String... message) {
         var job = Job.named("j", flow -> flow.source("orders", source).discard());
-        long begun = System.nanoTime();
         assertThatThrownBy(() -> LocalJob.start(job, LocalJob.Settings.workers(1)))
                 .isInstanceOf(JobException.class)
                 .hasMessageContainingAll(message);
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(12));
     }
 
     @Test

@@ -19,6 +19,7 @@ import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.Exit;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.server.common.Feature;
 
@@ -48,7 +49,11 @@ final class TestBroker {
         static final TestBroker BROKER = new TestBroker();
 
         static {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(BROKER.folder)));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+                // A broker that loses its folder halts the JVM with a status that would fail the build.
+                Exit.setHaltProcedure((status, message) -> {});
+                delete(BROKER.folder);
+            }));
         }
     }
 
