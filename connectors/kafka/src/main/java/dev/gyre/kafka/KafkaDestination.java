@@ -12,7 +12,6 @@ import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -169,7 +168,7 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
         try {
             ledger.commit(records, deadLetters, mark);
         } catch (KafkaException | IllegalStateException e) {
-            if (isAbandoned || !KafkaErrors.hasCause(e, InvalidPidMappingException.class)) {
+            if (isAbandoned || !KafkaErrors.isExpiredProducer(e)) {
                 throw e;
             }
             log.info("the transactional id {} has expired, and is created again", name);

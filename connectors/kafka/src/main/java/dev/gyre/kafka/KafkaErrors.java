@@ -17,10 +17,12 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * Translates exceptions of Kafka's client into messages that say what failed, why, and what to do. A transient failure
@@ -55,7 +57,7 @@ final class KafkaErrors {
         return thrown instanceof KafkaException known ? known : new KafkaException(thrown);
     }
 
-    static boolean hasCause(Throwable thrown, Class<? extends Throwable> type) {
+    private static boolean hasCause(Throwable thrown, Class<? extends Throwable> type) {
         return find(thrown, type).isPresent();
     }
 
@@ -93,6 +95,21 @@ final class KafkaErrors {
      */
     static boolean isTransient(Throwable thrown) {
         return hasCause(thrown, RetriableException.class) && !hasCause(thrown, UnknownTopicOrPartitionException.class);
+    }
+
+    /**
+     * Returns whether the brokers have forgotten a producer's transactional id. If they say so in answer to an offset, the
+     * producer throws a plain {@link KafkaException} that has only the error's text.
+     */
+    static boolean isExpiredProducer(Throwable thrown) {
+        var text = Errors.INVALID_PRODUCER_ID_MAPPING.message();
+        for (var each = thrown; each != null; each = each.getCause()) {
+            if (each instanceof InvalidPidMappingException
+                    || String.valueOf(each.getMessage()).contains(text)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether the exception of a deserializer says nothing about the record that it was given. */

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,10 +22,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.ResourceType;
@@ -40,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests a cluster job with a login and the least permissions against three brokers, which are killed, and which let
- * offsets expire after a minute and transactional ids after twenty seconds. It takes about ten minutes.
+ * offsets expire after a minute and transactional ids after twenty seconds. It takes about six minutes.
  */
 @Timeout(900)
 @EnabledIfSystemProperty(named = "kafka.soak", matches = "true")
@@ -128,7 +132,7 @@ class KafkaSoakTest {
                     try (var producer = TestTopic.producer(settings)) {
                         for (; !isStopped.get(); next++) {
                             TestTopic.send(producer, in.record((int) (next % 3), String.valueOf(next)));
-                            LockSupport.parkNanos(5_000_000);
+                            LockSupport.parkNanos(20_000_000);
                         }
                     }
                     return next;
@@ -138,9 +142,16 @@ class KafkaSoakTest {
 
     /** Waits until the output has grown by several snapshots' worth. */
     private void awaitProgress() {
-        for (int i = 0; i < 3; i++) {
-            int before = out.values().size();
-            await(() -> out.values().size() > before);
+        try (var admin = new Brokers(ClientProperties.at(brokers.servers()))) {
+            var seen = new HashMap<TopicPartition, Long>();
+            var partitions =
+                    IntStream.range(0, out.partitions()).mapToObj(out::partition).toList();
+            var growths = new AtomicLong();
+            await(() -> {
+                var before = Map.copyOf(seen);
+                seen.putAll(admin.offsets(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED));
+                return !seen.equals(before) && growths.incrementAndGet() > 5;
+            });
         }
     }
 
@@ -154,7 +165,7 @@ class KafkaSoakTest {
                     .assignMillis(Long::parseLong)
                     .idleAfter(Duration.ofSeconds(5))
                     .inOrder();
-            numbers.sink("out", sink());
+            numbers.sink("out", sink().timestamps(RecordTime.WRITE_TIME)); // retention would delete those of 1970
             numbers.keyBy("all", number -> "all")
                     .window(Windows.tumbling(Duration.ofMillis(10)))
                     .lateTo(tooLate -> tooLate.entries().sink("late", Sinks.forEach(one -> late.incrementAndGet())))
