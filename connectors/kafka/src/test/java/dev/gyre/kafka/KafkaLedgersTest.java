@@ -90,7 +90,7 @@ class KafkaLedgersTest {
 
     @Test
     void copyBehindAWrapperThatHidesTheEnvironmentKeepsTheGroupOfTheOriginal() {
-        Sink<String> wrapped = sink::open;
+        Sink<String> wrapped = context -> sink.open(context);
         try (var kit = SinkKit.of(wrapped)) {
             kit.write("a");
             kit.snapshot();

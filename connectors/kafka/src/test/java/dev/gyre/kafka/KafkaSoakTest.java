@@ -144,8 +144,9 @@ class KafkaSoakTest {
     private void awaitProgress() {
         try (var admin = new Brokers(ClientProperties.at(brokers.servers()))) {
             var seen = new HashMap<TopicPartition, Long>();
-            var partitions =
-                    IntStream.range(0, out.partitions()).mapToObj(out::partition).toList();
+            var partitions = IntStream.range(0, out.partitions())
+                    .mapToObj(out::partition)
+                    .toList();
             var growths = new AtomicLong();
             await(() -> {
                 var before = Map.copyOf(seen);

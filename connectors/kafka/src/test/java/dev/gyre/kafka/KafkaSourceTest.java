@@ -52,9 +52,9 @@ class KafkaSourceTest {
         try (var partition = source.open(name, from)) {
             var out = new Received(into, new ArrayList<>());
             Eventually.holds(() -> {
-                        partition.poll(out, count - into.size());
-                        return into.size() >= count;
-                    });
+                partition.poll(out, count - into.size());
+                return into.size() >= count;
+            });
             return partition.position();
         }
     }
@@ -134,12 +134,12 @@ class KafkaSourceTest {
             }
         }
         Eventually.holds(() -> {
-                    topic.write(0, "roll"); // the last segment is never compacted
-                    return topic.values().stream()
-                                    .filter(value -> value.startsWith("value"))
-                                    .count()
-                            == 2;
-                });
+            topic.write(0, "roll"); // the last segment is never compacted
+            return topic.values().stream()
+                            .filter(value -> value.startsWith("value"))
+                            .count()
+                    == 2;
+        });
         var all = new ArrayList<String>();
         var first = read(source(topic), topic.name() + "-0", Optional.of(10L), 1, all);
         read(source(topic), topic.name() + "-0", Optional.of(first), 2, all);
@@ -186,9 +186,9 @@ class KafkaSourceTest {
         try (var partition = group.open(name, Optional.of(2L))) {
             partition.committed(3L);
         }
-        Eventually.holds(() -> TestTopic.ask(admin ->
-                                admin.listConsumerGroupOffsets(topic.name()).partitionsToOffsetAndMetadata())
-                        .containsKey(topic.partition(0)));
+        Eventually.holds(() -> TestTopic.ask(
+                        admin -> admin.listConsumerGroupOffsets(topic.name()).partitionsToOffsetAndMetadata())
+                .containsKey(topic.partition(0)));
         assertThat(read(group, name, Optional.empty(), 1)).containsExactly("at 4");
     }
 
