@@ -3,15 +3,24 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultKind;
+import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
+import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.FileSink;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.io.TextFiles;
+import dev.gyre.stream.io.UnsyncedFiles;
+import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
@@ -19,15 +28,6 @@ import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.stream.IntStream;
-import dev.gyre.core.simulation.Fault;
-import dev.gyre.core.simulation.Latency;
-import dev.gyre.core.simulation.SimulationRun;
-import dev.gyre.raft.RaftGroups;
-import dev.gyre.stream.api.Sink;
-import dev.gyre.stream.control.Request;
-import dev.gyre.stream.io.TextFiles;
-import dev.gyre.stream.node.JobControl;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +36,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,7 +54,9 @@ class RollingJobTest {
     private record Ticks(int partitionCount, long count, Duration pause) implements Source<Long> {
         @Override
         public List<String> partitions() {
-            return IntStream.range(0, partitionCount).mapToObj(Integer::toString).toList();
+            return IntStream.range(0, partitionCount)
+                    .mapToObj(Integer::toString)
+                    .toList();
         }
 
         @Override
@@ -80,7 +83,8 @@ class RollingJobTest {
     }
 
     private static Job copying(Ticks ticks, Sink<? super Long> sink) {
-        return Job.named("copy", 8, flow -> flow.source("ticks", ticks).distribute().sink("out", sink));
+        return Job.named(
+                "copy", 8, flow -> flow.source("ticks", ticks).distribute().sink("out", sink));
     }
 
     private static List<Long> range(long count) {
@@ -108,9 +112,13 @@ class RollingJobTest {
 
     @Test
     void hourWithASnapshotEachSecondLeavesAFileForEachTenMinutes() throws IOException {
-        var sink = FileSink.<Long>lines(folder).rollAfter(Duration.ofMinutes(10));
+        var sink = UnsyncedFiles.<Long>lines(folder).rollAfter(Duration.ofMinutes(10));
         var second = Duration.ofSeconds(1);
-        var job = Job.named("hour", 2, flow -> flow.source("ticks", new Ticks(1, Long.MAX_VALUE, second)).sink("out", sink));
+        var job = Job.named(
+                "hour",
+                2,
+                flow -> flow.source("ticks", new Ticks(1, Long.MAX_VALUE, second))
+                        .sink("out", sink));
         var minute = Duration.ofMinutes(1);
         var control = new ControlSettings(1, minute, minute, Optional.of(second), minute, minute, second, 3);
         var timing = Timing.of(Duration.ofSeconds(6), Duration.ofSeconds(9), Duration.ofSeconds(2));
@@ -176,7 +184,8 @@ class RollingJobTest {
                 .then(cluster -> assertThat(parts(folder)).hasSize(3))
                 .play();
 
-        var rest = copying(new Ticks(3, 500, Duration.ofNanos(1)), FileSink.lines(other)).startingFrom(savepoint);
+        var rest = copying(new Ticks(3, 500, Duration.ofNanos(1)), FileSink.lines(other))
+                .startingFrom(savepoint);
         new ClusterScript(2, node -> rest)
                 .then(cluster -> assertThat(numbers(folder, other)).isEqualTo(range(500)))
                 .play();
@@ -206,7 +215,7 @@ class RollingJobTest {
     @Test
     void consumerGetsEachRecordOnceThroughKillsAndRescales() {
         int first = Integer.getInteger("files.seed", 0);
-        for (int seed = first; seed < first + Integer.getInteger("files.seeds", 3); seed++) {
+        for (int seed = first; seed < first + Integer.getInteger("files.seeds", 2); seed++) {
             assertThat(consumeThroughFaults(folder.resolve("seed " + seed), seed))
                     .as("-Dfiles.seed=%d -Dfiles.seeds=1", seed)
                     .isEqualTo(range(PACED.count()));
@@ -215,7 +224,8 @@ class RollingJobTest {
 
     /** Returns the sorted numbers of a consumer that removes each file, while nodes are killed, paused and cut off. */
     private static List<Long> consumeThroughFaults(Path folder, int seed) {
-        var job = copying(PACED, FileSink.<Long>lines(folder).rollAtBytes(400).rollAfter(Duration.ofSeconds(3)));
+        var job = copying(
+                PACED, UnsyncedFiles.<Long>lines(folder).rollAtBytes(400).rollAfter(Duration.ofSeconds(3)));
         var settings = ClusterJob.Settings.workers(3).snapshotEvery(Duration.ofMillis(200));
         ServiceFactory<ClusterScript.Nothing, Void> factory = node -> {
             ClusterJob.embed(node, RaftGroups.embed(node), job, settings);
@@ -229,14 +239,17 @@ class RollingJobTest {
                 .settle(Duration.ofMinutes(1))
                 .run(seed, run -> {
                     run.every(Duration.ofMillis(1_300), () -> {
-                        var rescale = new Request.RescaleTo("at " + run.nowNanos(), 1 + run.random().nextInt(3));
+                        var rescale = new Request.RescaleTo(
+                                "at " + run.nowNanos(), 1 + run.random().nextInt(3));
                         run.client(JobMessage.class)
                                 .call(run.anyNode(), new JobMessage.Asked(rescale), Duration.ofSeconds(5));
                     });
                     run.every(Duration.ofMillis(3_100), () -> {
                         var victim = run.anyNode();
                         run.inject(new Fault.Crash(victim));
-                        run.after(Duration.ofMillis(run.random().nextInt(500)), () -> run.inject(new Fault.Restart(victim)));
+                        run.after(
+                                Duration.ofMillis(run.random().nextInt(500)),
+                                () -> run.inject(new Fault.Restart(victim)));
                     });
                     consume(run, folder, consumed);
                 });

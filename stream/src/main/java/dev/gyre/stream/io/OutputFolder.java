@@ -21,11 +21,12 @@ record OutputFolder(Path path, PartFileNames names, SinkFileSystem disk) {
      * nothing can tell: it has published no file yet, and would write the records in those that it finds again.
      */
     void open(SinkEnvironment environment, boolean hasSubfolders) {
-        SinkFileSystem.makeFolder(path);
+        disk.makeFolder(path);
         if (!environment.isFresh()) {
             return;
         }
-        Predicate<String> isForeign = name -> names.isPart(name) || names.isPendingOfAnother(name, environment.clusterId());
+        Predicate<String> isForeign =
+                name -> names.isPart(name) || names.isPendingOfAnother(name, environment.clusterId());
         var found = SinkFileSystem.on(path, "listed", () -> find(path, isForeign, hasSubfolders));
         if (found.isPresent()) {
             throw new PermanentFailure(

@@ -34,8 +34,8 @@ final class PartFileNames {
         this.prefix = prefix;
         this.writing = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})(-\\d+)?\\.writing");
         this.prepared = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})-(\\d{1,18})\\.prepared");
-        this.pending =
-                Pattern.compile("\\." + prefix + "-(\\d{1,18})-\\d+-\\d+-\\d+(-[^./]+)?\\.pending(\\.\\d+\\.(copy|replaced))?");
+        this.pending = Pattern.compile(
+                "\\." + prefix + "-(\\d{1,18})-\\d+-\\d+-\\d+(-[^./]+)?\\.pending(\\.\\d+\\.(copy|replaced))?");
         this.part = Pattern.compile(prefix + "-\\d{12,}-\\d{5,}(-\\d{5,}(\\..+)?)?");
     }
 
@@ -63,7 +63,8 @@ final class PartFileNames {
 
     /** Returns whether {@code name} is a prepared file of a {@link FileSink} that {@code cluster} cannot have written. */
     boolean isPendingOfAnother(String name, Optional<String> cluster) {
-        return isPending(name) && cluster.filter(id -> !name.contains("-" + id + ".")).isPresent();
+        return isPending(name)
+                && cluster.filter(id -> !name.contains("-" + id + ".")).isPresent();
     }
 
     boolean isPart(String name) {

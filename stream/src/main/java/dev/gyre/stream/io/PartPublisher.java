@@ -119,7 +119,8 @@ final class PartPublisher {
             return Optional.empty();
         }
         return SinkFileSystem.on(part.folder().resolve(part.name()), "copied to " + folder, () -> {
-            // This folder comes first, since both paths may lead to it and an earlier generation may be publishing there.
+            // This folder comes first, since both paths may lead to it and an earlier generation may be publishing
+            // there.
             if (unpublished(folder, part).isPresent() || Files.exists(folder.resolve(part.target()))) {
                 return Optional.empty();
             }
@@ -145,7 +146,7 @@ final class PartPublisher {
         var parent = Objects.requireNonNull(target.getParent());
         boolean isInSubfolder = !parent.equals(folder);
         if (isInSubfolder && Files.exists(from)) {
-            SinkFileSystem.makeFolder(parent);
+            disk.makeFolder(parent);
         }
         try {
             disk.move(from, target);

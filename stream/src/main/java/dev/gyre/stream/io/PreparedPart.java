@@ -26,14 +26,16 @@ record PreparedPart(Path folder, String name, String target, long length) {
         }
         return elements.stream()
                 .map(element -> switch (element) {
-                    case String name when names.isPrepared(name) -> new PreparedPart(current, name, names.part(name), WHOLE);
+                    case String name
+                    when names.isPrepared(name) -> new PreparedPart(current, name, names.part(name), WHOLE);
                     case List<?> fields
                     when fields.size() == 4
                             && fields.get(0) instanceof String folder
                             && fields.get(1) instanceof String name
                             && names.isPending(name)
                             && fields.get(2) instanceof String target
-                            && fields.get(3) instanceof Long length -> new PreparedPart(Path.of(folder), name, target, length);
+                            && fields.get(3) instanceof Long length ->
+                        new PreparedPart(Path.of(folder), name, target, length);
                     default -> throw foreign(committable, names);
                 })
                 .toList();

@@ -191,7 +191,9 @@ final class RollingWriter<T> implements Sink.Writer<T> {
 
     @Override
     public PendingOutput pendingOutput() {
-        return !finished.isEmpty() || parts.size() > open.size() || isOldestDue() ? PendingOutput.SOME : PendingOutput.NONE;
+        return !finished.isEmpty() || parts.size() > open.size() || isOldestDue()
+                ? PendingOutput.SOME
+                : PendingOutput.NONE;
     }
 
     @Override

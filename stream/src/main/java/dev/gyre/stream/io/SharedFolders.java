@@ -75,8 +75,8 @@ public final class SharedFolders {
 
         /** Replaces the mark of a worker atomically and durably, and creates the folder if necessary. */
         public void mark(int worker, long number) {
-            SinkFileSystem.makeFolder(folder);
             var disk = new SinkFileSystem();
+            disk.makeFolder(folder);
             var temporary = folder.resolve(names.mark(worker) + ".new");
             SinkFileSystem.change(file(worker), "written", () -> {
                 disk.delete(temporary);

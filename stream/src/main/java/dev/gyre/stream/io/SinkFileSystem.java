@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * The file operations of the file sinks, which tests override to inject failures and crashes. The static methods
@@ -52,7 +53,7 @@ class SinkFileSystem {
     }
 
     /** Creates a folder and any missing parents, and fsyncs their directory entries. */
-    static void makeFolder(Path folder) {
+    void makeFolder(Path folder) {
         change(folder, "created", () -> {
             var missing = new ArrayDeque<Path>();
             var existing = folder.toAbsolutePath();
@@ -65,9 +66,7 @@ class SinkFileSystem {
             }
             Files.createDirectories(folder);
             for (var made : missing) {
-                try (var parent = FileChannel.open(made.getParent(), StandardOpenOption.READ)) {
-                    parent.force(true);
-                }
+                forceFolder(Objects.requireNonNull(made.getParent()));
             }
         });
     }

@@ -321,9 +321,10 @@ public final class TextFiles implements Source<String> {
      */
     public static Sink<Object> writer(Path folder) {
         return context -> {
-            SinkFileSystem.makeFolder(folder);
+            var disk = new SinkFileSystem();
+            disk.makeFolder(folder);
             var name = String.format(Locale.ROOT, "lines-%06d-%05d", context.generation(), context.worker());
-            return new AppendingWriter(new SinkFileSystem(), folder.resolve(name));
+            return new AppendingWriter(disk, folder.resolve(name));
         };
     }
 

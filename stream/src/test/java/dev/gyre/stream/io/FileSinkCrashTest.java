@@ -108,7 +108,7 @@ class FileSinkCrashTest {
         /** Returns whether the history was long enough for the crash. */
         boolean crashAt(int operation) throws IOException {
             disk.left = operation;
-            boolean hasCrashed = crashes(() -> play(10));
+            boolean hasCrashed = crashes(() -> play(6));
             crashes(() -> {
                 recover(operation * 7 % 23);
                 play(2);

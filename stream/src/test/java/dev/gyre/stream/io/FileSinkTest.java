@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
@@ -32,7 +33,7 @@ class FileSinkTest {
     private Path folder;
 
     /** Returns the lines of each visible file, by relative path. */
-    static TreeMap<String, List<String>> files(Path folder) throws IOException {
+    static Map<String, List<String>> files(Path folder) throws IOException {
         var all = new TreeMap<String, List<String>>();
         try (var paths = Files.walk(folder)) {
             for (var file : paths.filter(Files::isRegularFile).toList()) {
@@ -214,7 +215,9 @@ class FileSinkTest {
             kit.commit();
             kit.write("replayed");
             kit.restart(FileSink.lines(next));
-            assertThat(files(next)).as("a consumer could remove them before the crash").isEmpty();
+            assertThat(files(next))
+                    .as("a consumer could remove them before the crash")
+                    .isEmpty();
             assertThat(kit.pendingOutput()).isEqualTo(PendingOutput.SOME);
             kit.crash();
             kit.snapshot();
@@ -262,7 +265,8 @@ class FileSinkTest {
             kit.write("abc");
             kit.snapshot();
             Files.writeString(folder.resolve(new SinkFileSystem().list(folder).getFirst()), "a");
-            assertThatThrownBy(() -> kit.restart(lines())).hasMessageContaining("has 1 bytes, but the snapshot covers 4");
+            assertThatThrownBy(() -> kit.restart(lines()))
+                    .hasMessageContaining("has 1 bytes, but the snapshot covers 4");
         }
         assertThat(files(folder)).isEmpty();
     }
