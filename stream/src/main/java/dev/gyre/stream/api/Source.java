@@ -91,11 +91,6 @@ public interface Source<T> {
      * here, and returns false until it has a result. The default implementation returns true.
      */
     default boolean canListPartitions() {
-        return canList();
-    }
-
-    /** Override {@link #canListPartitions} instead. */
-    default boolean canList() {
         return true;
     }
 
@@ -107,11 +102,6 @@ public interface Source<T> {
      * <p>The default implementation calls {@link #partitions}.
      */
     default void checkInputAtStart() {
-        checkInput();
-    }
-
-    /** Override {@link #checkInputAtStart} instead. */
-    default void checkInput() {
         Objects.requireNonNull(partitions(), "partitions() returned null instead of a list");
     }
 
@@ -147,11 +137,6 @@ public interface Source<T> {
      * true.
      */
     default boolean selectsPartition(String partition) {
-        return selects(partition);
-    }
-
-    /** Override {@link #selectsPartition} instead. */
-    default boolean selects(String partition) {
         return true;
     }
 
@@ -240,11 +225,6 @@ public interface Source<T> {
          * no answer.
          */
         default ReadStatus statusAfterPoll() {
-            return status();
-        }
-
-        /** Override {@link #statusAfterPoll} instead. */
-        default ReadStatus status() {
             return ReadStatus.CAUGHT_UP;
         }
 
@@ -254,11 +234,6 @@ public interface Source<T> {
          * polled. It must not wait for another system. The default implementation returns {@link Lag#UNKNOWN}.
          */
         default Lag inputLag() {
-            return lag();
-        }
-
-        /** Override {@link #inputLag} instead. */
-        default Lag lag() {
             return Lag.UNKNOWN;
         }
 
@@ -273,11 +248,6 @@ public interface Source<T> {
          * empty list.
          */
         default List<String> partitionWarnings() {
-            return warnings();
-        }
-
-        /** Override {@link #partitionWarnings} instead. */
-        default List<String> warnings() {
             return List.of();
         }
 
