@@ -71,8 +71,8 @@
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
-    <!-- Tests are too short for the optimizing JIT compiler to pay off, and mutants load their classes anew. -->
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- Simulations need the optimizing JIT compiler. The connectors' tests are too short for it, and turn it off. -->
+    <test.jit>-XX:TieredStopAtLevel=4</test.jit>
   </properties>
 
   <dependencyManagement>
@@ -378,7 +378,7 @@
       <!-- Runs the simulations with many more seeds. Each property can also be set on the command line. -->
       <id>soak</id>
       <properties>
-        <test.jit>-XX:TieredStopAtLevel=4</test.jit>
+        <stream.mutants>common</stream.mutants>
         <link.seeds>10000</link.seeds>
         <checker.histories>20000</checker.histories>
         <checker.transactions>100000</checker.transactions>
@@ -416,6 +416,7 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
+                <stream.mutants>${stream.mutants}</stream.mutants>
                 <link.seeds>${link.seeds}</link.seeds>
                 <checker.histories>${checker.histories}</checker.histories>
                 <checker.transactions>${checker.transactions}</checker.transactions>

@@ -13,6 +13,10 @@
   <name>Gyre Flink</name>
   <description>Jobs as dataflows of Apache Flink.</description>
 
+  <properties>
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>

@@ -13,6 +13,10 @@
   <name>Gyre Formats</name>
   <description>CSV and JSON lines for the file sources and sinks of jobs.</description>
 
+  <properties>
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>

@@ -13,6 +13,10 @@
   <name>Gyre JDBC</name>
   <description>Sources and sinks of jobs on databases.</description>
 
+  <properties>
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>

@@ -12,12 +12,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that the simulations detect planted bugs. {@code -Dstream.mutants=all} tries many more seeds, and prints how
- * many each bug took.
+ * Tests that the simulations detect planted bugs. An ordinary build runs the first mutants of each list, and only
+ * compiles the others. {@code -Dstream.mutants=common} runs them all. {@code -Dstream.mutants=all} adds the rare ones,
+ * tries many more seeds, and prints how many each bug took.
  */
 class StreamMutantsTest {
-    private static final boolean IS_FULL =
-            System.getProperty("stream.mutants", "").equals("all");
+    private static final String SELECTION = System.getProperty("stream.mutants", "");
+    private static final boolean IS_FULL = SELECTION.equals("all");
+    /** How many mutants of each list are run. Each costs seconds, because the module is loaded and compiled anew. */
+    private static final int RUN_PER_LIST = SELECTION.isEmpty() ? 3 : Integer.MAX_VALUE;
+
     private static final String RESCALES = "worker.RescaleRun";
     private static final String CRASHES = "JobRun";
     private static final String LINKS = "LinkedJobRun";
@@ -109,7 +113,11 @@ class StreamMutantsTest {
     private void hunt(List<Mutant> mutants, String sweep, int seeds) throws Exception {
         List<String> missed = new ArrayList<>();
         List<Long> found = new ArrayList<>();
-        for (var mutant : mutants) {
+        int run = Math.min(RUN_PER_LIST, mutants.size());
+        for (var mutant : mutants.subList(run, mutants.size())) {
+            new MutantHunt(folder).make(mutant);
+        }
+        for (var mutant : mutants.subList(0, run)) {
             var told = new MutantHunt(folder).hunt(mutant, sweep, seeds);
             var seed = SEED.matcher(told);
             if (seed.matches()) {
