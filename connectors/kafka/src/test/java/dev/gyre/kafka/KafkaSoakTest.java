@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests a cluster job with a login and the least permissions against three brokers, which are killed, and which let
- * offsets expire after a minute and transactional ids after twenty seconds. It takes about six minutes.
+ * offsets expire after a minute and transactional ids after twenty seconds. It takes up to ten minutes.
  */
 @Timeout(900)
 @EnabledIfSystemProperty(named = "kafka.soak", matches = "true")
