@@ -79,8 +79,10 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final InitialSavepoint initialSavepoint;
     private final SourceBoard sourceBoard;
     private final SourceMonitor sourceMonitor;
-    /** In a cluster, the condition of the sources at all workers that the current leader has sent last. */
+    /** In a cluster, the condition of the sources at all workers that a leader has sent last. */
     private Optional<SourceReport> leadersSources = Optional.empty();
+    /** When that report is outdated. It outlasts an election, so that the figures do not drop to this node's own. */
+    private long leadersSourcesExpireNanos;
 
     private Optional<String> leader = Optional.empty();
     private boolean isReadPending;
@@ -222,6 +224,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             case JobMessage.Solicited(var solicitation, var notice, var sources) -> {
                 coordinator.showNotice(notice);
                 leadersSources = sources;
+                leadersSourcesExpireNanos = node.nowNanos()
+                        + 2 * settings.control().heartbeatTimeout().toNanos();
                 supervisor.repeat();
             }
             case JobMessage.Asked(var request) -> ask(request, message);
@@ -318,7 +322,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         return notices;
     }
 
-    /** Returns the status of each source over all workers. A node without a leader knows only its own worker. */
+    /** Returns the status of each source over all workers. A node that is cut off knows only its own worker. */
     public List<SourceStatus> sources() {
         return sourceReport().sources();
     }
@@ -329,7 +333,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         }
         sourceBoard.retain(worker ->
                 worker == supervisor.id() || (isLeader() && state.alive().contains(worker)));
-        return leadersSources.filter(report -> !isLeader()).orElseGet(sourceBoard::sum);
+        return leadersSources
+                .filter(report -> !isLeader() && node.nowNanos() - leadersSourcesExpireNanos < 0)
+                .orElseGet(sourceBoard::sum);
     }
 
     private void retryRequests() {
@@ -426,7 +432,6 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 coordinate(new ControlInput.ProposalEnded(ProposalOutcome.UNKNOWN));
             case RaftEvent.LeaderChanged(var role, var term, var newLeader) -> {
                 leader = newLeader;
-                leadersSources = Optional.empty();
                 coordinate(role == RoleName.LEADER ? new ControlInput.Leads() : new ControlInput.Follows());
                 beginWhenCaughtUp();
                 supervisor.repeat();
