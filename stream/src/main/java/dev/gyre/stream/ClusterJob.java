@@ -413,7 +413,8 @@ public final class ClusterJob {
 
     /**
      * Returns the throughput and the lag of each source over all workers, in order of name. The figures are about two
-     * seconds old. A node that knows no leader returns those of its own worker.
+     * seconds old. A node that has not heard from a leader for two heartbeat timeouts returns those of its own
+     * worker.
      */
     public List<SourceStatus> sources() {
         return node.sources();
