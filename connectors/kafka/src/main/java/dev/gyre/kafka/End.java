@@ -8,7 +8,8 @@ import org.apache.kafka.common.TopicPartition;
  * The place at which a bounded {@link KafkaSource} stops reading each partition. The record at that place is not read.
  *
  * <pre>{@code
- * var source = KafkaSource.topics(servers, "payments").from(Start.at(from)).until(End.at(to));
+ * var source =
+ *         KafkaSource.topics(servers, "payments").from(Start.at(from)).until(End.at(to));
  * }</pre>
  *
  * <p>Instances are immutable.
