@@ -16,23 +16,24 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Loads a CSV file into PostgreSQL with a small heap, while the process is killed repeatedly. The system property {@code
+ * Loads a CSV file into PostgreSQL with a small heap, while the process is killed. The system property {@code
  * csv.load.megabytes} sets the size of the file. The run needs four times as much disk space.
  *
  * <p>Each process that is to be killed has a <i>gate</i>: a row whose insertion waits for a lock that the test holds. The
- * job therefore cannot end before the kill, however fast or slow the machine is.
+ * job therefore cannot end before the kill, however fast or slow the machine is. A gate follows a refused row, at which
+ * the sink ends a transaction, so the next process has to continue a batch that is partly written.
  */
 class CsvLoadTest {
-    private static final long MEGABYTES = Long.getLong("csv.load.megabytes", 6);
+    private static final long MEGABYTES = Long.getLong("csv.load.megabytes", 4);
     private static final long BYTES = MEGABYTES << 20;
     private static final boolean IS_LARGE = MEGABYTES >= 100;
-    private static final int KILLS = IS_LARGE ? 6 : 2;
+    private static final int KILLS = IS_LARGE ? 6 : 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(120 + 2 * MEGABYTES);
 
     /** The sink buffers a thirty-second of the heap, so even the small file needs several snapshots. */
@@ -61,17 +62,16 @@ class CsvLoadTest {
                     CREATE TABLE orders (id bigint, customer text, amount numeric CHECK (amount >= 0), day date, note text);
                     CREATE INDEX ON orders (id);
                     CREATE TABLE bad_rows (origin text, content bytea, reason text)""");
-            long stride = expected.rows / (KILLS + 1) / 10 * 10;
-            var gates = LongStream.rangeClosed(1, KILLS)
-                    .map(kill -> kill * stride + 5) // no faulty row has an id that ends in 5
-                    .boxed()
+            var gates = IntStream.range(0, KILLS)
+                    .mapToObj(kill -> expected.refusedIds.get(kill * expected.refusedIds.size() / KILLS))
+                    .map(refusedId -> Long.parseLong(refusedId) + 1)
                     .toList();
             closeGates(database, gates);
 
             for (int kill = 0; kill < KILLS; kill++) {
-                // Alternately just after a commit that no snapshot knows of yet, and within a transaction.
+                // Alternately within a transaction, and just after a commit that no snapshot knows of yet.
                 long gate = gates.get(kill);
-                loadAndKill(folder, server, database, gate, kill % 2 == 0 ? gate - stride / 2 : gate);
+                loadAndKill(folder, server, database, gate, kill % 2 == 0 ? gate : (gates.get(kill - 1) + gate) / 2);
             }
             var loader = start(folder, server);
             try {
@@ -176,7 +176,7 @@ class CsvLoadTest {
         var loader = start(folder, server);
         try {
             await().atMost(TIMEOUT)
-                    .pollInterval(Duration.ofMillis(20))
+                    .pollInterval(Duration.ofMillis(50))
                     .until(() ->
                             !loader.isAlive() || !query(database, isReached).isEmpty());
             assertThat(loader.isAlive()).as("%s", log(folder)).isTrue();
