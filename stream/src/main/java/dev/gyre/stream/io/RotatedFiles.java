@@ -247,32 +247,38 @@ final class RotatedFiles {
                 : file.stat().modified();
         var own =
                 new FoundFile(file.path(), new FileStat(0, 0, time, file.stat().created()));
+        var isInSeries = seriesOf(file);
         var series = names.oldestFirst(rotated.values().stream()
-                .filter(other -> isSameSeries(file, other))
+                .filter(isInSeries)
                 .map(other -> other.equals(file) ? own : other)
                 .toList());
-        return withCurrent(
-                series.subList(series.indexOf(own) + 1, series.size()).stream().filter(this::isBeforeCurrent));
+        var later = series.subList(series.indexOf(own) + 1, series.size());
+        return withCurrent(later.stream().filter(beforeCurrent(isInSeries)));
     }
 
-    /** Returns false for a file that has been created for the next period, before the link is pointed at it. */
-    private boolean isBeforeCurrent(FoundFile file) {
-        return current.map(now -> new FoundFile(target, now.stat()))
-                .filter(now -> isSameSeries(now, file))
-                .map(now -> names.oldestFirst(List.of(now, file)).getLast().equals(now))
+    /** Returns a test that fails for a file that has been created for the next period, before the link points to it. */
+    private Predicate<FoundFile> beforeCurrent(Predicate<FoundFile> series) {
+        var now = current.map(file -> new FoundFile(target, file.stat())).filter(series);
+        return file -> now.map(log -> names.oldestFirst(List.of(log, file)).indexOf(log) == 1)
                 .orElse(true);
     }
 
-    private boolean isSameSeries(FoundFile one, FoundFile other) {
-        return folderOf(one.path()).equals(folderOf(other.path())) && names.isSameSeries(one.name(), other.name());
+    /** Returns a test for the files of the same series as {@code file}. */
+    private Predicate<FoundFile> seriesOf(FoundFile file) {
+        var folder = folderOf(file.path());
+        var shape = names.shape(file.name());
+        return other -> folderOf(other.path()).equals(folder) && shape.equals(names.shape(other.name()));
     }
 
     /** Returns a file that looks like a later one of this log, but that {@link #after} does not return. */
     Optional<FoundFile> stray(FoundFile file) {
+        if (file.name().endsWith(IN_TRANSIT)) {
+            return Optional.empty();
+        }
         return rotated.values().stream()
-                .filter(other -> !file.name().endsWith(IN_TRANSIT) && !isSameSeries(file, other))
-                .filter(other -> names.isConventional(other.name()))
-                .filter(other -> other.stat().modified() > file.stat().modified() && hasContent(other))
+                .filter(other -> other.stat().modified() > file.stat().modified())
+                .filter(seriesOf(file).negate())
+                .filter(other -> names.isConventional(other.name()) && hasContent(other))
                 .findFirst();
     }
 

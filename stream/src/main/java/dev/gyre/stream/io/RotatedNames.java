@@ -4,6 +4,7 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
  * <i>series</i> of that file consists of those whose names differ from its own only in numbers and in compression.
  */
 final class RotatedNames {
-    private static final Pattern COMPRESSION = Pattern.compile("\\.(gz|xz|bz2|zst|lz4|lzo|Z|zip)$");
+    private static final List<String> COMPRESSION = List.of(".gz", ".xz", ".bz2", ".zst", ".lz4", ".lzo", ".Z", ".zip");
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     /** The start of a date whose year comes first, or of seconds since 1970. Such names sort by their numbers. */
@@ -46,11 +47,12 @@ final class RotatedNames {
     }
 
     static String uncompressed(String name) {
-        return COMPRESSION.matcher(name).replaceFirst("");
+        return isCompressed(name) ? name.substring(0, name.lastIndexOf('.')) : name;
     }
 
     static boolean isCompressed(String name) {
-        return COMPRESSION.matcher(name).find();
+        int dot = name.lastIndexOf('.');
+        return dot >= 0 && COMPRESSION.contains(name.substring(dot));
     }
 
     /** Returns whether a file's content is worth comparing with that of the log. */
@@ -77,12 +79,15 @@ final class RotatedNames {
         return pattern.matcher(name).region(from, name.length()).lookingAt();
     }
 
-    boolean isSameSeries(String one, String other) {
+    private boolean isSameSeries(String one, String other) {
         return shape(one).equals(shape(other));
     }
 
-    /** Returns a name without compression, in which a slash stands for each number that rotation may have added. */
-    private String shape(String compressedName) {
+    /**
+     * Returns a name without compression, in which a slash stands for each number that rotation may have added. The
+     * names of a series have the same shape.
+     */
+    String shape(String compressedName) {
         var name = uncompressed(compressedName);
         int start = stampStart(name);
         return name.substring(0, start) + NUMBER.matcher(name.substring(start)).replaceAll("/");
@@ -111,8 +116,11 @@ final class RotatedNames {
     List<FoundFile> oldestFirst(List<FoundFile> series) {
         Comparator<FoundFile> byTime =
                 Comparator.comparingLong(file -> file.stat().modified());
-        Comparator<FoundFile> byNumbers = Comparator.comparing(this::numbers, Arrays::compare);
-        var ascending = series.stream().sorted(byNumbers).toList();
+        var ascending = series.stream()
+                .map(file -> Map.entry(numbers(file), file))
+                .sorted(Map.Entry.comparingByKey(Arrays::compare))
+                .map(Map.Entry::getValue)
+                .toList();
         if (series.stream().allMatch(file -> isDate(stamp(file)))) {
             return ascending;
         }
