@@ -1,8 +1,10 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.RawRecord;
 import java.io.EOFException;
+import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +72,7 @@ final class FileRecordReader<T> implements FileFormat.Text {
             if (malformation == null) {
                 parser().parse(this, out);
             } else {
-                parser().unreadable(located(RawRecord.of(origin(), lines.recordBytes())), malformation, out);
+                rejectMalformed(malformation, out);
             }
             lines.consume();
         } else if (!lines.isTerminated()) {
@@ -79,6 +81,19 @@ final class FileRecordReader<T> implements FileFormat.Text {
             abandon("the limit of " + TextFiles.MAX_LINE_BYTES + " bytes", out);
         } else {
             lines.extend();
+        }
+    }
+
+    /** Rejects the current record. If that fails the job, the message starts with what is wrong with the file. */
+    private void rejectMalformed(IOException malformation, Output<T> out) {
+        try {
+            parser().unreadable(located(RawRecord.of(origin(), lines.recordBytes())), malformation, out);
+        } catch (StorageException e) {
+            if (!malformation.equals(e.getCause()) || parser().needsHeader()) {
+                throw e;
+            }
+            var advice = ". To skip or divert " + origin() + ", add the source with flow.onError(…).source(…)";
+            throw new StorageException(StorageException.Kind.CORRUPT, malformation.getMessage() + advice);
         }
     }
 
