@@ -50,17 +50,17 @@ final class FullSinks {
      * name of a subtask and whether it is full. It consists of JDK classes, because Flink reads it without the job's jar.
      */
     private static final class Leases
-            implements AggregateFunction<Map.Entry<String, Boolean>, TreeMap<String, Long>, Boolean> {
+            implements AggregateFunction<Map.Entry<String, Boolean>, Map<String, Long>, Boolean> {
         @Serial
         private static final long serialVersionUID = 1L;
 
         @Override
-        public TreeMap<String, Long> createAccumulator() {
+        public Map<String, Long> createAccumulator() {
             return new TreeMap<>();
         }
 
         @Override
-        public TreeMap<String, Long> add(Map.Entry<String, Boolean> report, TreeMap<String, Long> leases) {
+        public Map<String, Long> add(Map.Entry<String, Boolean> report, Map<String, Long> leases) {
             long now = System.nanoTime();
             leases.values().removeIf(expiry -> expiry - now <= 0);
             if (report.getValue()) {
@@ -72,12 +72,12 @@ final class FullSinks {
         }
 
         @Override
-        public Boolean getResult(TreeMap<String, Long> leases) {
+        public Boolean getResult(Map<String, Long> leases) {
             return !leases.isEmpty();
         }
 
         @Override
-        public TreeMap<String, Long> merge(TreeMap<String, Long> one, TreeMap<String, Long> other) {
+        public Map<String, Long> merge(Map<String, Long> one, Map<String, Long> other) {
             one.putAll(other);
             return one;
         }
