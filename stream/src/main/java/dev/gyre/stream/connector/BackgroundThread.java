@@ -64,7 +64,7 @@ public final class BackgroundThread implements AutoCloseable {
         try {
             task.run(this);
             hasDied = !isClosed;
-        } catch (Throwable e) {
+        } catch (Exception | Error e) {
             thrown = e;
             hasDied = true;
             if (isClosed) { // its owner may never check it again
