@@ -43,7 +43,9 @@ final class RestartableSource<T> {
 
     /** Lists the partitions of any source, once it can answer. */
     List<String> list(Source<?> any) {
-        patience.await(any::canListPartitions, () -> "canListPartitions() still returns false; the warnings are " + any.sourceWarnings());
+        patience.await(
+                any::canListPartitions,
+                () -> "canListPartitions() still returns false; the warnings are " + any.sourceWarnings());
         var names = any.partitions();
         if (new TreeSet<>(names).size() < names.size()) {
             throw new IllegalStateException("the source lists a partition name more than once: " + names);
