@@ -170,17 +170,14 @@ class FlinkConnectorsTest {
     void exampleDivertsBadLinesAndFlinkCountsItsRecords() throws Exception {
         var input = Files.createDirectory(folder.resolve("in")).toString();
         var output = folder.resolve("out").toString();
-        Files.writeString(Path.of(input, "purchases.jsonl"), """
-                {"customer": "ann", "cents": 1}
-                not JSON
-                {"customer": "ann", "cents": 2}
-                {"customer": "ann", "cents": 4}
-                """);
+        var purchase = "{\"customer\": \"ann\", \"cents\": 2}\n";
+        Files.writeString(Path.of(input, "purchases.jsonl"), purchase + "not JSON\n" + purchase.repeat(999));
 
         var job = start(withoutCheckpoints(), () -> SpendingOnFlink.job(input, output));
         flink.awaitEnd(job);
 
-        assertThat(FlinkJobsTest.lines(Path.of(output, "totals"))).containsExactly("ann,1", "ann,3", "ann,7");
+        var totals = FlinkJobsTest.lines(Path.of(output, "totals"));
+        assertThat(totals).hasSize(1_000).contains("ann,2", "ann,2000");
         assertThat(FlinkJobsTest.lines(Path.of(output, "bad"))).containsExactly("not JSON");
         var counts = new ArrayList<String>();
         for (var vertex : flink.cluster().getArchivedExecutionGraph(job).get().getVerticesTopologically()) {
@@ -188,7 +185,7 @@ class FlinkConnectorsTest {
                     vertex.getTaskVertices()[0].getCurrentExecutionAttempt().getIOMetrics();
             counts.add(metrics.getNumRecordsIn() + " in, " + metrics.getNumRecordsOut() + " out");
         }
-        assertThat(counts).containsExactly("3 in, 4 out", "3 in, 3 out");
+        assertThat(counts).containsExactly("1000 in, 1001 out", "1000 in, 1000 out");
     }
 
     @Test
