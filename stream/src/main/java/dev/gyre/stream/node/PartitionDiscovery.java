@@ -14,6 +14,7 @@ import dev.gyre.stream.stage.ConnectorCalls;
 import dev.gyre.stream.stage.PartitionReaders;
 import dev.gyre.stream.worker.Worker;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,7 +167,7 @@ final class PartitionDiscovery {
     private Set<String> saved(Worker worker, String source) {
         return awaitsFirstListing(worker, source)
                 ? worker.restored().positions(source).keySet()
-                : Set.of();
+                : Collections.emptySet();
     }
 
     /** Lists and reports the partitions of each source that is due. This calls user code. */

@@ -4,6 +4,7 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -20,7 +21,7 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
     /** A source has stopped fetching if what it holds does not grow for this long. */
     private static final Patience SETTLING = new Patience(Duration.ofMillis(250));
 
-    private static final Set<ReadStatus> ALWAYS_IDLE = Set.of(ReadStatus.GONE, ReadStatus.DORMANT);
+    private static final Set<ReadStatus> ALWAYS_IDLE = EnumSet.of(ReadStatus.GONE, ReadStatus.DORMANT);
 
     void lag(Runnable append) {
         append.run();
