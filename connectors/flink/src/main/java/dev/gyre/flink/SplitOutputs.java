@@ -17,7 +17,7 @@ final class SplitOutputs {
     private final ReaderOutput<StageMessage> main;
     private final TreeMap<String, Split> splits = new TreeMap<>();
 
-    /** What Flink knows about a partition. */
+    /** The state of a partition as Flink sees it. */
     private static final class Split {
         final SourceOutput<StageMessage> output;
         long watermark = Operator.NO_TIME;

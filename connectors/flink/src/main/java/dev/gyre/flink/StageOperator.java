@@ -232,7 +232,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         }
     }
 
-    /** Tells the sources if a sink of this stage is full, and returns whether that has to be repeated or revoked. */
+    /** Reports to the sources whether a sink of this stage is full. Returns whether another report is needed. */
     boolean reportFullness() {
         return false;
     }

@@ -279,7 +279,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
         chain.outlets().forEach(outlet -> outlet.control(new Item.Barrier(0, 0)));
     }
 
-    /** Has the sinks release the output that they hold back across snapshots. Call this before a savepoint. */
+    /** Releases the output that the sinks hold back across snapshots. Call this before a savepoint. */
     public final void completeOutput() {
         chain.sinks().forEach(sink -> sink.writer().completeOutput());
     }

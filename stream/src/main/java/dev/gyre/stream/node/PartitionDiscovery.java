@@ -236,7 +236,7 @@ final class PartitionDiscovery {
         }
     }
 
-    /** Has the worker drop a partition that its source no longer lists. A rescale must first hand it over. */
+    /** Drops a partition that its source does not list. During a rescale, this waits for the handover. */
     void forget(Worker worker, PartitionId partition) {
         if (state.operation().filter(Operation.Rescaling.class::isInstance).isPresent()) {
             forgotten.add(partition);
