@@ -167,6 +167,40 @@ public final class RaftService<E> {
     }
 
     /**
+     * Proposes a value like {@link #propose}, and returns the outcome as a promise. No
+     * {@link RaftEvent.ProposalFailed} or {@link RaftEvent.ProposalUnknown} event is delivered for it.
+     *
+     * <p>The promise succeeds right after the enclosing service has handled the entry's {@link RaftEvent.Committed}
+     * event, which has {@code here} set, and before it handles the next event. Its callback therefore sees the state
+     * that this entry has produced. If the callback throws an exception, the node answers the current request with it;
+     * see {@link NodeContext#guarded}.
+     *
+     * @return a promise of the entry's index. If the value will never be committed, it fails with one of the codes of
+     *     {@link #code}. If the value may or may not be committed, the outcome is {@link dev.gyre.core.Outcome.Unknown}
+     *     with {@link ErrorCode#TIMEOUT}.
+     * @throws IllegalArgumentException if the codec cannot encode the value, or cannot decode what it has encoded
+     */
+    public Promise<Long> submit(E entry) {
+        return node.guarded(group.submit(entry));
+    }
+
+    /**
+     * Pauses delivery until {@code until} completes, with any outcome. This provides backpressure for a state machine
+     * that applies entries on another thread. Call it while handling the event that starts such work.
+     *
+     * <p>Events are delivered in rounds of limited size, and the rest of the current round still arrives. After that,
+     * no entry, membership change or snapshot request is delivered, no snapshot is read or restored, and no
+     * {@link #read} succeeds, as long as any hold is open. Failed and unknown proposals and
+     * {@link RaftEvent.LeaderChanged} are still reported, ahead of the waiting entries.
+     *
+     * <p>The node continues to vote and to replicate. The time of a hold counts as time spent applying entries, so a
+     * node whose state machine cannot keep up {@linkplain #load refuses proposals}.
+     */
+    public void holdDelivery(Promise<?> until) {
+        group.holdDelivery(until);
+    }
+
+    /**
      * Returns the error code to send to the client whose proposal failed. Both codes tell the client that nothing was
      * done.
      *

@@ -37,9 +37,10 @@ final class ServiceMutants {
             new Mutant(
                     "proposals of other nodes count as local",
                     "proposal/ProposalRouter",
-                    "return closed != null;",
-                    "return closed != null || !proposal.origin().equals(self);"),
-            new Mutant("no proposal counts as local", "apply/ApplyQueue", "listener.claim(proposal)", "false"),
+                    "return closed == null ? null : closed.proposer;",
+                    "return closed != null ? closed.proposer : isLocal(proposal) ? null : Proposer.BY_EVENTS;"),
+            new Mutant(
+                    "no proposal counts as local", "apply/ApplyQueue", "listener.claim(proposal)", "(Proposer) null"),
             new Mutant("a read overtakes unprocessed events", "apply/ApplyQueue", "if (sent == 0) {", "if (true) {"),
             new Mutant(
                     "a read is served without confirmation",
@@ -112,9 +113,9 @@ final class ServiceMutants {
             new Mutant(
                     "entries are delivered while a snapshot is being read",
                     "apply/ApplyQueue",
-                    "&& !isLoading(items.getFirst())) {",
-                    "&& (!isLoading(items.getFirst()) || items.add(items.removeFirst()) &&"
-                            + " !isLoading(items.getFirst()))) {"),
+                    "if (isLoading(items.getFirst(), sent == sentAhead)) {",
+                    "if (isLoading(items.getFirst(), true) && items.add(items.removeFirst())"
+                            + " && isLoading(items.getFirst(), true)) {"),
             new Mutant(
                     "a snapshot counts before it is written",
                     "storage/SnapshotFiles",

@@ -2,6 +2,7 @@ package dev.gyre.raft.apply;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Snapshot;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A read is served only between rounds, when the service has processed everything before it. Items are delivered in
  * the order in which they were added, except for those given to {@link #addAhead}.
  *
+ * <p>A service that applies entries on another thread can {@link #hold} the queue. Only the outcomes of proposals and
+ * changes of leadership are delivered during a hold, because they do not depend on the state.
+ *
  * @param <E> the type of the replicated values
  */
 public final class ApplyQueue<E> implements ApplyBacklog {
@@ -43,8 +47,9 @@ public final class ApplyQueue<E> implements ApplyBacklog {
 
     /** The callbacks of an apply queue. */
     public interface Listener<E> {
-        /** Closes a committed proposal that is being delivered, and returns whether it was open at this node. */
-        boolean claim(Proposal<E> proposal);
+        /** Closes a committed proposal that is being delivered, and returns its proposer if it was open here. */
+        @Nullable
+        Proposer claim(Proposal<E> proposal);
 
         /** Reports that the next entry to be delivered is the first of {@code term}. */
         void termReached(long term);
@@ -98,16 +103,23 @@ public final class ApplyQueue<E> implements ApplyBacklog {
     private final ApplyRate rate;
     private final Consumer<RaftEvent<E>> events;
     private final Listener<E> listener;
+    private final Holds holds;
     private final ArrayDeque<Item<E>> items = new ArrayDeque<>();
 
+    /** Whether {@link #items} may contain an event that a hold must not delay. */
+    private boolean mayHaveUrgent;
+
     /** Reports of proposals whose outcome is unknown. No entry is delivered while any of them is waiting. */
-    private final ArrayDeque<RaftEvent<E>> abandoned = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> abandoned = new ArrayDeque<>();
 
     /** Reports of proposals that have failed. They share each round with the entries. */
-    private final ArrayDeque<RaftEvent<E>> refused = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> refused = new ArrayDeque<>();
 
     /** The number of events in the current round, which the service may not have processed yet. */
     private int sent;
+
+    /** How many of them complete the promise of a committed entry. The rate counts these as part of the entry. */
+    private int sentCompletions;
 
     private boolean isRoundEnding;
 
@@ -130,6 +142,7 @@ public final class ApplyQueue<E> implements ApplyBacklog {
         this.rate = new ApplyRate(timing.heartbeatIntervalNanos());
         this.events = events;
         this.listener = listener;
+        this.holds = new Holds(loop, this::released);
     }
 
     // ---- state
@@ -170,7 +183,9 @@ public final class ApplyQueue<E> implements ApplyBacklog {
 
     @Override
     public long expectedNanos() {
-        return items.peekFirst() instanceof Item.Restore<E> ? Long.MAX_VALUE : rate.expectedNanos(unappliedEntries);
+        return items.peekFirst() instanceof Item.Restore<E>
+                ? Long.MAX_VALUE
+                : rate.expectedNanos(unappliedEntries) + holds.openNanos();
     }
 
     /** Returns the number of {@link RaftEvent.Committed} events delivered so far. */
@@ -208,6 +223,13 @@ public final class ApplyQueue<E> implements ApplyBacklog {
 
     public void add(RaftEvent<E> event) {
         items.add(new Item.Notification<>(event));
+        mayHaveUrgent |= isUrgent(event);
+    }
+
+    private static boolean isUrgent(RaftEvent<?> event) {
+        return event instanceof RaftEvent.LeaderChanged
+                || event instanceof RaftEvent.ProposalFailed
+                || event instanceof RaftEvent.ProposalUnknown;
     }
 
     /**
@@ -216,7 +238,13 @@ public final class ApplyQueue<E> implements ApplyBacklog {
      * must hear that it was abandoned before it sees it committed without {@code here}.
      */
     public void addAhead(RaftEvent<E> event) {
-        (event instanceof RaftEvent.ProposalFailed ? refused : abandoned).add(event);
+        (event instanceof RaftEvent.ProposalFailed ? refused : abandoned).add(() -> events.accept(event));
+    }
+
+    /** Completes the promise of a proposal with an error, in the same order as {@link #addAhead(RaftEvent)}. */
+    public void addAhead(Promise<Long> promise, RpcError error) {
+        (error.code().definite() ? refused : abandoned)
+                .add(() -> loop.signal(() -> promise.complete(Outcome.of(error))));
     }
 
     public void addRestore(Snapshot snapshot) {
@@ -230,6 +258,32 @@ public final class ApplyQueue<E> implements ApplyBacklog {
     /** Adds confirmed reads, which complete with {@code readIndex} when everything before them has been processed. */
     public void addReads(List<Promise<Long>> promises, long readIndex) {
         items.add(new Item.Reads<>(promises, readIndex));
+    }
+
+    // ---- holding
+
+    /** Starts no further round, read or restore until {@code until} completes. */
+    public void hold(Promise<?> until) {
+        holds.add(until);
+    }
+
+    private void released(long heldNanos) {
+        rate.recordHold(heldNanos);
+        if (hasWaiting()) {
+            listener.requestDrain();
+        }
+    }
+
+    /** Sends the events that overtake the held items, as far as they fit into a round of {@code max} events. */
+    private void sendUrgent(int max) {
+        items.removeIf(item -> {
+            if (sent < max && item instanceof Item.Notification<E>(var event) && isUrgent(event)) {
+                send(event);
+                return true;
+            }
+            return false;
+        });
+        mayHaveUrgent = sent >= max;
     }
 
     // ---- delivering
@@ -254,10 +308,15 @@ public final class ApplyQueue<E> implements ApplyBacklog {
         }
         int max = Math.clamp(ALL_ROUNDS_MAX / Math.max(1, census.groups()), 1, ROUND_MAX);
         while (sent < max && !abandoned.isEmpty()) {
-            send(abandoned.removeFirst());
+            sent++;
+            abandoned.removeFirst().run();
         }
         while (sent < max && !refused.isEmpty()) {
-            send(refused.removeFirst());
+            sent++;
+            refused.removeFirst().run();
+        }
+        if (mayHaveUrgent && holds.isAnyOpen()) {
+            sendUrgent(max);
         }
         int sentAhead = sent;
         if (abandoned.isEmpty()) {
@@ -265,7 +324,11 @@ public final class ApplyQueue<E> implements ApplyBacklog {
             int room = Math.max(max - sentAhead, Math.ceilDiv(max, 2));
             max = sentAhead + Math.min(room, rate.roundMax(census.backloggedGroups()));
         }
-        while (!isRoundEnding && sent < max && !items.isEmpty() && !isLoading(items.getFirst())) {
+        while (!isRoundEnding && sent < max && !items.isEmpty() && !holds.isAnyOpen()) {
+            // The service may yet take a hold for the events of this round, and then no snapshot must be read.
+            if (isLoading(items.getFirst(), sent == sentAhead)) {
+                break;
+            }
             if (items.getFirst() instanceof Item.Reads<E>(var promises, var readIndex)) {
                 if (sent == 0) {
                     // Removed first, because the callback of a read may reenter this method.
@@ -283,7 +346,7 @@ public final class ApplyQueue<E> implements ApplyBacklog {
             }
         }
         if (sent > 0 && !isRoundEnding) {
-            endRound(sent - sentAhead, sent >= max);
+            endRound(sent - sentAhead - sentCompletions, sent >= max);
         }
     }
 
@@ -295,12 +358,12 @@ public final class ApplyQueue<E> implements ApplyBacklog {
         }
     }
 
-    /** Returns whether the item is a snapshot that has not been read yet, and starts to read it if necessary. */
-    private boolean isLoading(Item<E> item) {
+    /** Returns whether the item is a snapshot that has not been read yet, and starts to read it if allowed. */
+    private boolean isLoading(Item<E> item, boolean mayStart) {
         if (!(item instanceof Item.Restore<E> restore)) {
             return false;
         }
-        if (!restore.isLoadStarted) {
+        if (mayStart && !restore.isLoadStarted) {
             restore.isLoadStarted = true;
             listener.load(restore.snapshot).whenDone(loaded -> {
                 restore.delivery = loaded.orThrow();
@@ -345,7 +408,13 @@ public final class ApplyQueue<E> implements ApplyBacklog {
             }
             if (entry instanceof Entry.Data<Proposal<E>>(var index, var term, var proposal, var size)) {
                 appliedCount++;
-                send(new RaftEvent.Committed<>(index, term, proposal.value(), listener.claim(proposal)));
+                var proposer = listener.claim(proposal);
+                send(new RaftEvent.Committed<>(index, term, proposal.value(), proposer != null));
+                if (proposer instanceof Proposer.ByPromise(var promise)) {
+                    sent++;
+                    sentCompletions++;
+                    loop.signal(() -> promise.complete(new Outcome.Ok<>(index)));
+                }
             }
         }
         return batch.next == batch.entries.size();
@@ -367,6 +436,7 @@ public final class ApplyQueue<E> implements ApplyBacklog {
         loop.signal(() -> {
             isRoundEnding = false;
             sent = 0;
+            sentCompletions = 0;
             setBacklogged(isFull && !items.isEmpty());
             if (count > 0) {
                 rate.recordRound(count, roundStartNanos, loop.nowNanos(), isBacklogged);

@@ -34,6 +34,9 @@ final class ApplyRate {
     /** The time per event including the node's other work between the rounds of a backlog. */
     private long backlogEventNanos = INITIAL_EVENT_NANOS;
 
+    /** The time per round for which the service has held delivery. It slows a backlog, but does not shorten rounds. */
+    private double meanHeldNanos;
+
     private long lastEndNanos;
     private boolean isBacklogged;
 
@@ -61,11 +64,17 @@ final class ApplyRate {
     void recordRound(int count, long startNanos, long endNanos, boolean hasMore) {
         meanRoundNanos += (endNanos - startNanos - meanRoundNanos) / SMOOTHING_ROUNDS;
         meanRoundEvents += (count - meanRoundEvents) / SMOOTHING_ROUNDS;
+        meanHeldNanos -= meanHeldNanos / SMOOTHING_ROUNDS;
         eventNanos = Math.round(meanRoundNanos / meanRoundEvents);
         otherWorkNanos = isBacklogged ? startNanos - lastEndNanos : 0;
         backlogEventNanos = isBacklogged ? smooth(backlogEventNanos, (endNanos - lastEndNanos) / count) : eventNanos;
         lastEndNanos = endNanos;
         isBacklogged = hasMore;
+    }
+
+    /** Records that the service has held delivery, which counts as work on the last round. */
+    void recordHold(long nanos) {
+        meanHeldNanos += (double) nanos / SMOOTHING_ROUNDS;
     }
 
     private static long smooth(long mean, long sample) {
@@ -74,6 +83,6 @@ final class ApplyRate {
 
     /** Returns the estimated time to deliver the given number of events. */
     long expectedNanos(long events) {
-        return events * Math.max(eventNanos, backlogEventNanos);
+        return events * Math.max(eventNanos + Math.round(meanHeldNanos / meanRoundEvents), backlogEventNanos);
     }
 }

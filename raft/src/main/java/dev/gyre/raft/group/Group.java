@@ -10,6 +10,7 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftStatus;
 import dev.gyre.raft.apply.ApplyQueue;
 import dev.gyre.raft.apply.PendingReads;
+import dev.gyre.raft.apply.Proposer;
 import dev.gyre.raft.apply.Snapshotter;
 import dev.gyre.raft.bootstrap.DeferredMessages;
 import dev.gyre.raft.bootstrap.JoiningReplica;
@@ -88,6 +89,8 @@ public final class Group<E> implements JoiningReplica<E> {
 
     /** Nor is it ready if it trails its leader by more than this many election timeouts. */
     private static final int LAG_TIMEOUTS = 20;
+
+    private static final String NOT_RUNNING = "the log is still being read";
 
     /** The parts of a group that exist only after its log has been read. */
     private record Running<E>(
@@ -316,13 +319,31 @@ public final class Group<E> implements JoiningReplica<E> {
         var parts = running;
         var refusal = refusal();
         if (parts == null) {
-            applyQueue.add(new RaftEvent.ProposalFailed<>(value, "the log is still being read"));
+            applyQueue.add(new RaftEvent.ProposalFailed<>(value, NOT_RUNNING));
         } else if (refusal.isPresent()) {
             applyQueue.addAhead(new RaftEvent.ProposalFailed<>(value, refusal.get()));
         } else {
-            parts.proposals.propose(value);
+            parts.proposals.propose(value, Proposer.BY_EVENTS);
         }
         requestTurnEnd();
+    }
+
+    /** See {@code RaftService.submit}. */
+    public Promise<Long> submit(E value) {
+        var refusal = isRunning() ? refusal() : Optional.of(NOT_RUNNING);
+        if (refusal.isPresent()) {
+            return unavailable(refusal.get());
+        }
+        quiescence.wake();
+        var promise = new Promise<Long>();
+        running().proposals.propose(value, new Proposer.ByPromise(promise));
+        requestTurnEnd();
+        return promise;
+    }
+
+    /** See {@code RaftService.holdDelivery}. */
+    public void holdDelivery(Promise<?> until) {
+        applyQueue.hold(until);
     }
 
     /** Returns why this node has to send its clients elsewhere, if it has to. */
@@ -753,7 +774,7 @@ public final class Group<E> implements JoiningReplica<E> {
 
     private final class ApplyListener implements ApplyQueue.Listener<E> {
         @Override
-        public boolean claim(Proposal<E> proposal) {
+        public @Nullable Proposer claim(Proposal<E> proposal) {
             return running().proposals.claim(proposal);
         }
 
@@ -787,6 +808,11 @@ public final class Group<E> implements JoiningReplica<E> {
         @Override
         public void reportAhead(RaftEvent<E> outcome) {
             applyQueue.addAhead(outcome);
+        }
+
+        @Override
+        public void reportAhead(Promise<Long> promise, RpcError error) {
+            applyQueue.addAhead(promise, error);
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.gyre.raft.proposal;
 
+import dev.gyre.raft.apply.Proposer;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -28,6 +29,7 @@ final class OpenProposals<E> {
     /** A proposal without an outcome. */
     static final class Open<E> {
         final E value;
+        final Proposer proposer;
         final long deadlineNanos;
         Stage stage = Stage.WAITING;
         /**
@@ -44,8 +46,9 @@ final class OpenProposals<E> {
         /** Whether a snapshot has replaced entries that may have included it. */
         boolean mayBeInSnapshot;
 
-        Open(E value, long deadlineNanos) {
+        Open(E value, Proposer proposer, long deadlineNanos) {
             this.value = value;
+            this.proposer = proposer;
             this.deadlineNanos = deadlineNanos;
         }
     }
@@ -70,22 +73,24 @@ final class OpenProposals<E> {
     }
 
     /** Adds a proposal and returns its ticket. */
-    long add(E value, long deadlineNanos) {
+    long add(E value, Proposer proposer, long deadlineNanos) {
         if (next - first == ring.length) {
             grow();
         }
-        ring[slot(next)] = new Open<>(value, deadlineNanos);
+        ring[slot(next)] = new Open<>(value, proposer, deadlineNanos);
         count++;
         return next++;
     }
 
     /** Returns the proposal with the given ticket, or null if it is not open. */
-    @Nullable Open<E> find(long ticket) {
+    @Nullable
+    Open<E> find(long ticket) {
         return ticket >= first && ticket < next ? ring[slot(ticket)] : null;
     }
 
     /** Removes and returns the proposal with the given ticket, or returns null if it is not open. */
-    @Nullable Open<E> close(long ticket) {
+    @Nullable
+    Open<E> close(long ticket) {
         var open = find(ticket);
         if (open != null) {
             ring[slot(ticket)] = null;
@@ -136,7 +141,8 @@ final class OpenProposals<E> {
     }
 
     /** Returns the oldest open proposal, or null if there is none. */
-    @Nullable Open<E> oldest() {
+    @Nullable
+    Open<E> oldest() {
         return find(first);
     }
 

@@ -1,9 +1,11 @@
 package dev.gyre.raft.proposal;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.apply.Proposer;
 import dev.gyre.raft.core.Answer;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Notice;
@@ -22,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The router that takes proposals to the leader, and determines the outcome of those made at this node. Each of them
@@ -60,6 +63,9 @@ public final class ProposalRouter<E> {
 
         /** Reports a proposal that was refused or abandoned. It is to be delivered ahead of the waiting entries. */
         void reportAhead(RaftEvent<E> outcome);
+
+        /** Reports that a proposal with a promise was not committed, or that its outcome is unknown. */
+        void reportAhead(Promise<Long> promise, RpcError error);
 
         /** Reports that a proposal made at {@code proposedNanos} is being applied. */
         void applied(long proposedNanos);
@@ -138,23 +144,26 @@ public final class ProposalRouter<E> {
     // ---- proposing
 
     /** Queues a proposal, or reports that it has failed. */
-    public void propose(E value) {
+    public void propose(E value, Proposer proposer) {
         proposedCount++;
         long now = loop.nowNanos();
         var refusal = refusal(now);
         if (refusal.isPresent()) {
-            listener.reportAhead(new RaftEvent.ProposalFailed<>(value, refusal.get()));
+            reportAhead(proposer, new RaftEvent.ProposalFailed<>(value, refusal.get()));
             return;
         }
         var bytes = options.codec().encode(value);
         int max = maxEntryBytes(options);
         if (bytes.length > max) {
-            listener.reportAhead(new RaftEvent.ProposalFailed<>(value, tooLarge(bytes.length, max)));
+            reportAhead(
+                    proposer,
+                    new RaftEvent.ProposalFailed<>(value, tooLarge(bytes.length, max)),
+                    ErrorCode.MALFORMED_REQUEST);
             return;
         }
         // The proposer has to apply the same value as the nodes that decode it.
         var decoded = options.codec().afterJourney(value, bytes);
-        queue.add(new Proposal<>(self, open.add(decoded, now + timeoutNanos), decoded, bytes));
+        queue.add(new Proposal<>(self, open.add(decoded, proposer, now + timeoutNanos), decoded, bytes));
     }
 
     private static String tooLarge(int bytes, int max) {
@@ -198,7 +207,8 @@ public final class ProposalRouter<E> {
         queue.removeIf(this::isLocal);
         open.closeIf(
                 one -> true,
-                one -> listener.reportAhead(
+                one -> reportAhead(
+                        one.proposer,
                         one.stage == Stage.WAITING
                                 ? new RaftEvent.ProposalFailed<>(one.value, shuttingDown())
                                 : new RaftEvent.ProposalUnknown<>(
@@ -401,13 +411,13 @@ public final class ProposalRouter<E> {
 
     // ---- outcomes
 
-    /** Closes a committed proposal that is being applied, and returns whether it was open at this node. */
-    public boolean claim(Proposal<E> proposal) {
+    /** Closes a committed proposal that is being applied, and returns its proposer if it was open at this node. */
+    public @Nullable Proposer claim(Proposal<E> proposal) {
         var closed = isLocal(proposal) ? open.close(proposal.ticket()) : null;
         if (closed != null) {
             listener.applied(closed.deadlineNanos - timeoutNanos);
         }
-        return closed != null;
+        return closed == null ? null : closed.proposer;
     }
 
     /**
@@ -417,7 +427,8 @@ public final class ProposalRouter<E> {
     public void termReached(long term) {
         open.closeIf(
                 one -> one.stage == Stage.FORWARDED && one.term < term,
-                closed -> listener.report(
+                closed -> report(
+                        closed.proposer,
                         closed.mayBeInSnapshot
                                 ? new RaftEvent.ProposalUnknown<>(closed.value, SKIPPED)
                                 : new RaftEvent.ProposalFailed<>(closed.value, SUPERSEDED)));
@@ -450,13 +461,36 @@ public final class ProposalRouter<E> {
     private void closeAppended(long term, long first, long last, Function<E, RaftEvent<E>> outcome) {
         open.closeIf(
                 one -> one.stage == Stage.APPENDED && one.term == term && one.index >= first && one.index <= last,
-                closed -> listener.report(outcome.apply(closed.value)));
+                closed -> report(closed.proposer, outcome.apply(closed.value)));
     }
 
     private void fail(long ticket, String reason) {
         var closed = open.close(ticket);
         if (closed != null) {
-            listener.reportAhead(new RaftEvent.ProposalFailed<>(closed.value, reason));
+            reportAhead(closed.proposer, new RaftEvent.ProposalFailed<>(closed.value, reason));
+        }
+    }
+
+    /** Reports an outcome that follows from the log. A promise need not wait for the entries before it. */
+    private void report(Proposer proposer, RaftEvent<E> outcome) {
+        if (proposer instanceof Proposer.ByEvents) {
+            listener.report(outcome);
+        } else {
+            reportAhead(proposer, outcome);
+        }
+    }
+
+    private void reportAhead(Proposer proposer, RaftEvent<E> outcome) {
+        reportAhead(proposer, outcome, ErrorCode.TEMPORARILY_UNAVAILABLE);
+    }
+
+    private void reportAhead(Proposer proposer, RaftEvent<E> outcome, ErrorCode failureCode) {
+        if (!(proposer instanceof Proposer.ByPromise(var promise))) {
+            listener.reportAhead(outcome);
+        } else if (outcome instanceof RaftEvent.ProposalFailed<E> failed) {
+            listener.reportAhead(promise, new RpcError(failureCode, failed.reason()));
+        } else if (outcome instanceof RaftEvent.ProposalUnknown<E> unknown) {
+            listener.reportAhead(promise, new RpcError(ErrorCode.TIMEOUT, unknown.reason()));
         }
     }
 
@@ -466,7 +500,7 @@ public final class ProposalRouter<E> {
         boolean wasAnyQueued = false;
         while (oldest != null && oldest.deadlineNanos - nowNanos <= 0) {
             open.close(open.oldestTicket());
-            listener.reportAhead(timedOut(oldest, role));
+            reportAhead(oldest.proposer, timedOut(oldest, role));
             wasAnyQueued |= oldest.stage == Stage.WAITING;
             oldest = open.oldest();
         }

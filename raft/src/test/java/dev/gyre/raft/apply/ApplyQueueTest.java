@@ -9,6 +9,7 @@ import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
+import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.shared.SharedResources;
@@ -16,12 +17,17 @@ import dev.gyre.raft.wire.Proposal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ApplyQueueTest {
     private final FakeNode node = new FakeNode("n0");
     private final SharedResources shared = node.withGroups(1);
     private final Promise<Runnable> loading = new Promise<>();
+
+    private final Promise<Long> submitted = new Promise<>();
+    private int loads;
 
     /** The events that the service has processed, in order. */
     private final List<Object> processed = new ArrayList<>();
@@ -31,8 +37,12 @@ class ApplyQueueTest {
 
     private final class Listener implements ApplyQueue.Listener<String> {
         @Override
-        public boolean claim(Proposal<String> proposal) {
-            return proposal.origin().equals("n0");
+        public @Nullable Proposer claim(Proposal<String> proposal) {
+            return switch (proposal.origin()) {
+                case "n0" -> Proposer.BY_EVENTS;
+                case "submitter" -> new Proposer.ByPromise(submitted);
+                default -> null;
+            };
         }
 
         @Override
@@ -43,6 +53,7 @@ class ApplyQueueTest {
 
         @Override
         public Promise<Runnable> load(Snapshot snapshot) {
+            loads++;
             return loading;
         }
 
@@ -103,6 +114,71 @@ class ApplyQueueTest {
         deliverAll();
 
         assertThat(processed).containsExactly(unknown, committed(1, false));
+    }
+
+    @Test
+    void promiseOfAProposalCompletesBetweenItsEntryAndTheNext() {
+        submitted.whenDone(processed::add);
+        queue.addEntries(List.of(entry(1, "submitter"), entry(2, "n1")));
+
+        deliverAll();
+
+        assertThat(processed).containsExactly(committed(1, true), new Outcome.Ok<>(1L), committed(2, false));
+    }
+
+    @Test
+    void onlyOutcomesAndLeadershipAreDeliveredUntilTheLastHoldEnds() {
+        var first = new Promise<String>();
+        var second = new Promise<String>();
+        var read = new Promise<Long>();
+        read.whenDone(processed::add);
+        var leaderChanged = new RaftEvent.LeaderChanged<String>(RoleName.FOLLOWER, 2, Optional.empty());
+        var failed = new RaftEvent.ProposalFailed<>("v", "superseded");
+        queue.hold(first);
+        queue.hold(second);
+        queue.addReads(List.of(read), 0);
+        queue.addEntries(List.of(entry(1, "n1")));
+        queue.add(leaderChanged);
+        queue.add(failed);
+
+        deliverAll();
+        first.complete(new Outcome.Ok<>(""));
+        node.run(Duration.ZERO);
+        assertThat(processed).containsExactly(leaderChanged, failed);
+
+        second.complete(new Outcome.Ok<>(""));
+        node.run(Duration.ZERO);
+        assertThat(processed).containsExactly(leaderChanged, failed, new Outcome.Ok<>(0L), committed(1, false));
+    }
+
+    @Test
+    void snapshotIsNotReadDuringAHoldThatTheEntriesBeforeItCaused() {
+        var hold = new Promise<String>();
+        queue.addEntries(List.of(entry(1, "n1")));
+        queue.addRestore(new Snapshot(new Position(10, 1), Membership.NONE, 0, 0));
+        shared.loop().signal(() -> queue.hold(hold));
+
+        deliverAll();
+        assertThat(loads).isZero();
+
+        hold.complete(new Outcome.Ok<>(""));
+        node.run(Duration.ZERO);
+        assertThat(loads).isOne();
+    }
+
+    @Test
+    void timeOfAHoldCountsInTheEstimateOfTheBacklog() {
+        var hold = new Promise<String>();
+        queue.addEntries(List.of(entry(1, "n1")));
+        deliverAll();
+        queue.hold(hold);
+        queue.addEntries(List.of(entry(2, "n1"), entry(3, "n1"), entry(4, "n1"), entry(5, "n1")));
+
+        node.run(Duration.ofSeconds(1));
+        assertThat(queue.expectedNanos()).isGreaterThanOrEqualTo(1_000_000_000);
+
+        hold.complete(new Outcome.Ok<>(""));
+        assertThat(queue.expectedNanos()).isGreaterThanOrEqualTo(1_000_000_000);
     }
 
     @Test

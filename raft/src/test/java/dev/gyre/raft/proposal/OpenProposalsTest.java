@@ -2,6 +2,7 @@ package dev.gyre.raft.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.raft.apply.Proposer;
 import dev.gyre.raft.proposal.OpenProposals.Open;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ class OpenProposalsTest {
     void openProposalsKeepTheirTicketsWhenTheRingGrows() {
         var open = new OpenProposals<Integer>(1_000_000_000_007L);
         for (int i = 0; i < 1_000; i++) {
-            assertThat(open.add(i, i)).isEqualTo(1_000_000_000_007L + i);
+            assertThat(open.add(i, Proposer.BY_EVENTS, i)).isEqualTo(1_000_000_000_007L + i);
         }
         assertThat(open.count()).isEqualTo(1_000);
         for (int i = 999; i >= 1; i--) {
@@ -28,14 +29,14 @@ class OpenProposalsTest {
         open.close(open.oldestTicket());
         assertThat(open.oldest()).isNull();
         assertThat(open.count()).isZero();
-        assertThat(open.add(7, 7)).isEqualTo(1_000_000_001_007L);
+        assertThat(open.add(7, Proposer.BY_EVENTS, 7)).isEqualTo(1_000_000_001_007L);
     }
 
     @Test
     void openProposalsThatMatchAreClosedOldestFirst() {
         var open = new OpenProposals<Integer>(0);
         for (int i = 0; i < 100; i++) {
-            open.add(i, i);
+            open.add(i, Proposer.BY_EVENTS, i);
         }
         List<Integer> closed = new ArrayList<>();
         open.closeIf(one -> one.value % 3 != 0, (Open<Integer> one) -> closed.add(one.value));

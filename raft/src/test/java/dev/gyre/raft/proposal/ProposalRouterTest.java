@@ -3,9 +3,13 @@ package dev.gyre.raft.proposal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import dev.gyre.raft.FakeNode;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.apply.Proposer;
 import dev.gyre.raft.core.Answer;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.core.RoleName;
@@ -63,6 +67,11 @@ class ProposalRouterTest {
             router = new ProposalRouter<>(OPTIONS, shared.loop(), admission, node.network()::send, this, 0);
         }
 
+        @Override
+        public void reportAhead(Promise<Long> promise, RpcError error) {
+            promise.complete(Outcome.of(error));
+        }
+
         void flush(Notice.LeadershipChanged leadership) {
             router.flush(leadership, batch -> {
                 log.addAll(batch);
@@ -91,7 +100,7 @@ class ProposalRouterTest {
     }
 
     private RaftForward forward(String value) {
-        follower.router.propose(value);
+        follower.router.propose(value, Proposer.BY_EVENTS);
         follower.flush(FOLLOWING);
         return (RaftForward) follower.onlyMessage();
     }
@@ -106,9 +115,9 @@ class ProposalRouterTest {
         leader.flush(LEADING);
 
         assertThat(leader.log).extracting(Proposal::value).containsExactly("a");
-        assertThat(leader.router.claim(leader.log.getFirst())).isFalse();
-        assertThat(follower.router.claim(leader.log.getFirst())).isTrue();
-        assertThat(follower.router.claim(leader.log.getFirst())).isFalse();
+        assertThat(leader.router.claim(leader.log.getFirst())).isNull();
+        assertThat(follower.router.claim(leader.log.getFirst())).isNotNull();
+        assertThat(follower.router.claim(leader.log.getFirst())).isNull();
     }
 
     @Test
@@ -126,7 +135,7 @@ class ProposalRouterTest {
     @Test
     void timeoutFailsAQueuedProposalButLeavesAForwardedOneUnknown() {
         forward("forwarded");
-        follower.router.propose("queued");
+        follower.router.propose("queued", Proposer.BY_EVENTS);
         follower.flush(NO_LEADER);
 
         follower.router.expire(TIMEOUT_NANOS - 1, RoleName.FOLLOWER);
