@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -68,6 +69,8 @@ public final class LocalHost implements AutoCloseable {
     private final LocalSettings settings;
     final LocalRouter router;
     private final Map<String, LocalNode<?, ?>> running = new ConcurrentHashMap<>();
+    /** The end of the latest incarnation of each node that has been started. */
+    private final Map<String, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
     /** All nodes whose threads may be alive, including those that have stopped and are cleaning up. */
     private final List<LocalNode<?, ?>> threads = new ArrayList<>();
 
@@ -173,6 +176,9 @@ public final class LocalHost implements AutoCloseable {
                 throw new IllegalStateException(id + " is already running: stop or kill it first");
             }
             var node = new LocalNode<>(id, isClient, program, own, this);
+            if (!isClient) {
+                ends.put(id, node.ended());
+            }
             running.put(id, node);
             threads.removeIf(LocalNode::hasEnded);
             threads.add(node);
@@ -220,6 +226,46 @@ public final class LocalHost implements AutoCloseable {
      */
     public <M> LocalSender<M> sender(String id, Class<M> payloads) {
         return new LocalSender<>(id, PayloadTypes.of(payloads), router);
+    }
+
+    /**
+     * Delivers a value to a node's main service as an {@link dev.gyre.core.Event.Signal Event.Signal}. This is the way
+     * for another thread to pass a result or a notification to the service.
+     *
+     * <p>The method queues the signal by reference and returns without waiting for it to be handled. The signals of one
+     * thread are delivered in order, but in no particular order relative to messages. While 65,536 signals are queued,
+     * the method blocks, and cannot be interrupted, until there is room or the node stops; the node's own thread is
+     * exempt from this limit. Signals that the node has not handled when it stops are discarded, as are those that are
+     * sent while it is stopped.
+     *
+     * @param signal a value of the service's signal type. Any other value makes its step throw, which is counted in
+     *     {@link #defects}
+     * @throws IllegalArgumentException if no node with this id has been started
+     */
+    public void signal(String id, Object signal) {
+        requireStarted(id);
+        var node = running.get(id);
+        if (node != null) {
+            node.signal(signal);
+        }
+    }
+
+    /**
+     * Returns a future that completes when the node that was last started with this id has stopped and closed its files.
+     * It completes normally if the node was stopped or killed, and exceptionally, with the cause, if the node failed.
+     * Completing or cancelling the future does not affect the node.
+     *
+     * @throws IllegalArgumentException if no node with this id has been started
+     */
+    public CompletableFuture<Void> ended(String id) {
+        requireStarted(id);
+        return Objects.requireNonNull(ends.get(id)).copy();
+    }
+
+    private void requireStarted(String id) {
+        if (!ends.containsKey(id)) {
+            throw new IllegalArgumentException("no node " + id + " has been started on this host");
+        }
     }
 
     /** Returns whether the node with this id is running. */
@@ -347,11 +393,11 @@ public final class LocalHost implements AutoCloseable {
     }
 
     /** Records that a node has stopped, for any reason, and has closed its files. */
-    void ended(LocalNode<?, ?> node) {
+    void stopped(LocalNode<?, ?> node) {
         running.remove(node.id(), node);
     }
 
-    /** Reports the failure that stopped a node. Called after {@link #ended}. */
+    /** Reports the failure that stopped a node. Called after {@link #stopped}. */
     void failed(LocalNode<?, ?> node, Throwable cause) {
         switch (cause) {
             case InvariantViolation broken ->
@@ -365,6 +411,7 @@ public final class LocalHost implements AutoCloseable {
         if (!isKept) {
             log.error("this failure is not recorded, because there are already {}", MAX_FAILURES);
         }
+        node.ended().completeExceptionally(cause);
         onFailure.accept(failure);
     }
 }

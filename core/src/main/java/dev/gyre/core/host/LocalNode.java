@@ -1,13 +1,18 @@
 package dev.gyre.core.host;
 
+import dev.gyre.core.EventSender;
 import dev.gyre.core.MemoryStorage;
+import dev.gyre.core.NodeContext;
 import dev.gyre.core.Storage;
 import dev.gyre.core.codec.LocalMessage;
+import dev.gyre.core.host.realtime.ExternalSignals;
 import dev.gyre.core.host.realtime.Inbox;
 import dev.gyre.core.host.realtime.RealTimeNode;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One incarnation of a node on a {@link LocalHost}. It owns the node's thread, and other threads use it to control the
@@ -25,6 +30,11 @@ final class LocalNode<M, S> {
     private final LocalTransport transport;
     private final Thread thread;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private final ExternalSignals externalSignals;
+
+    /** The signals of the main service, once its factory has been called. Only the node's thread uses this field. */
+    private @Nullable EventSender<S> signals;
 
     /**
      * Creates a node that has not been started.
@@ -39,6 +49,7 @@ final class LocalNode<M, S> {
         this.inbox = new Inbox<>(settings.inboxMessages(), LocalMessage::weight);
         this.transport = new LocalTransport(id, isClient, settings, host, inbox);
         this.thread = new Thread(this::run, THREAD_PREFIX + id);
+        this.externalSignals = new ExternalSignals(inbox, thread);
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler((dying, cause) -> fail(cause));
     }
@@ -65,6 +76,17 @@ final class LocalNode<M, S> {
     /** Runs {@code action} on the node's thread as a separate event, unless the node has stopped. */
     void perform(Runnable action) {
         inbox.perform(action);
+    }
+
+    /** Delivers a signal to the main service, unless the node stops first. */
+    @SuppressWarnings("unchecked") // A signal of another type fails in the service's step, which reports it.
+    void signal(Object signal) {
+        externalSignals.send(() -> Objects.requireNonNull(signals).send((S) signal));
+    }
+
+    /** Returns the future that completes when the node has stopped and closed its files. */
+    CompletableFuture<Void> ended() {
+        return ended;
     }
 
     /** Requests a graceful shutdown, during which the node still exchanges messages. */
@@ -109,7 +131,10 @@ final class LocalNode<M, S> {
                 id, host.nodeIds(), program.arguments(), THREAD_PREFIX + id + "-", settings.spin());
         try (var node = new RealTimeNode(setup, inbox, transport, this::openFiles)) {
             try {
-                node.start(program.types(), program.factory());
+                node.start(program.types(), (NodeContext<M, S> context) -> {
+                    signals = context.signals();
+                    return program.factory().create(context);
+                });
                 ready.complete(null);
                 transport.flush();
                 live(node);
@@ -118,8 +143,10 @@ final class LocalNode<M, S> {
             }
         } finally {
             transport.disconnect();
-            host.ended(this);
+            externalSignals.close();
+            host.stopped(this);
         }
+        ended.complete(null);
     }
 
     private static void live(RealTimeNode node) {

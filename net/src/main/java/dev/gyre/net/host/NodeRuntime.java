@@ -7,6 +7,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Storage;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.host.DirectoryStorage;
+import dev.gyre.core.host.realtime.ExternalSignals;
 import dev.gyre.core.host.realtime.Inbox;
 import dev.gyre.core.host.realtime.RealTimeNode;
 import dev.gyre.net.Address;
@@ -24,7 +25,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -40,8 +40,6 @@ import org.slf4j.LoggerFactory;
  * @param <S> its signals
  */
 public final class NodeRuntime<M, S> {
-    /** The limit on queued signals, beyond which their senders block. */
-    private static final int MAX_SIGNALS = 1 << 16;
 
     /**
      * How long an idle node polls before it sleeps: longer than the reply of a busy peer takes, and cheaper than a
@@ -60,7 +58,7 @@ public final class NodeRuntime<M, S> {
     private final InProcessCalls<M> calls;
     private final NodeMonitor monitor;
     private final PrometheusExporter exporter = new PrometheusExporter(this::bindTo);
-    private final Semaphore signalPermits = new Semaphore(MAX_SIGNALS);
+    private final ExternalSignals externalSignals;
 
     /** Completed with the service's signal sender once the service has been created. */
     private final CompletableFuture<EventSender<S>> started = new CompletableFuture<>();
@@ -75,6 +73,7 @@ public final class NodeRuntime<M, S> {
         this.thread = new FastThreadLocalThread(this::run, "gyre-" + settings.nodeId());
         this.network = new NodeNetwork(settings, options, thread);
         this.queue = network.inbox().queue();
+        this.externalSignals = new ExternalSignals(queue, thread);
         this.calls = new InProcessCalls<>(settings.nodeId(), types, network.inbox());
         this.monitor = new NodeMonitor(settings.nodeId());
         thread.setDaemon(true);
@@ -129,19 +128,7 @@ public final class NodeRuntime<M, S> {
 
     public void signal(S signal) {
         var signals = started.join();
-        if (Thread.currentThread().equals(thread)) {
-            queue.perform(() -> signals.send(signal)); // waiting for a permit would deadlock
-            return;
-        }
-        signalPermits.acquireUninterruptibly();
-        if (ended.isDone()) {
-            signalPermits.release(); // wakes the next blocked sender
-            return;
-        }
-        queue.perform(() -> {
-            signalPermits.release();
-            signals.send(signal);
-        });
+        externalSignals.send(() -> signals.send(signal));
     }
 
     public CompletableFuture<Void> ended() {
@@ -176,6 +163,7 @@ public final class NodeRuntime<M, S> {
         calls.failAll();
         exporter.close();
         network.inbox().markStopped();
+        externalSignals.close();
         if (failure == null) {
             ended.complete(null);
         } else {
@@ -185,7 +173,6 @@ public final class NodeRuntime<M, S> {
             started.completeExceptionally(failure);
             ended.completeExceptionally(failure);
         }
-        signalPermits.release(); // wakes the first blocked sender
     }
 
     private void runService() throws InterruptedException {
