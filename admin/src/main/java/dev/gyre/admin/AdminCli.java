@@ -200,11 +200,9 @@ public final class AdminCli {
             err.println("error: " + describe(e));
             return EXIT_FAILED;
         } catch (RpcError e) {
-            err.println((e.code().definite()
-                            ? "error: "
-                            : "outcome unknown, the request may or may not have taken effect: ")
+            err.println((e.isDefinite() ? "error: " : "outcome unknown, the request may or may not have taken effect: ")
                     + e.text());
-            return e.code().definite() ? EXIT_FAILED : EXIT_UNKNOWN;
+            return e.isDefinite() ? EXIT_FAILED : EXIT_UNKNOWN;
         }
     }
 

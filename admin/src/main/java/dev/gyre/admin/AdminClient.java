@@ -159,7 +159,7 @@ public final class AdminClient implements AutoCloseable {
         try {
             return request.get();
         } catch (RpcError e) {
-            if (e.code().definite()) {
+            if (e.isDefinite()) {
                 throw e;
             }
             unknown = e;
@@ -188,7 +188,7 @@ public final class AdminClient implements AutoCloseable {
                 BackupFile.write(file, download(progress));
                 return;
             } catch (RpcError e) {
-                boolean isNodeLost = !e.code().definite() || e.code().equals(ErrorCode.PRECONDITION_FAILED);
+                boolean isNodeLost = !e.isDefinite() || e.code().equals(ErrorCode.PRECONDITION_FAILED);
                 if (!isNodeLost || attempt == ATTEMPTS) {
                     throw withoutEffect(e);
                 }
@@ -245,7 +245,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Returns a definite error for a request that changes nothing, even if it was served. */
     private static RpcError withoutEffect(RpcError error) {
-        return error.code().definite() ? error : new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, error.text());
+        return error.isDefinite() ? error : new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, error.text());
     }
 
     /** Sends a request that takes effect at most once, again while its outcome is unknown. */
@@ -254,10 +254,10 @@ public final class AdminClient implements AutoCloseable {
             try {
                 return call(request, timeout);
             } catch (RpcError e) {
-                if (e.code().definite() && attempt > 1) {
+                if (e.isDefinite() && attempt > 1) {
                     throw new RpcError(ErrorCode.TIMEOUT, "an attempt got no reply, and the next failed: " + e.text());
                 }
-                if (e.code().definite() || attempt == ATTEMPTS) {
+                if (e.isDefinite() || attempt == ATTEMPTS) {
                     throw e;
                 }
             }

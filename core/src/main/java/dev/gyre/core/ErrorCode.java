@@ -7,8 +7,9 @@ import java.util.Map;
  * Applications define their own codes from {@link #FIRST_CUSTOM} upwards.
  *
  * <p>A code is either {@linkplain #definite definite}, which guarantees that the request had no effect, or indefinite.
- * All constants of this class are definite except {@link #TIMEOUT} and {@link #CRASH}. Custom codes are always
- * indefinite, so a caller sees them as {@link Outcome.Unknown}.
+ * All constants of this class are definite except {@link #TIMEOUT} and {@link #CRASH}. A custom code guarantees
+ * nothing by itself, so a caller sees it as {@link Outcome.Unknown} unless the service has created the error with
+ * {@link RpcError#definite}.
  *
  * @param value the number that is sent on the wire; not negative
  */
@@ -71,7 +72,8 @@ public record ErrorCode(int value) {
 
     /**
      * Returns whether this code guarantees that the request had no effect. The result is false for {@link #TIMEOUT},
-     * for {@link #CRASH} and for every code that has no constant in this class.
+     * for {@link #CRASH} and for every code that has no constant in this class. To judge an error that was
+     * received, use {@link RpcError#isDefinite}, which also covers custom codes.
      */
     public boolean definite() {
         return value != TIMEOUT.value && value != CRASH.value && NAMES.containsKey(value);

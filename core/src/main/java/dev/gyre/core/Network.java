@@ -76,6 +76,17 @@ public interface Network<M> {
      */
     void reply(Request request, ErrorCode code, String text);
 
+    /**
+     * Answers a request with {@code error}, as if {@link Service#step} had thrown it while handling that request. Unlike
+     * passing its code and text, this preserves an error that was {@linkplain RpcError#definite declared definite}.
+     *
+     * <p>The default implementation passes on only the code and the text. The networks of all hosts override it, and so
+     * should a network that wraps another.
+     */
+    default void reply(Request request, RpcError error) {
+        reply(request, error.code(), error.text());
+    }
+
     /** Sends the reply to {@code message}, as {@link #reply(Request, Object)} does. */
     default void reply(Message<?> message, M payload) {
         reply(message.request(), payload);
@@ -86,13 +97,18 @@ public interface Network<M> {
         reply(message.request(), code, text);
     }
 
+    /** Answers {@code message} with an error, as {@link #reply(Request, RpcError)} does. */
+    default void reply(Message<?> message, RpcError error) {
+        reply(message.request(), error);
+    }
+
     /**
      * Sends a request and returns a promise of its outcome. The request is sent once and is not retried. The promise is
      * completed on the node's thread with one of these outcomes:
      *
      * <ul>
      *   <li>{@link Outcome.Ok} with the payload of the reply.
-     *   <li>{@link Outcome.Failed} if the reply is a {@linkplain ErrorCode#definite definite} error, or if the request
+     *   <li>{@link Outcome.Failed} if the reply is a {@linkplain RpcError#isDefinite definite} error, or if the request
      *       was not sent because it is too large ({@link ErrorCode#MALFORMED_REQUEST}) or because 262,144 calls of this
      *       node are already pending ({@link ErrorCode#TEMPORARILY_UNAVAILABLE}).
      *   <li>{@link Outcome.Unknown} if the reply is any other error, is unreadable, or does not arrive in time

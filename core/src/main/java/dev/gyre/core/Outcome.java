@@ -30,20 +30,20 @@ public sealed interface Outcome<T> {
     /**
      * A request that had no effect and will have none.
      *
-     * @param error the reason, which has a {@linkplain ErrorCode#definite() definite} code
+     * @param error the reason, which is {@linkplain RpcError#isDefinite definite}
      */
     record Failed<T>(RpcError error) implements Outcome<T> {}
 
     /**
      * A request that may or may not have taken effect.
      *
-     * @param error a timeout, or another error whose code is not {@linkplain ErrorCode#definite() definite}
+     * @param error a timeout, or another error that is not {@linkplain RpcError#isDefinite definite}
      */
     record Unknown<T>(RpcError error) implements Outcome<T> {}
 
-    /** Returns {@link Failed} if the code of {@code error} is definite, and {@link Unknown} otherwise. */
+    /** Returns {@link Failed} if {@code error} is {@linkplain RpcError#isDefinite definite}, and {@link Unknown} otherwise. */
     static <T> Outcome<T> of(RpcError error) {
-        return error.code().definite() ? new Failed<>(error) : new Unknown<>(error);
+        return error.isDefinite() ? new Failed<>(error) : new Unknown<>(error);
     }
 
     /**
@@ -63,8 +63,7 @@ public sealed interface Outcome<T> {
 
     /**
      * Returns the value if this is {@link Ok}, and otherwise throws the error. If the exception propagates out of
-     * {@link Service#step} or out of the callback of a call, the current request is answered with the same code and
-     * text.
+     * {@link Service#step} or out of the callback of a call, the current request is answered with the same error.
      *
      * @throws RpcError if this is {@link Failed} or {@link Unknown}
      */

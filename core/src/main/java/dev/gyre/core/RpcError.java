@@ -9,25 +9,59 @@ package dev.gyre.core;
  * }</pre>
  *
  * <p>The caller finds it in the {@link Outcome} of its call. Throwing does not undo changes that the service has
- * already made, so use a {@linkplain ErrorCode#definite definite} code only if there were none. This exception has no
- * stack trace, because it is an expected result and not a bug.
+ * already made, so throw a {@linkplain #isDefinite definite} error only if there were none. An error with an
+ * application's own code is definite only if it was created by {@link #definite}.
+ *
+ * <p>This exception has no stack trace, because it is an expected result and not a bug.
  */
 public final class RpcError extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final transient ErrorCode code;
     private final String text;
+    private final boolean isDefinite;
 
     /**
-     * Creates an error reply.
+     * Creates an error reply that is definite if its code {@linkplain ErrorCode#definite is}.
      *
      * @param code the kind of error, for programs
      * @param text an explanation for people, which may be empty
      */
     public RpcError(ErrorCode code, String text) {
+        this(code, text, code.definite());
+    }
+
+    private RpcError(ErrorCode code, String text, boolean isDefinite) {
         super(text.isEmpty() ? code.toString() : code + ": " + text, null, false, false);
         this.code = code;
         this.text = text;
+        this.isDefinite = isDefinite;
+    }
+
+    /**
+     * Creates an error reply which guarantees that the request had no effect, even if its code is the application's
+     * own. The caller sees {@link Outcome.Failed}. The reply carries the field {@code "definite":true}; a caller that
+     * does not know this field sees {@link Outcome.Unknown}, which is always safe.
+     *
+     * @param code the kind of error, for programs
+     * @param text an explanation for people, which may be empty
+     * @throws IllegalArgumentException if {@code code} is {@link ErrorCode#TIMEOUT} or {@link ErrorCode#CRASH}
+     */
+    public static RpcError definite(ErrorCode code, String text) {
+        if (code.equals(ErrorCode.TIMEOUT) || code.equals(ErrorCode.CRASH)) {
+            throw new IllegalArgumentException("error " + code
+                    + " cannot be definite, because it means that the request"
+                    + " may have taken effect: use ABORT, or a code from " + ErrorCode.FIRST_CUSTOM + " upwards");
+        }
+        return new RpcError(code, text, true);
+    }
+
+    /**
+     * Returns whether this error guarantees that the request had no effect, either because its code is
+     * {@linkplain ErrorCode#definite definite} or because it was created by {@link #definite}.
+     */
+    public boolean isDefinite() {
+        return isDefinite;
     }
 
     /** Returns the error code. */

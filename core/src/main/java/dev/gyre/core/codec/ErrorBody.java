@@ -10,9 +10,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param code the value of an {@link ErrorCode}
  * @param text an explanation for people, or null
+ * @param definite true if the sender guarantees that the request had no effect although the code does not say so, and
+ *     otherwise null
  */
 @JsonTypeName(ErrorBody.TYPE)
-public record ErrorBody(int code, @Nullable String text) {
+public record ErrorBody(
+        int code, @Nullable String text, @Nullable Boolean definite) {
     /** The wire name of this payload. */
     public static final String TYPE = "error";
 
@@ -24,8 +27,23 @@ public record ErrorBody(int code, @Nullable String text) {
         var unused = new ErrorCode(code);
     }
 
-    /** Converts this payload to an exception. */
+    /** Creates a payload whose code alone says whether it is definite. */
+    public ErrorBody(int code, @Nullable String text) {
+        this(code, text, null);
+    }
+
+    /** Returns the payload that represents {@code error}. */
+    public static ErrorBody of(RpcError error) {
+        boolean isDeclared = error.isDefinite() && !error.code().definite();
+        return new ErrorBody(error.code().value(), error.text(), isDeclared ? true : null);
+    }
+
+    /** Converts this payload to an exception. A timeout or a crash is indefinite whatever the sender claims. */
     public RpcError toError() {
-        return new RpcError(new ErrorCode(code), text == null ? "" : text);
+        var kind = new ErrorCode(code);
+        var explanation = text == null ? "" : text;
+        boolean isDeclared =
+                Boolean.TRUE.equals(definite) && !kind.equals(ErrorCode.TIMEOUT) && !kind.equals(ErrorCode.CRASH);
+        return isDeclared ? RpcError.definite(kind, explanation) : new RpcError(kind, explanation);
     }
 }

@@ -66,8 +66,13 @@ final class HostedServiceNetwork<M> implements Network<M> {
 
     @Override
     public void reply(Request request, ErrorCode code, String text) {
+        reply(request, new RpcError(code, text));
+    }
+
+    @Override
+    public void reply(Request request, RpcError error) {
         node.requireOwnThread("network().reply");
-        node.answer(request, new RpcError(code, text));
+        node.answer(request, error);
     }
 
     @Override

@@ -290,12 +290,14 @@ public final class NodeLoop {
     }
 
     /** Returns the request that the node is serving, if any. */
-    @Nullable Message<?> current() {
+    @Nullable
+    Message<?> current() {
         return current;
     }
 
     /** Returns the sender of the request that the node is serving, if any. */
-    @Nullable Principal currentSender() {
+    @Nullable
+    Principal currentSender() {
         return currentSender;
     }
 
@@ -382,7 +384,7 @@ public final class NodeLoop {
 
     private void sendError(String dest, OptionalLong inReplyTo, RpcError error) {
         if (inReplyTo.isPresent()) {
-            var body = new ErrorBody(error.code().value(), error.text());
+            var body = ErrorBody.of(error);
             port.send(dest, OptionalLong.empty(), inReplyTo, body, ErrorBody.TYPES);
         }
     }

@@ -260,7 +260,7 @@ final class LineHandler extends SimpleChannelInboundHandler<Object> {
 
     private void sendError(String client, OptionalLong msgId, RpcError error) {
         var line = new LineWriteBuffer();
-        var body = new ErrorBody(error.code().value(), error.text());
+        var body = ErrorBody.of(error);
         new LineEncoder(line).encode(nodeId, client, OptionalLong.empty(), msgId, body, ErrorBody.TYPES);
         Channels.send(channel, line.drain());
     }
