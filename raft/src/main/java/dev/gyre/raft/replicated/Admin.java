@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The administration protocol of every {@link ReplicatedNode}. Most users send these messages through the command
+ * The administration protocol of every {@link ReplicatedNode}, and of every service with a {@link GroupAdmin}.
+ * Most users send these messages through the command
  * {@code raft-admin} or the class {@code AdminClient}, but any client can send them as JSON:
  *
  * <pre>
@@ -39,7 +40,8 @@ public sealed interface Admin {
      * @param commitIndex the last entry that this node knows to be committed
      * @param appliedIndex the last entry that this node has applied to its state
      * @param snapshotIndex the last entry that this node's latest snapshot includes, or 0
-     * @param stateBytes the size of the state as the quota counts it, when it was last measured
+     * @param stateBytes the size of the state as the quota counts it, when it was last measured; 0 if the service
+     *     does not measure it
      * @param quotaBytes this node's state quota, or empty if it has none
      * @param problems what needs an operator's attention, one sentence or two each
      */

@@ -13,45 +13,51 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Serves the {@link Admin} protocol. Its signals are the actions of its timers. */
-final class AdminService<M, S extends StateMachine<M>> implements Service<Admin, Runnable> {
+final class AdminService implements Service<Admin, Runnable> {
     private static final Logger log = LoggerFactory.getLogger(AdminService.class);
 
     private final NodeContext<Admin, Runnable> node;
-    private final RaftService<Command<M>> raft;
-    private final Replica<M, S> replica;
+    private final RaftService<?> raft;
+    private final Supplier<List<String>> serviceProblems;
     private final LeaderRequests leaderRequests;
-    private final Backups backups;
-    private final Restores<M, S> restores;
+    private StateAdmin state = StateAdmin.NONE;
 
     AdminService(
             NodeContext<Admin, Runnable> node,
-            RaftService<Command<M>> raft,
-            RaftOptions<Command<M>> options,
-            Replica<M, S> replica) {
+            RaftService<?> raft,
+            RaftOptions<?> options,
+            Supplier<List<String>> serviceProblems) {
         this.node = node;
         this.raft = raft;
-        this.replica = replica;
-        var settings = options.settings();
+        this.serviceProblems = serviceProblems;
         leaderRequests = new LeaderRequests(
-                node, raft, Duration.ofNanos(settings.timing().catchUpTimeoutNanos()));
-        backups = new Backups(node, () -> raft.read().map(index -> replica.encode()));
-        int maxEntryBytes =
-                Math.min(options.codec().maxBytes(), settings.limits().maxEntryBytes());
-        restores = new Restores<>(node, raft, replica, maxEntryBytes);
+                node, raft, Duration.ofNanos(options.settings().timing().catchUpTimeoutNanos()));
     }
 
     LeaderRequests leaderRequests() {
         return leaderRequests;
     }
 
-    Restores<M, S> restores() {
-        return restores;
+    /** Passes the requests that concern the state to the object that {@code factory} creates, and returns it. */
+    <T extends StateAdmin> T manageState(Function<NodeContext<Admin, Runnable>, T> factory) {
+        var created = factory.apply(node);
+        state = created;
+        return created;
+    }
+
+    List<String> problems() {
+        var problems = new ArrayList<>(raft.problems());
+        problems.addAll(serviceProblems.get());
+        return List.copyOf(problems);
     }
 
     @Override
@@ -64,6 +70,15 @@ final class AdminService<M, S extends StateMachine<M>> implements Service<Admin,
             }
             case Event.Signal(var action) -> action.run();
             case Event.EndOfInput() -> {}
+        }
+    }
+
+    /** Serves a request of the enclosing service, and reports even an immediate refusal through the promise. */
+    Promise<Admin> serveOrFail(Admin request) {
+        try {
+            return serve(request, true);
+        } catch (RpcError refusal) {
+            return node.guarded(Promise.of(Outcome.of(refusal)));
         }
     }
 
@@ -106,11 +121,11 @@ final class AdminService<M, S extends StateMachine<M>> implements Service<Admin,
                     case Admin.AddMember add -> leaderRequests.add(add, mayForward);
                     case Admin.RemoveMember remove -> leaderRequests.remove(remove, mayForward);
                     case Admin.Transfer transfer -> leaderRequests.transfer(transfer, mayForward);
-                    case Admin.Backup backup -> backups.read(backup);
-                    case Admin.RestoreBegin begin -> restores.begin(begin);
-                    case Admin.RestorePart part -> restores.append(part);
-                    case Admin.RestoreCommit commit -> restores.commit(commit);
-                    case Admin.RestoreCheck check -> restores.check(check);
+                    case Admin.Backup backup -> state.serve(backup);
+                    case Admin.RestoreBegin begin -> state.serve(begin);
+                    case Admin.RestorePart part -> state.serve(part);
+                    case Admin.RestoreCommit commit -> state.serve(commit);
+                    case Admin.RestoreCheck check -> state.serve(check);
                     default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
                 });
     }
@@ -122,11 +137,7 @@ final class AdminService<M, S extends StateMachine<M>> implements Service<Admin,
         var members = core.membership().all().stream()
                 .map(id -> new Admin.Member(id, core.membership().isVoter(id), Optional.ofNullable(addresses.get(id))))
                 .toList();
-        var quota = replica.quota();
-        long stateBytes = quota.sizeBytes();
-        var problems = new ArrayList<>(raft.problems());
-        problems.addAll(replica.problems());
-        problems.addAll(restores.problems());
+        long stateBytes = state.sizeBytes(); // measuring can reveal or resolve a problem, so it comes first
         return new Admin.StatusOk(
                 core.id(),
                 core.leadership().role().toString().toLowerCase(Locale.ROOT),
@@ -138,7 +149,7 @@ final class AdminService<M, S extends StateMachine<M>> implements Service<Admin,
                 status.appliedIndex(),
                 core.snapshot().last().index(),
                 stateBytes,
-                quota.limitBytes(),
-                problems);
+                state.quotaBytes(),
+                problems());
     }
 }

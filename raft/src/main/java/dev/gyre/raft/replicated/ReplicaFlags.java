@@ -59,7 +59,15 @@ public final class ReplicaFlags {
                 quota = OptionalLong.of(Flags.parseSize(STATE_QUOTA, word.substring(STATE_QUOTA.length() + 1)));
             }
         }
-        return new ReplicaFlags(arguments.contains(JOIN) || arguments.contains(JOIN + "=true"), quota);
+        return new ReplicaFlags(isJoining(arguments), quota);
+    }
+
+    /**
+     * Returns whether the {@linkplain dev.gyre.core.NodeContext#arguments arguments} of a node contain {@code --join}.
+     * Such a node starts its group with {@link dev.gyre.raft.core.Membership#NONE}, and waits to be added.
+     */
+    public static boolean isJoining(List<String> arguments) {
+        return arguments.contains(JOIN) || arguments.contains(JOIN + "=true");
     }
 
     boolean isJoining() {

@@ -24,8 +24,10 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RaftSettings;
+import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,7 +99,8 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
     private final ControlCodec<M> codec;
     private final Replica<M, S> replica;
     private final RaftService<Command<M>> raft;
-    private final AdminService<M, S> admin;
+    private final GroupAdmin admin;
+    private final Restores<M, S> restores;
     private final SimulationHooks hooks;
 
     /**
@@ -153,9 +156,14 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
         replica = new Replica<>(node, group, messages, states, first, flags.quotaBytes(node.memoryBytes()));
         node.requireRoles(request -> replica.state().isRead(request) ? Role.READ : Role.WRITE);
         raft = RaftService.embed(node, options, Function.identity());
-        admin = node.<Admin, Runnable, AdminService<M, S>>embed(
-                Admin.class, part -> new AdminService<>(part, raft, options, replica));
-        node.<Replicas, Void, ReplicaStatusService>embed(Replicas.class, part -> new ReplicaStatusService(raft));
+        admin = GroupAdmin.embed(node, raft, options, this::problems);
+        restores = admin.manageState(part -> new ReplicaStateAdmin<>(part, raft, options, replica))
+                .restores();
+    }
+
+    private List<String> problems() {
+        return Stream.concat(replica.problems().stream(), restores.problems().stream())
+                .toList();
     }
 
     private static <M> RaftOptions<Command<M>> withCodec(RaftOptions<Command<M>> options, ControlCodec<M> codec) {
@@ -196,7 +204,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
      * @throws RpcError if the request is refused immediately
      */
     protected final Promise<Admin> administer(Admin request) {
-        return admin.serve(request, true);
+        return admin.serveOrThrow(request);
     }
 
     /** Handles a client's request or an event of the Raft group. Only the host calls this method. */
@@ -233,21 +241,17 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             case ProposalUnknown(var command, var why) -> refuse(command, ErrorCode.TIMEOUT, why, network);
             case SnapshotRequested(var index) -> snapshot(index);
             case RestoreSnapshot(var index, var term, var bytes) -> {
-                replica.replace(replica.decode(admin.restores().restoreFrom(bytes)));
+                replica.replace(replica.decode(restores.restoreFrom(bytes)));
                 hooks.restored(group, index, replica.state());
             }
-            case LeaderChanged<?> changed -> admin.leaderRequests().leaderChanged(changed.leader());
-            case MembershipChanged<?> changed -> {
-                if (changed.isSettled()) {
-                    admin.leaderRequests().membershipSettled(changed.members());
-                }
-            }
+            case LeaderChanged<?> changed -> admin.onEvent(changed);
+            case MembershipChanged<?> changed -> admin.onEvent(changed);
         }
     }
 
     private void snapshot(long index) {
         try {
-            raft.snapshot(index, admin.restores().snapshotOf(replica.encode()));
+            raft.snapshot(index, restores.snapshotOf(replica.encode()));
         } catch (RpcError unrestorable) {
             // The node keeps its log and continues to serve. Raft asks again when the log has grown further.
             log.error("{} at index {}: {}", nodeId, index, unrestorable.text());
@@ -257,9 +261,9 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
     private void apply(long index, Command<M> command, boolean here, Network<M> network) {
         var entry = ControlCodec.controlOf(command);
         if (entry != null) {
-            var outcome = admin.restores().apply(index, entry.control());
+            var outcome = restores.apply(index, entry.control());
             if (here) {
-                admin.restores().answer(entry, outcome);
+                restores.answer(entry, outcome);
             }
             return;
         }
@@ -270,7 +274,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             }
         } catch (RpcError refusal) {
             if (here) {
-                network.reply(command.client(), refusal.code(), refusal.text());
+                network.reply(command.client(), refusal);
             }
         }
     }
@@ -280,7 +284,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
         if (entry == null) {
             network.reply(command.client(), code, reason);
         } else {
-            admin.restores().answer(entry, Outcome.of(new RpcError(code, reason)));
+            restores.answer(entry, Outcome.of(new RpcError(code, reason)));
         }
     }
 }

@@ -1,0 +1,91 @@
+package dev.gyre.raft.replicated;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftService;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The administration of a Raft group, for a service that embeds a {@link RaftService}. It serves the {@link Admin} and
+ * {@link Replicas} protocols, so that {@code raft-admin}, {@code AdminClient} and the status page work with that
+ * service as they do with a {@link ReplicatedNode}.
+ *
+ * <p>Embed it in the service's factory, and pass it the events of the group. To let operators add a node, start the
+ * group without members if {@link ReplicaFlags#isJoining(List)} returns true.
+ *
+ * <p>The state belongs to the enclosing service, so backups and restores are refused with
+ * {@link ErrorCode#NOT_SUPPORTED}, and the status reports a state size of 0. The requests do not name a group, so a
+ * node can have only one {@code GroupAdmin}.
+ *
+ * <p>All methods must be called on the node's thread.
+ */
+public final class GroupAdmin {
+    private final AdminService service;
+
+    private GroupAdmin(AdminService service) {
+        this.service = service;
+    }
+
+    /**
+     * Adds the administration of a group to a node.
+     *
+     * @param node the context of the enclosing service
+     * @param options the options with which {@code raft} was embedded
+     * @param problems returns the enclosing service's own problems that need an operator's attention, one sentence or
+     *     two each. It is called on the node's thread for each status request
+     * @throws IllegalArgumentException if the node already has a {@code GroupAdmin}
+     * @throws IllegalStateException if the node has already started
+     */
+    public static GroupAdmin embed(
+            NodeContext<?, ?> node, RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems) {
+        var service = node.<Admin, Runnable, AdminService>embed(
+                Admin.class, part -> new AdminService(part, raft, options, problems));
+        node.<Replicas, Void, ReplicaStatusService>embed(Replicas.class, part -> new ReplicaStatusService(raft));
+        return new GroupAdmin(service);
+    }
+
+    /**
+     * Reports an event of the group. The enclosing service must pass every {@link RaftEvent.LeaderChanged} and
+     * {@link RaftEvent.MembershipChanged}: a follower learns from them that a request which it forwarded has been
+     * carried out, even if the leader's reply is lost. Other events are ignored.
+     */
+    public void onEvent(RaftEvent<?> event) {
+        if (event instanceof RaftEvent.LeaderChanged<?> changed) {
+            service.leaderRequests().leaderChanged(changed.leader());
+        } else if (event instanceof RaftEvent.MembershipChanged<?> changed && changed.isSettled()) {
+            service.leaderRequests().membershipSettled(changed.members());
+        }
+    }
+
+    /**
+     * Serves a request as if a client had sent it, forwarding it to the leader if necessary. The caller's role is not
+     * checked.
+     *
+     * @return a promise of the reply, or of the error if the request is refused. If a callback of the promise throws an
+     *     {@link RpcError}, that error is sent as the reply to the message that is being handled
+     */
+    public Promise<Admin> serve(Admin request) {
+        return service.serveOrFail(request);
+    }
+
+    /** Returns what needs an operator's attention: the problems of the group, then those of the enclosing service. */
+    public List<String> problems() {
+        return service.problems();
+    }
+
+    /** Serves a request like {@link #serve}, but throws the {@link RpcError} if it is refused immediately. */
+    Promise<Admin> serveOrThrow(Admin request) {
+        return service.serve(request, true);
+    }
+
+    /** Enables backups and restores, which the object that {@code factory} creates carries out, and returns it. */
+    <T extends StateAdmin> T manageState(Function<NodeContext<Admin, Runnable>, T> factory) {
+        return service.manageState(factory);
+    }
+}
