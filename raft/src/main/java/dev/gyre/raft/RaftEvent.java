@@ -75,7 +75,7 @@ public sealed interface RaftEvent<E> {
      * <p>Capture the state as it is while you handle this event, and pass it to
      * {@link RaftService#snapshot(long, byte[])} or its streaming variant, immediately or later. Until then the log
      * keeps growing, on disk and in memory, and the request is repeated. A node whose logs fill half of its memory
-     * refuses proposals.
+     * refuses proposals. A state machine that persists itself answers with {@link RaftService#persisted} instead.
      *
      * @param index the index of the last entry that has been delivered; pass it to {@code snapshot}
      */

@@ -64,9 +64,10 @@ import java.util.function.Function;
  * <h2>Guarantees</h2>
  *
  * <p>A group makes progress while a majority of its voters is running and connected. In a durable group, a committed
- * entry is never lost as long as the disks keep what they have synced. The state machine itself is not stored: after a
- * restart, the service receives the latest snapshot and then the committed entries that follow it. Applying an entry
- * must therefore be deterministic, and its side effects may be repeated.
+ * entry is never lost as long as the disks keep what they have synced. The state machine is not stored, unless it
+ * {@linkplain #persistsItself persists itself}: after a restart, the service receives the latest snapshot and then the
+ * committed entries that follow it. Applying an entry must therefore be deterministic, and its side effects may be
+ * repeated.
  *
  * <h2>Lifecycle</h2>
  *
@@ -303,6 +304,53 @@ public final class RaftService<E> {
      */
     public <T> void restoreBy(SnapshotReader<T> reader, Consumer<? super T> consumer) {
         group.restoreBy(reader, consumer);
+    }
+
+    /**
+     * Declares that the state machine keeps its state in files of its own, such as a database. A restart then neither
+     * replays nor copies the state. Call this once, together with {@link #restoreBy}, right after {@code embed} or
+     * {@link RaftGroups#add}. The service then has these duties:
+     *
+     * <ul>
+     *   <li>It stores the index of each {@link RaftEvent.Committed} entry atomically with the entry's effects.
+     *   <li>It answers {@link RaftEvent.SnapshotRequested} by syncing its files and calling {@link #persisted}.
+     *   <li>It answers each call of {@code checkpointNeeded}, immediately or later, with one call of
+     *       {@link #snapshot(long, SnapshotWriter)} at the index that it has applied. This checkpoint must include that
+     *       index. It is sent to the members that need it, and is then deleted.
+     *   <li>It restores snapshots so that a crash leaves the old state, the new one, or an empty one with index 0. A
+     *       {@code SnapshotRequested} follows each restore, and the answer lets the group delete the snapshot.
+     * </ul>
+     *
+     * <p>Entries are delivered only when this node's log has them durably. The node stops with a
+     * {@link StorageException} if the log was cut after {@code appliedIndex}, which means that the machine's files were
+     * deleted or rolled back. It also stops if it finds that the group has not committed {@code appliedIndex}. A node
+     * that has lost only its log catches up as usual.
+     *
+     * @param appliedIndex the index of the last entry whose effects are in the machine's files, or 0. No entry
+     *     or snapshot at or below it is delivered.
+     * @param checkpointNeeded runs on the node's thread, in order with the events, when this node is the leader and a
+     *     member needs entries that have been discarded
+     * @throws IllegalArgumentException if {@code appliedIndex} is negative, or is positive in a group that is not
+     *     durable
+     * @throws IllegalStateException if it has been called before, or if entries have already been delivered
+     */
+    public void persistsItself(long appliedIndex, Runnable checkpointNeeded) {
+        group.persistsItself(appliedIndex, checkpointNeeded);
+    }
+
+    /**
+     * Reports that a state machine that {@linkplain #persistsItself persists itself} has synced the effects of all
+     * entries up to {@code index}, so that the group may discard them. Call this in response to
+     * {@link RaftEvent.SnapshotRequested}. It is cheap enough to be called after every sync; the
+     * log is cut only when a snapshot is due.
+     *
+     * @param index the index of a {@link RaftEvent.Committed} or {@link RaftEvent.SnapshotRequested} event, or of a
+     *     restored snapshot. After any restart, the service must pass at least this index to {@code persistsItself}.
+     * @throws IllegalArgumentException if the entry at {@code index} has not been delivered yet
+     * @throws IllegalStateException if {@code persistsItself} has not been called
+     */
+    public void persisted(long index) {
+        group.persisted(index);
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +95,9 @@ public final class ApplyQueue<E> implements ApplyBacklog {
         /** A request for a snapshot of the state at this position in the queue. */
         record SnapshotRequest<E>() implements Item<E> {}
 
+        /** An action of the service, to be run as a signal. */
+        record Signal<E>(Runnable action) implements Item<E> {}
+
         /** Confirmed reads. Some may time out before they reach the head of the queue. */
         record Reads<E>(List<Promise<Long>> promises, long index) implements Item<E> {}
     }
@@ -126,6 +130,12 @@ public final class ApplyQueue<E> implements ApplyBacklog {
     /** Whether more items were waiting than the last round could hold. */
     private boolean isBacklogged;
 
+    private StoredState stored;
+    private LongConsumer onSnapshotRequest = index -> {};
+
+    /** The last entry that the service knows of. Unlike {@link #appliedIndex}, it ignores Raft's own entries. */
+    private long stateIndex;
+
     private long roundStartNanos;
     private long appliedIndex;
     private long appliedTerm;
@@ -134,15 +144,40 @@ public final class ApplyQueue<E> implements ApplyBacklog {
     private long appliedCount;
     private long restoredCount;
 
-    /** @param events sends an event to the enclosing service as a signal */
+    /**
+     * @param label the node and the group, for messages
+     * @param events sends an event to the enclosing service as a signal
+     */
     public ApplyQueue(
-            EventLoop loop, GroupCensus census, Timing timing, Consumer<RaftEvent<E>> events, Listener<E> listener) {
+            String label,
+            EventLoop loop,
+            GroupCensus census,
+            Timing timing,
+            Consumer<RaftEvent<E>> events,
+            Listener<E> listener) {
         this.loop = loop;
         this.census = census;
         this.rate = new ApplyRate(timing.heartbeatIntervalNanos());
         this.events = events;
         this.listener = listener;
         this.holds = new Holds(loop, this::released);
+        this.stored = StoredState.none(label);
+    }
+
+    /**
+     * Skips the entries and snapshots that the state machine has in its own files.
+     *
+     * @param onRequest receives the index of each snapshot request that is delivered
+     * @throws IllegalStateException if delivery has begun, or if this method has been called before
+     */
+    public void resumeFrom(StoredState state, LongConsumer onRequest) {
+        if (stored.isSelfPersisted() || appliedIndex > 0) {
+            throw new IllegalStateException(
+                    state.label() + ": call persistsItself once, right after the group is embedded or added");
+        }
+        stored = state;
+        stateIndex = state.index();
+        onSnapshotRequest = onRequest;
     }
 
     // ---- state
@@ -255,8 +290,14 @@ public final class ApplyQueue<E> implements ApplyBacklog {
         items.add(new Item.SnapshotRequest<>());
     }
 
+    /** Adds an action that runs when the service has processed everything before it. */
+    public void addSignal(Runnable action) {
+        items.add(new Item.Signal<>(action));
+    }
+
     /** Adds confirmed reads, which complete with {@code readIndex} when everything before them has been processed. */
     public void addReads(List<Promise<Long>> promises, long readIndex) {
+        stored.requireCommitted(readIndex);
         items.add(new Item.Reads<>(promises, readIndex));
     }
 
@@ -360,10 +401,12 @@ public final class ApplyQueue<E> implements ApplyBacklog {
 
     /** Returns whether the item is a snapshot that has not been read yet, and starts to read it if allowed. */
     private boolean isLoading(Item<E> item, boolean mayStart) {
-        if (!(item instanceof Item.Restore<E> restore)) {
+        if (!(item instanceof Item.Restore<E> restore)
+                || stored.includes(restore.snapshot.last().index())) {
             return false;
         }
         if (mayStart && !restore.isLoadStarted) {
+            stored.requireRestorable(restore.snapshot);
             restore.isLoadStarted = true;
             listener.load(restore.snapshot).whenDone(loaded -> {
                 restore.delivery = loaded.orThrow();
@@ -384,16 +427,33 @@ public final class ApplyQueue<E> implements ApplyBacklog {
                 appliedIndex = restore.snapshot.last().index();
                 appliedTerm = restore.snapshot.last().term();
                 listener.snapshotReached(appliedTerm);
-                restoredCount++;
-                sent++;
-                Objects.requireNonNull(restore.delivery).run();
+                if (!stored.includes(appliedIndex)) {
+                    stateIndex = appliedIndex;
+                    restoredCount++;
+                    sent++;
+                    Objects.requireNonNull(restore.delivery).run();
+                }
+                if (stored.isSelfPersisted() && !restore.snapshot.isMarker()) {
+                    sendSnapshotRequest(); // the answer makes the snapshot's file unnecessary
+                }
             }
-            case Item.SnapshotRequest<E>() -> send(new RaftEvent.SnapshotRequested<>(appliedIndex));
+            case Item.SnapshotRequest<E>() -> sendSnapshotRequest();
+            case Item.Signal<E>(var action) -> {
+                sent++;
+                loop.signal(action);
+            }
             case Item.Reads<E> reads -> {
                 return false;
             }
         }
         return true;
+    }
+
+    private void sendSnapshotRequest() {
+        // A machine that stores the index of its last entry must not be found behind the marker at a restart.
+        long index = stored.isSelfPersisted() ? Math.min(stateIndex, appliedIndex) : appliedIndex;
+        onSnapshotRequest.accept(index);
+        send(new RaftEvent.SnapshotRequested<>(index));
     }
 
     private boolean deliverEntries(Item.Batch<E> batch, int max) {
@@ -407,17 +467,28 @@ public final class ApplyQueue<E> implements ApplyBacklog {
                 listener.termReached(appliedTerm);
             }
             if (entry instanceof Entry.Data<Proposal<E>>(var index, var term, var proposal, var size)) {
-                appliedCount++;
-                var proposer = listener.claim(proposal);
-                send(new RaftEvent.Committed<>(index, term, proposal.value(), proposer != null));
-                if (proposer instanceof Proposer.ByPromise(var promise)) {
-                    sent++;
-                    sentCompletions++;
-                    loop.signal(() -> promise.complete(new Outcome.Ok<>(index)));
-                }
+                deliverData(index, term, proposal);
             }
         }
         return batch.next == batch.entries.size();
+    }
+
+    private void deliverData(long index, long term, Proposal<E> proposal) {
+        var proposer = listener.claim(proposal);
+        if (stored.includes(index)) {
+            if (proposer != null) {
+                stored.requireCommitted(index - 1); // this entry was proposed after the node started
+            }
+            return;
+        }
+        stateIndex = index;
+        appliedCount++;
+        send(new RaftEvent.Committed<>(index, term, proposal.value(), proposer != null));
+        if (proposer instanceof Proposer.ByPromise(var promise)) {
+            sent++;
+            sentCompletions++;
+            loop.signal(() -> promise.complete(new Outcome.Ok<>(index)));
+        }
     }
 
     private void send(RaftEvent<E> event) {

@@ -105,6 +105,11 @@ public final class Snapshotter<E> {
         return true;
     }
 
+    /** Records that the service has answered the requests by persisting its state itself. */
+    public void answered() {
+        unansweredRequests = 0;
+    }
+
     /** Returns whether the service has already provided a snapshot that includes the entry at {@code index}. */
     public boolean covers(long index) {
         return index <= latestIndex;

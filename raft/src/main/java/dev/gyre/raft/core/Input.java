@@ -62,7 +62,7 @@ public sealed interface Input<E> {
     /**
      * The host has stored a snapshot of its state machine. The snapshot must be durable, as must all writes that were
      * issued before its last entry was output for applying. The core then discards the entries that it covers. A
-     * snapshot that is not newer than the latest one is ignored.
+     * snapshot that does not {@linkplain Snapshot#supersedes supersede} the latest one is ignored.
      *
      * @param snapshot the result of {@link RaftCore#snapshotAt}, completed by {@link Snapshot#withContent}
      */

@@ -20,6 +20,7 @@ final class Leader<E> extends Role<E> {
     private static final int FIRST_CHECK_TIMEOUTS_MAX = 4;
 
     private final ProgressTracker peers = new ProgressTracker();
+    private final SnapshotSource<E> snapshots;
     private final Replicator<E> replicator;
     private final LeaderReads<E> reads;
     private final LeadershipTransfer<E> transfer;
@@ -48,7 +49,8 @@ final class Leader<E> extends Role<E> {
         super(node, RoleName.LEADER);
         long timeout = node.settings().timing().electionTimeoutMaxNanos();
         this.quorumCheckNanos = node.now() + Math.clamp(2 * electionNanos, timeout, FIRST_CHECK_TIMEOUTS_MAX * timeout);
-        this.replicator = new Replicator<>(node, peers);
+        this.snapshots = new SnapshotSource<>(node.replica(), peers);
+        this.replicator = new Replicator<>(node, peers, snapshots);
         this.reads = new LeaderReads<>(node, peers);
         this.transfer = new LeadershipTransfer<>(node, peers);
         this.change = new MembershipChange<>(node, this, peers);
@@ -63,6 +65,10 @@ final class Leader<E> extends Role<E> {
 
     ProgressTracker peers() {
         return peers;
+    }
+
+    SnapshotSource<E> snapshots() {
+        return snapshots;
     }
 
     /** Appends the first entry of the term. Committing it also commits all entries of earlier terms (§3.6.2, §6.4). */
@@ -348,14 +354,16 @@ final class Leader<E> extends Role<E> {
     long neededIndex() {
         long needed = Long.MAX_VALUE;
         for (var progress : peers.all()) {
-            needed = Math.min(needed, progress.neededIndex(node.replica().commitIndex()));
+            if (!progress.isSilent()) {
+                needed = Math.min(needed, progress.neededIndex(node.replica().commitIndex()));
+            }
         }
         return needed;
     }
 
     @Override
     List<Snapshot> snapshotsInUse() {
-        List<Snapshot> sent = new ArrayList<>();
+        List<Snapshot> sent = new ArrayList<>(snapshots.checkpoints());
         for (var progress : peers.all()) {
             var transfer = progress.transfer();
             if (transfer != null) {

@@ -66,19 +66,19 @@ final class LeaderReads<E> {
      *     (§6.4)
      */
     boolean advance(boolean isTermCommitted) {
-        boolean isRestoring = node.replica().appliableIndex() < node.replica().commitIndex();
-        if ((waiting.isEmpty() && asked.isEmpty()) || isRestoring) {
+        if ((waiting.isEmpty() && asked.isEmpty()) || node.replica().isRestoring()) {
             return false;
         }
         long confirmed = peers.reachedByQuorum(this::ackedRound);
-        if (!asked.isEmpty() && confirmed >= askedRound) {
+        long appliable = node.replica().appliableIndex();
+        if (!asked.isEmpty() && confirmed >= askedRound && appliable >= askedIndex) {
             asked.forEach(read -> serve(read, askedIndex));
             asked.clear();
         }
         if (!isTermCommitted || waiting.isEmpty()) {
             return false;
         }
-        if (holdsLease(confirmed)) {
+        if (holdsLease(confirmed) && appliable >= node.replica().commitIndex()) {
             waiting.forEach(read -> serve(read, node.replica().commitIndex()));
             waiting.clear();
             return false;

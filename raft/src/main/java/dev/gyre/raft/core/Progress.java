@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *                                                        → SNAPSHOT   the entries it needs are compacted
  *   REPLICATE  pipelined appends, in a bounded window    → PROBE      an append is rejected
  *                                                        → SNAPSHOT   the entries it needs are compacted
- *   SNAPSHOT   chunks of a snapshot                      → REPLICATE  it has everything the snapshot covers
+ *   SNAPSHOT   chunks of a snapshot, once there is one   → REPLICATE  it has everything the snapshot covers
  *                                                        → PROBE      the log has what it needs after all
  * </pre>
  *
@@ -24,6 +24,9 @@ final class Progress {
         REPLICATE,
         SNAPSHOT
     }
+
+    /** A member counts as silent after this many quorum checks without a reply: half a minute, by default. */
+    private static final int SILENT_CHECKS = 100;
 
     private final String member;
     private final InFlightAppends inFlight;
@@ -41,6 +44,10 @@ final class Progress {
     private long sentCommitIndex;
     private long ackedRound;
     private boolean isActive;
+    private int checksWithoutReply;
+    /** While the member waits for a snapshot, an index that the snapshot will not precede. */
+    private long awaitedIndex;
+
     private @Nullable SnapshotTransfer transfer;
     /** True if the member was sent a snapshot, and has not yet been sent everything that was committed since. */
     private boolean isCatchingUp;
@@ -101,7 +108,13 @@ final class Progress {
         return isActive;
     }
 
+    /** Returns whether the member has not replied for so long that no files should be kept for it. */
+    boolean isSilent() {
+        return !isActive && checksWithoutReply >= SILENT_CHECKS;
+    }
+
     void resetActive() {
+        checksWithoutReply = isActive ? 0 : Math.min(SILENT_CHECKS, checksWithoutReply + 1);
         isActive = false;
     }
 
@@ -228,8 +241,21 @@ final class Progress {
 
     // ---- snapshots
 
-    @Nullable SnapshotTransfer transfer() {
+    @Nullable
+    SnapshotTransfer transfer() {
         return transfer;
+    }
+
+    /** Records that the member needs a snapshot that has yet to be taken, at {@code index} or later. */
+    void awaitSnapshot(long index) {
+        if (!awaitsSnapshot() || isSilent()) {
+            enter(Mode.SNAPSHOT);
+            awaitedIndex = index;
+        }
+    }
+
+    boolean awaitsSnapshot() {
+        return mode == Mode.SNAPSHOT && transfer == null;
     }
 
     void startSnapshot(SnapshotTransfer newTransfer) {
@@ -245,6 +271,9 @@ final class Progress {
     long neededIndex(long commitIndex) {
         if (transfer != null) {
             return transfer.snapshot().last().index();
+        }
+        if (awaitsSnapshot()) {
+            return awaitedIndex;
         }
         isCatchingUp &= nextIndex <= commitIndex;
         return isCatchingUp ? matchIndex : Long.MAX_VALUE;

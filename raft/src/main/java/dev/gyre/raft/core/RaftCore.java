@@ -136,6 +136,42 @@ public final class RaftCore<E> {
         return List.copyOf(node.role().snapshotsInUse());
     }
 
+    /** Returns the latest snapshot, which has index 0 if there is none. */
+    public Snapshot snapshot() {
+        return node.replica().snapshot();
+    }
+
+    /**
+     * Returns whether this node is the leader and has nothing to send to a member that needs a snapshot, because the
+     * latest one is a marker. The host should then take a snapshot and pass it to {@link #offerCheckpoint}.
+     */
+    public boolean needsCheckpoint() {
+        return node.role() instanceof Leader<E> leader && leader.snapshots().needsCheckpoint();
+    }
+
+    /**
+     * Gives a leader a snapshot to send from its next step on, which need not be durable and does not change the log.
+     * The host may delete it as soon as it is not among {@link #snapshotsInUse}.
+     */
+    public void offerCheckpoint(Snapshot checkpoint) {
+        if (node.role() instanceof Leader<E> leader) {
+            leader.snapshots().offer(checkpoint);
+        }
+    }
+
+    /**
+     * Makes this node output a committed entry only once its own log has it durably. A state machine that persists
+     * itself is then never ahead of the log after a crash.
+     */
+    public void applyOnlyDurable() {
+        node.replica().applyOnlyDurable();
+    }
+
+    /** Makes a leader keep compacted entries in {@code archive} for the members that catch up from a snapshot. */
+    public void archiveIn(EntryArchive<E> archive) {
+        node.replica().archiveIn(archive, node.settings().limits().maxBatchBytes());
+    }
+
     /** Returns an estimate of the heap that the log occupies, counting each entry both decoded and encoded. */
     public long logMemoryBytes() {
         var log = node.replica().log();

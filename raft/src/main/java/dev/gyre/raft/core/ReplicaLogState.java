@@ -1,6 +1,8 @@
 package dev.gyre.raft.core;
 
 import dev.gyre.core.InvariantViolation;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated state of a node: its log, the memberships in it, the latest snapshot and the commit index. It outlives
@@ -38,6 +40,9 @@ final class ReplicaLogState<E> {
 
     /** The value of {@link #appliedBytes} at the last request for a snapshot, or 0 if none is outstanding. */
     private long wantedForBytes;
+
+    private boolean appliesOnlyDurable;
+    private @Nullable ArchivedEntries<E> archived;
 
     private Output<E> output = new Output<>();
 
@@ -79,10 +84,23 @@ final class ReplicaLogState<E> {
 
     /**
      * Returns the last index that may be applied after this step: the commit index, unless a snapshot has yet to be
-     * restored.
+     * restored or the state machine has to wait for this node's own disk.
      */
     long appliableIndex() {
-        return restoreToken == 0 && !writeBuilder.isInstalling() ? commitIndex : emittedIndex;
+        if (isRestoring()) {
+            return emittedIndex;
+        }
+        return appliesOnlyDurable ? Math.clamp(durability.index(), emittedIndex, commitIndex) : commitIndex;
+    }
+
+    /** Returns whether a snapshot has been installed, but not output for restoring yet. */
+    boolean isRestoring() {
+        return restoreToken != 0 || writeBuilder.isInstalling();
+    }
+
+    /** See {@link RaftCore#applyOnlyDurable}. */
+    void applyOnlyDurable() {
+        appliesOnlyDurable = true;
     }
 
     boolean isHardStateDurable() {
@@ -242,10 +260,10 @@ final class ReplicaLogState<E> {
         return new Snapshot(new Position(index, log.termAt(index)), memberships.at(index), 0, 0);
     }
 
-    /** Adopts a snapshot that the host has stored, unless it is not newer than the latest one. */
+    /** Adopts a snapshot that the host has stored, if it supersedes the latest one. */
     void snapshotTaken(Snapshot taken) {
         long index = taken.last().index();
-        if (index <= snapshot.last().index()) {
+        if (!taken.supersedes(snapshot)) {
             return;
         }
         if (!taken.equals(snapshotAt(index).withContent(taken.sizeBytes(), taken.crc32c()))) {
@@ -260,24 +278,44 @@ final class ReplicaLogState<E> {
         wantedForBytes = 0;
     }
 
+    /** See {@link RaftCore#archiveIn}. */
+    void archiveIn(EntryArchive<E> archive, long blockBytes) {
+        archived = new ArchivedEntries<>(archive, log, blockBytes);
+    }
+
+    /** Returns the index before the first entry that can be sent, from the log or from the archive. */
+    long sendableAfterIndex() {
+        return archived == null ? log.base().index() : archived.baseIndex();
+    }
+
+    /** Returns archived entries from {@code index} on, or nothing if the archive has just turned out to be damaged. */
+    Optional<EntryArchive.Block<E>> archivedFrom(long index) {
+        return archived == null ? Optional.empty() : archived.from(index);
+    }
+
     void retainAtMost(long bytes) {
         retainedBytes = Math.min(retainedBytes, bytes);
     }
 
     /**
      * Drops the entries that the snapshot covers, except for the retained ones. Entries after {@code neededIndex},
-     * which a follower that is catching up needs, are kept up to a larger bound.
+     * which a follower that is catching up needs, go to the archive. Without one, they are kept up to a larger bound.
      */
     private void compact(long neededIndex) {
         long dropped = log.base().index();
-        while (coveredBytes > retainedBytes) {
-            boolean isNeeded = dropped >= neededIndex;
-            if (isNeeded && coveredBytes <= retainedBytes + compaction.dueAfterBytes(snapshot.sizeBytes())) {
+        long leftBytes = coveredBytes;
+        while (leftBytes > retainedBytes) {
+            boolean isNeeded = archived == null && dropped >= neededIndex;
+            if (isNeeded && leftBytes <= retainedBytes + compaction.dueAfterBytes(snapshot.sizeBytes())) {
                 break;
             }
             dropped++;
-            coveredBytes -= log.bytesOf(dropped, dropped);
+            leftBytes -= log.bytesOf(dropped, dropped);
         }
+        if (archived != null) {
+            dropped = archived.save(neededIndex, dropped);
+        }
+        coveredBytes -= log.bytesOf(log.base().index() + 1, dropped);
         log.dropUpTo(dropped);
     }
 
@@ -303,10 +341,14 @@ final class ReplicaLogState<E> {
             emittedIndex = snapshot.last().index();
             output.restoreFrom(snapshot);
         }
-        if (appliableIndex() > emittedIndex) {
-            output.apply(log.slice(emittedIndex + 1, commitIndex));
-            appliedBytes += log.bytesOf(emittedIndex + 1, commitIndex);
-            emittedIndex = commitIndex;
+        long appliable = appliableIndex();
+        if (appliable > emittedIndex) {
+            output.apply(log.slice(emittedIndex + 1, appliable));
+            appliedBytes += log.bytesOf(emittedIndex + 1, appliable);
+            emittedIndex = appliable;
+        }
+        if (archived != null) {
+            archived.release(neededIndex);
         }
         if (coveredBytes > retainedBytes) {
             compact(neededIndex);

@@ -6,10 +6,12 @@ import java.util.List;
 final class Replicator<E> {
     private final RoleContext<E> node;
     private final ProgressTracker peers;
+    private final SnapshotSource<E> snapshots;
 
-    Replicator(RoleContext<E> node, ProgressTracker peers) {
+    Replicator(RoleContext<E> node, ProgressTracker peers, SnapshotSource<E> snapshots) {
         this.node = node;
         this.peers = peers;
+        this.snapshots = snapshots;
     }
 
     /** Sends everything that may be sent now. */
@@ -20,6 +22,7 @@ final class Replicator<E> {
                 sendTo(progress, Math.min(last, progress.removalIndex()));
             }
         }
+        snapshots.dropUnused();
     }
 
     /**
@@ -35,14 +38,18 @@ final class Replicator<E> {
 
     private void sendTo(Progress progress, long last) {
         while (progress.maySend() && (progress.mode() != Progress.Mode.REPLICATE || progress.nextIndex() <= last)) {
-            if (progress.nextIndex() - 1 < node.replica().log().base().index()) {
+            if (progress.nextIndex() - 1 < node.replica().sendableAfterIndex()) {
                 if (progress.isRemoved()) {
                     return; // a snapshot may contain entries from after the removal
                 }
-                sendChunk(progress);
+                if (!sendChunk(progress)) {
+                    break;
+                }
             } else if (progress.mode() == Progress.Mode.SNAPSHOT) {
                 // A late acknowledgement showed that the log has what it needs after all.
                 progress.probe(progress.nextIndex());
+            } else if (progress.nextIndex() - 1 < node.replica().log().base().index()) {
+                node.replica().archivedFrom(progress.nextIndex()).ifPresent(block -> sendArchived(progress, block));
             } else {
                 sendEntries(progress, last);
             }
@@ -65,6 +72,14 @@ final class Replicator<E> {
         progress.sent(last, size, replica.commitIndex(), node.now());
     }
 
+    private void sendArchived(Progress progress, EntryArchive.Block<E> block) {
+        long commitIndex = node.replica().commitIndex();
+        long size = block.entries().stream().mapToLong(Entry::countedBytes).sum();
+        node.sendNow(new Message.AppendEntries<>(
+                node.id(), progress.member(), node.term(), block.previous(), commitIndex, block.entries()));
+        progress.sent(block.lastIndex(), size, commitIndex, node.now());
+    }
+
     private void sendAppend(Progress progress, long previousIndex, List<Entry<E>> entries) {
         var replica = node.replica();
         var previous = new Position(previousIndex, replica.log().termAt(previousIndex));
@@ -79,19 +94,24 @@ final class Replicator<E> {
         }
     }
 
-    private void sendChunk(Progress progress) {
+    /** Sends the next chunk, and returns false if the member has to wait for a checkpoint instead. */
+    private boolean sendChunk(Progress progress) {
         var transfer = progress.transfer();
-        if (transfer == null
-                || transfer.snapshot().last().index()
-                        < node.replica().log().base().index()) {
-            transfer = new SnapshotTransfer(
-                    node.replica().snapshot(), node.settings().compaction().chunkBytes());
+        if (transfer == null || !snapshots.isContinued(transfer.snapshot())) {
+            var snapshot = snapshots.current();
+            if (snapshot == null || (progress.awaitsSnapshot() && progress.isSilent())) {
+                progress.awaitSnapshot(node.replica().snapshot().last().index());
+                return false;
+            }
+            transfer =
+                    new SnapshotTransfer(snapshot, node.settings().compaction().chunkBytes());
             progress.startSnapshot(transfer);
         }
         if (!transfer.hasStarted()) {
             progress.await(node.now());
         }
         node.output().sendChunk(transfer.send(node.id(), progress.member(), node.term()));
+        return true;
     }
 
     /** Sends a heartbeat to every member, and probes those whose replication has stalled. */

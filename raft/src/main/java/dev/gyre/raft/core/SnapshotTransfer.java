@@ -40,6 +40,8 @@ final class SnapshotTransfer {
     /** Probes since the last loss. Each doubles the time to the next, as the follower is evidently slow. */
     private int needlessProbes;
 
+    private int lastChunkCount;
+
     SnapshotTransfer(Snapshot snapshot, long chunkBytes) {
         this.snapshot = snapshot;
         this.chunkBytes = chunkBytes;
@@ -55,6 +57,11 @@ final class SnapshotTransfer {
         return acknowledged;
     }
 
+    /** Returns how often the last chunk has been sent. */
+    int lastChunkCount() {
+        return lastChunkCount;
+    }
+
     boolean maySend() {
         return isIdle || (next < snapshot.sizeBytes() && next - acknowledged < windowBytes);
     }
@@ -68,6 +75,7 @@ final class SnapshotTransfer {
         int length = (int) Math.min(chunkBytes, snapshot.sizeBytes() - next);
         var chunk = new ChunkToSend(from, to, term, snapshot, next, length);
         next += length;
+        lastChunkCount += next == snapshot.sizeBytes() ? 1 : 0;
         isIdle = false;
         return chunk;
     }

@@ -12,6 +12,7 @@ import dev.gyre.raft.apply.ApplyQueue;
 import dev.gyre.raft.apply.PendingReads;
 import dev.gyre.raft.apply.Proposer;
 import dev.gyre.raft.apply.Snapshotter;
+import dev.gyre.raft.apply.StoredState;
 import dev.gyre.raft.bootstrap.DeferredMessages;
 import dev.gyre.raft.bootstrap.JoiningReplica;
 import dev.gyre.raft.bootstrap.MessageFilter;
@@ -124,6 +125,7 @@ public final class Group<E> implements JoiningReplica<E> {
     private final DeferredMessages earlyMessages = new DeferredMessages();
 
     private @Nullable Running<E> running;
+    private @Nullable SelfPersistence selfPersistence;
     private Notice.LeadershipChanged leadership = new Notice.LeadershipChanged(RoleName.FOLLOWER, 0, Optional.empty());
     private boolean awaitsTurnEnd;
 
@@ -163,7 +165,7 @@ public final class Group<E> implements JoiningReplica<E> {
         this.tickTimer = new TickTimer(
                 options.group(), timing, loop, census, shared.liveness(), shared.firstElections(), this::tick);
         this.quiescence = new Quiescence(timing, loop, census, shared.liveness(), new SleepingReplica());
-        this.applyQueue = new ApplyQueue<>(loop, census, timing, events, new ApplyListener());
+        this.applyQueue = new ApplyQueue<>(label, loop, census, timing, events, new ApplyListener());
         this.admission = new AdmissionControl(options, loop, shared.memoryBudget(), applyQueue);
     }
 
@@ -189,6 +191,7 @@ public final class Group<E> implements JoiningReplica<E> {
         var filter = MessageFilter.start(shared, options, core, storage, state, logWriter, new GuardedReplica());
         var proposals = new ProposalRouter<>(options, loop, admission, this::send, new ProposalListener(), term);
         running = new Running<>(core, new HeartbeatFastPath<>(core), filter, proposals, damageReporter);
+        prepareForSelfPersistence();
         leadership = core.status().leadership();
         if (state.snapshot().last().index() > 0) {
             applyQueue.addRestore(state.snapshot());
@@ -217,6 +220,14 @@ public final class Group<E> implements JoiningReplica<E> {
             }
         }
         return core;
+    }
+
+    /** The service may call {@link #persistsItself} before or after the log has been read. */
+    private void prepareForSelfPersistence() {
+        if (running != null && selfPersistence != null) {
+            running.core.applyOnlyDurable();
+            logWriter.archive().ifPresent(running.core::archiveIn);
+        }
     }
 
     @Override
@@ -369,6 +380,9 @@ public final class Group<E> implements JoiningReplica<E> {
             throw new IllegalArgumentException("cannot take a snapshot at entry " + index
                     + ": the last entry delivered to the service is " + applyQueue.appliedIndex());
         }
+        if (selfPersistence != null && selfPersistence.awaitsCheckpoint()) {
+            return selfPersistence.saveCheckpoint(parts.core, index, writer);
+        }
         if (index <= parts.core.status().snapshot().last().index() || snapshotter.covers(index)) {
             return Promise.of(new Outcome.Ok<>(index));
         }
@@ -377,6 +391,30 @@ public final class Group<E> implements JoiningReplica<E> {
             memoryShare.tookCheapSnapshot();
         }
         return written;
+    }
+
+    /** See {@code RaftService.persistsItself}. */
+    public void persistsItself(long appliedIndex, Runnable checkpointNeeded) {
+        var stored = StoredState.of(label, appliedIndex, options.durability().isDurable());
+        selfPersistence = new SelfPersistence(
+                stored, checkpointNeeded, applyQueue, logWriter, () -> deleteOldSnapshots(running()));
+        prepareForSelfPersistence();
+    }
+
+    /** See {@code RaftService.persisted}. */
+    public void persisted(long index) {
+        if (selfPersistence == null) {
+            throw new IllegalStateException(label + ": call persistsItself before persisted");
+        }
+        selfPersistence.persisted(index);
+        cutLog();
+    }
+
+    private void cutLog() {
+        if (running != null && selfPersistence != null && selfPersistence.cutLog(running.core)) {
+            snapshotter.answered();
+            memoryShare.tookCheapSnapshot();
+        }
     }
 
     /** See {@code RaftService.restoreBy}. */
@@ -590,6 +628,10 @@ public final class Group<E> implements JoiningReplica<E> {
             reads.expire(now, admission::readTimeoutReason);
         }
         admission.checkCaughtUp();
+        if (selfPersistence != null) {
+            cutLog();
+            selfPersistence.tendCheckpoint(parts.core);
+        }
         refusal().ifPresent(parts.proposals::failQueued);
         if (parts.filter.isCoreSuspended()) {
             tickTimer.arm(now + options.settings().timing().electionTimeoutMinNanos());
@@ -725,6 +767,9 @@ public final class Group<E> implements JoiningReplica<E> {
 
     private void leadershipChanged(Notice.LeadershipChanged changed) {
         leadership = changed;
+        if (selfPersistence != null && changed.role() == RoleName.LEADER) {
+            selfPersistence.elected(running().core);
+        }
         var leader = changed.leader();
         quiescence.wake();
         batchThrottle.leadershipChanged();
@@ -865,6 +910,7 @@ public final class Group<E> implements JoiningReplica<E> {
             return hasRequests
                     || !applyQueue.isEmpty()
                     || !logWriter.isAtRest()
+                    || (selfPersistence != null && !selfPersistence.isIdle())
                     || !parts.filter.problems().isEmpty();
         }
 

@@ -4,6 +4,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.apply.Snapshotter;
 import dev.gyre.raft.bootstrap.MessageFilter;
+import dev.gyre.raft.core.EntryArchive;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.core.Write;
 import dev.gyre.raft.shared.EventLoop;
@@ -172,6 +173,22 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
             markUnsynced();
             return snapshot;
         });
+    }
+
+    /** Cuts the log with a marker, which is reported like a snapshot when it is durable. */
+    void mark(Snapshot marker) {
+        storage().mark(marker);
+        unsyncedSnapshots.add(marker);
+        markUnsynced();
+    }
+
+    /** Writes a snapshot that is only to be sent; see {@link LogStorage#keepCheckpoint}. */
+    Promise<Snapshot> saveCheckpoint(Snapshot metadata, SnapshotWriter content) {
+        return storage().keepCheckpoint(metadata, content);
+    }
+
+    Optional<EntryArchive<V>> archive() {
+        return storage().archive();
     }
 
     @Override

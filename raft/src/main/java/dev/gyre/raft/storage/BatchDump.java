@@ -101,7 +101,10 @@ final class BatchDump implements Consumer<Finding> {
     }
 
     private static String text(Snapshot snapshot) {
-        return snapshot.last().index() == 0 ? "no snapshot" : "snapshot " + snapshot.last();
+        if (snapshot.last().index() == 0) {
+            return "no snapshot";
+        }
+        return (snapshot.isMarker() ? "marker " : "snapshot ") + snapshot.last();
     }
 
     /** Returns the lines that were kept, in order. */

@@ -1,5 +1,7 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.InvariantViolation;
+import dev.gyre.raft.core.Snapshot;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,6 +13,15 @@ record EncodedSnapshot(byte[] state) implements SnapshotWriter {
     @Override
     public void write(OutputStream out) throws IOException {
         out.write(state);
+    }
+
+    /** Returns the content of a snapshot as an array. An exception of the writer stops the node. */
+    static byte[] of(Snapshot described, SnapshotWriter writer) {
+        try {
+            return of(writer);
+        } catch (IOException e) {
+            throw new InvariantViolation("writing the snapshot " + described.last() + " failed: " + e, e);
+        }
     }
 
     /** Returns the writer's output as an array. */

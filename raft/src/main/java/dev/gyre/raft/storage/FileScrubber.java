@@ -91,7 +91,7 @@ final class FileScrubber {
             long next = segments.get(i + 1).first();
             checks.put(segments.get(i).name(), file -> checkSegment(file, first, next));
         }
-        if (snapshot.last().index() > 0) {
+        if (SnapshotFiles.hasFile(snapshot)) {
             checks.put(
                     SnapshotFiles.nameOf(snapshot),
                     file -> SnapshotFiles.matches(new SnapshotInput(file).finish(), snapshot)

@@ -161,7 +161,8 @@ final class LogRecords {
         sink.putLong(term);
     }
 
-    private static <E> Entry<E> entry(int type, ByteBuffer from, EntryCodec<E> codec) {
+    /** Reads an entry whose type has been read. */
+    static <E> Entry<E> entry(int type, ByteBuffer from, EntryCodec<E> codec) {
         long index = from.getLong();
         long term = from.getLong();
         return switch (type) {

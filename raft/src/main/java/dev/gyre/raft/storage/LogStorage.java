@@ -4,6 +4,7 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
+import dev.gyre.raft.core.EntryArchive;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.Snapshot;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Internal: the storage for the term, vote, entries and snapshots of one replica. Writes are buffered, and become
@@ -113,15 +115,34 @@ public interface LogStorage<E> {
      *     The promise never fails: an exception of the writer is thrown on the node's thread instead
      */
     default Promise<Snapshot> keep(Snapshot described, SnapshotWriter content) {
-        byte[] bytes;
-        try {
-            bytes = EncodedSnapshot.of(content);
-        } catch (IOException e) {
-            throw new InvariantViolation("writing the snapshot " + described.last() + " failed: " + e, e);
-        }
+        var bytes = EncodedSnapshot.of(described, content);
         var snapshot = described.withContent(bytes.length, SnapshotChunk.checksum(bytes));
         keep(snapshot, bytes);
         return Promise.of(new Outcome.Ok<>(snapshot));
+    }
+
+    /**
+     * Stores a {@linkplain Snapshot#isMarker marker}, which is durable with the next {@link #sync}. It is ignored unless
+     * it supersedes the latest snapshot.
+     */
+    default void mark(Snapshot marker) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot store markers");
+    }
+
+    /**
+     * Writes a snapshot only so that it can be {@linkplain #read read}, in the background if the host has threads. It
+     * does not become the latest snapshot, and lasts until {@link #deleteSnapshotsBut} omits it or the node restarts.
+     *
+     * @param described the description of the snapshot, without its size and checksum
+     * @return a promise of the complete description, which never fails
+     */
+    default Promise<Snapshot> keepCheckpoint(Snapshot described, SnapshotWriter content) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot store checkpoints");
+    }
+
+    /** Returns the archive for compacted entries, if this storage has a disk for one. */
+    default Optional<EntryArchive<E>> archive() {
+        return Optional.empty();
     }
 
     /**

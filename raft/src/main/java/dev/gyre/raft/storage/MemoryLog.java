@@ -71,6 +71,21 @@ public final class MemoryLog<E> implements LogStorage<E> {
         }
     }
 
+    @Override
+    public void mark(Snapshot marker) {
+        if (marker.supersedes(latest)) {
+            latest = marker;
+        }
+    }
+
+    @Override
+    public Promise<Snapshot> keepCheckpoint(Snapshot described, SnapshotWriter content) {
+        var bytes = EncodedSnapshot.of(described, content);
+        var checkpoint = described.withContent(bytes.length, SnapshotChunk.checksum(bytes));
+        snapshots.put(checkpoint, bytes);
+        return Promise.of(new Outcome.Ok<>(checkpoint));
+    }
+
     private void put(Snapshot snapshot, byte[] content) {
         if (content.length != snapshot.sizeBytes() || SnapshotChunk.checksum(content) != snapshot.crc32c()) {
             throw new IllegalArgumentException("the given bytes are not the content of " + snapshot);

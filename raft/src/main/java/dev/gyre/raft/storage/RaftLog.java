@@ -4,6 +4,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
+import dev.gyre.raft.core.EntryArchive;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.Snapshot;
@@ -12,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,7 @@ public final class RaftLog<E> implements LogStorage<E> {
     private final RaftLogSettings settings;
     private final EntryCodec<E> codec;
     private final SnapshotFiles snapshots;
+    private final ArchiveFile<E> archive;
     private final SegmentWriter segments;
     private final FileScrubber scrubber;
     private final Promise<PersistedState<E>> recovered = new Promise<>();
@@ -72,6 +75,7 @@ public final class RaftLog<E> implements LogStorage<E> {
         this.settings = settings;
         this.codec = codec;
         snapshots = new SnapshotFiles(storage);
+        archive = new ArchiveFile<>(snapshots.temporaryFiles(), codec);
         segments = new SegmentWriter(storage, settings, recovery);
         scrubber = new FileScrubber(storage);
         pool = BatchPool.of(storage);
@@ -245,6 +249,27 @@ public final class RaftLog<E> implements LogStorage<E> {
         });
     }
 
+    @Override
+    public void mark(Snapshot marker) {
+        checkUsable();
+        if (marker.supersedes(logState.snapshot())) {
+            checkReached(marker);
+            LogRecords.putSnapshot(batch.bytes().sink(), LogRecords.SNAPSHOT_KEPT, marker);
+            logState = logState.with(marker);
+        }
+    }
+
+    @Override
+    public Promise<Snapshot> keepCheckpoint(Snapshot described, SnapshotWriter content) {
+        checkUsable();
+        return snapshots.writeCheckpoint(described, content, () -> !isUnusable && !isClosing);
+    }
+
+    @Override
+    public Optional<EntryArchive<E>> archive() {
+        return Optional.of(archive);
+    }
+
     /** Returns whether a snapshot is newer than the latest, which may have just arrived from the leader. */
     private boolean isNewer(Snapshot snapshot) {
         return snapshot.last().index() > logState.snapshot().last().index();
@@ -311,6 +336,7 @@ public final class RaftLog<E> implements LogStorage<E> {
             writeDurably(batch, () -> {
                 segments.close();
                 snapshots.close();
+                archive.close();
                 whenSynced(List.of(pledges.force()), () -> {
                     pledges.close();
                     closed.complete(new Outcome.Ok<>(new Storage.Synced()));
@@ -331,11 +357,12 @@ public final class RaftLog<E> implements LogStorage<E> {
         }
         isBusy = true;
         batch = new WriteBatch(pool, logState, sending.token);
+        var latest = logState.snapshot();
         whenSynced(
                 List.of(chunks, snapshots.publish(sending.snapshots)),
                 () -> writeDurably(sending, () -> {
-                    if (!sending.snapshots.isEmpty()) {
-                        durableSnapshot = sending.snapshots.getLast().snapshot();
+                    if (!latest.equals(durableSnapshot)) {
+                        durableSnapshot = latest;
                         releaseCovered(durableSnapshot.last().index());
                     }
                     completeSync(token, done);
@@ -349,7 +376,8 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void writeDurably(WriteBatch sending, Runnable done) {
         isUnusable = true;
-        var synced = segments.write(sending.bytes(), sending.before, !sending.snapshots.isEmpty());
+        boolean hasSnapshot = !batch.before.snapshot().equals(sending.before.snapshot());
+        var synced = segments.write(sending.bytes(), sending.before, hasSnapshot);
         sending.release();
         isUnusable = false;
         whenSynced(synced, () -> {

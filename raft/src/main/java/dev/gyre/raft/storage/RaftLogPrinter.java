@@ -110,12 +110,13 @@ public final class RaftLogPrinter {
                 "entries",
                 first > logState.lastIndex() ? "none" : first + " to " + logState.lastIndex() + terms(summary));
         var snapshot = logState.snapshot();
+        var size = snapshot.isMarker() ? "in the state machine's own files" : bytes(snapshot.sizeBytes());
         field(
                 "snapshot",
                 snapshot.last().index() == 0
                         ? "none; initial members: " + EntryDump.of(snapshot.membership())
                         : "up to entry " + snapshot.last().index() + " of term "
-                                + snapshot.last().term() + ", " + bytes(snapshot.sizeBytes()) + ", "
+                                + snapshot.last().term() + ", " + size + ", "
                                 + EntryDump.of(snapshot.membership()));
         field("segments", String.valueOf(summary.segments().size()));
         lines(summary.segments());

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,11 @@ final class SnapshotFiles {
         return PREFIX + last.index() + "-" + last.term() + "-" + HexFormat.of().toHexDigits(snapshot.crc32c());
     }
 
+    /** Returns false for the initial snapshot and for markers, which exist only as records in the log. */
+    static boolean hasFile(Snapshot snapshot) {
+        return snapshot.last().index() > 0 && !snapshot.isMarker();
+    }
+
     static boolean isSnapshot(String name) {
         return LogFileNames.isSnapshot(name);
     }
@@ -71,6 +77,24 @@ final class SnapshotFiles {
             var snapshot = described.withContent(content.length, Frame.crc(ByteBuffer.wrap(content)));
             return Promise.of(new Outcome.Ok<>(keep(snapshot, content)));
         }
+        return writeInBackground(described, writer);
+    }
+
+    /** Writes a snapshot that no record will name, so that it need not be durable. A restart deletes it. */
+    Promise<Snapshot> writeCheckpoint(Snapshot described, SnapshotWriter writer, BooleanSupplier isWanted) {
+        return writeInBackground(described, writer).map(written -> {
+            var name = nameOf(written.snapshot);
+            if (isWanted.getAsBoolean() && !JournaledStorage.exists(storage, name)) {
+                written.part.file().close();
+                storage.rename(written.part.name(), name);
+            } else {
+                temporaryFiles.delete(written.part);
+            }
+            return written.snapshot;
+        });
+    }
+
+    private Promise<Completed> writeInBackground(Snapshot described, SnapshotWriter writer) {
         var part = temporaryFiles.create();
         return BackgroundFileWork.on(part.file(), "writing the snapshot " + described.last(), file -> {
                     var out = new SnapshotOutput(file);
@@ -166,7 +190,7 @@ final class SnapshotFiles {
 
     /** Throws a {@link StorageException} if the snapshot's file is missing or has a wrong size or checksum. */
     void verify(Snapshot snapshot) {
-        if (snapshot.last().index() == 0) {
+        if (!hasFile(snapshot)) {
             return;
         }
         var name = nameOf(snapshot);

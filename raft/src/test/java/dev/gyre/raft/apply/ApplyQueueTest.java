@@ -32,8 +32,8 @@ class ApplyQueueTest {
     /** The events that the service has processed, in order. */
     private final List<Object> processed = new ArrayList<>();
 
-    private final ApplyQueue<String> queue =
-            new ApplyQueue<>(shared.loop(), shared.census(), Timing.defaults(), this::signal, new Listener());
+    private final ApplyQueue<String> queue = new ApplyQueue<>(
+            "n0 raft", shared.loop(), shared.census(), Timing.defaults(), this::signal, new Listener());
 
     private final class Listener implements ApplyQueue.Listener<String> {
         @Override

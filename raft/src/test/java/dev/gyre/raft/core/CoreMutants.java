@@ -128,8 +128,8 @@ public final class CoreMutants {
             new Mutant(
                     "applied before the snapshot is restored",
                     "core/ReplicaLogState",
-                    "return restoreToken == 0 && !writeBuilder.isInstalling() ? commitIndex : emittedIndex;",
-                    "return commitIndex;"),
+                    "return restoreToken != 0 || writeBuilder.isInstalling();",
+                    "return false;"),
             new Mutant(
                     "membership not rolled back",
                     "core/ReplicaLogState",

@@ -1,0 +1,73 @@
+package dev.gyre.raft.apply;
+
+import dev.gyre.core.StorageException;
+import dev.gyre.raft.core.Snapshot;
+
+/**
+ * The state that a state machine found in its own files when the node started, and the checks that it fits the log.
+ *
+ * @param label the node and the group, for messages
+ * @param isSelfPersisted whether the state machine has files of its own
+ * @param index the last entry that the state includes, or 0
+ */
+public record StoredState(String label, boolean isSelfPersisted, long index) {
+    /** Returns the state of a machine that starts empty. */
+    static StoredState none(String label) {
+        return new StoredState(label, false, 0);
+    }
+
+    /**
+     * Returns the state of a machine that persists itself.
+     *
+     * @throws IllegalArgumentException if the index is negative, or refers to a log that a restart has lost
+     */
+    public static StoredState of(String label, long index, boolean isLogDurable) {
+        if (index < 0) {
+            throw new IllegalArgumentException(label + ": the applied index must not be negative, but was " + index);
+        }
+        if (index > 0 && !isLogDurable) {
+            throw new IllegalArgumentException(
+                    label + ": the state machine has applied the entries up to " + index
+                            + ", but the log is in memory and starts empty. Make the group durable, or start with an empty state");
+        }
+        return new StoredState(label, true, index);
+    }
+
+    /** Returns whether the state already includes the entry, which must then not be delivered. */
+    boolean includes(long entryIndex) {
+        return entryIndex <= index;
+    }
+
+    /** Throws if the state needs a snapshot that has no content. */
+    void requireRestorable(Snapshot snapshot) {
+        if (!snapshot.isMarker()) {
+            return;
+        }
+        var cut = label + ": the log was cut after entry " + snapshot.last().index()
+                + " because the state machine had persisted its state up to there, but ";
+        throw new StorageException(
+                StorageException.Kind.CORRUPT,
+                isSelfPersisted
+                        ? cut + "the state machine's files now end at entry " + index
+                                + ". They were deleted or replaced by an older copy. Put the current files back. Or, if"
+                                + " other members have the data, start this node with neither its log nor these files"
+                        : cut + "this service does not call RaftService.persistsItself. Start the program that wrote"
+                                + " the log. Or, if other members have the data, start this node on an empty folder");
+    }
+
+    /**
+     * Throws if the state includes entries that the group has not committed.
+     *
+     * @param committedAtMost a bound for the entries that the group had committed when this node started
+     */
+    public void requireCommitted(long committedAtMost) {
+        if (committedAtMost < index) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    label + ": the state machine's files include the entries up to " + index
+                            + ", but the group has committed at most " + committedAtMost
+                            + ". The files belong to another group, or the group has lost its logs. Put the logs back,"
+                            + " or start this node without the state machine's files");
+        }
+    }
+}
