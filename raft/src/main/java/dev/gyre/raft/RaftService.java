@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 
 /**
  * A replicated log, embedded in a node. A value that is proposed at any node of a group is, once committed, delivered
@@ -303,6 +304,16 @@ public final class RaftService<E> {
      *     that follow the snapshot are delivered.
      */
     public <T> void restoreBy(SnapshotReader<T> reader, Consumer<? super T> consumer) {
+        group.restoreBy(reader, (state, index) -> consumer.accept(state));
+    }
+
+    /**
+     * Registers a streaming reader for snapshots like {@link #restoreBy}, for a service that needs to know the index of
+     * the last entry that a snapshot includes.
+     *
+     * @param consumer receives the new state and that index
+     */
+    public <T> void restoreWithIndexBy(SnapshotReader<T> reader, ObjLongConsumer<? super T> consumer) {
         group.restoreBy(reader, consumer);
     }
 

@@ -278,8 +278,7 @@ public final class ApplyQueue<E> implements ApplyBacklog {
 
     /** Completes the promise of a proposal with an error, in the same order as {@link #addAhead(RaftEvent)}. */
     public void addAhead(Promise<Long> promise, RpcError error) {
-        (error.code().definite() ? refused : abandoned)
-                .add(() -> loop.signal(() -> promise.complete(Outcome.of(error))));
+        (error.isDefinite() ? refused : abandoned).add(() -> loop.signal(() -> promise.complete(Outcome.of(error))));
     }
 
     public void addRestore(Snapshot snapshot) {

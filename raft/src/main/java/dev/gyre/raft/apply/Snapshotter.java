@@ -11,6 +11,7 @@ import dev.gyre.raft.storage.SnapshotReader;
 import dev.gyre.raft.storage.SnapshotWriter;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,9 +148,11 @@ public final class Snapshotter<E> {
         save.release();
     }
 
-    /** Reads all further snapshots with {@code reader}, and delivers the results to {@code consumer}. */
-    public <T> void restoreBy(SnapshotReader<T> reader, Consumer<? super T> consumer) {
-        loader = snapshot -> store.load(snapshot, reader).map(state -> () -> loop.signal(() -> consumer.accept(state)));
+    /** Reads all further snapshots with {@code reader}, and delivers the results and their indices to {@code consumer}. */
+    public <T> void restoreBy(SnapshotReader<T> reader, ObjLongConsumer<? super T> consumer) {
+        loader = snapshot -> store.load(snapshot, reader)
+                .map(state -> () ->
+                        loop.signal(() -> consumer.accept(state, snapshot.last().index())));
     }
 
     /** Starts to read a snapshot. The result is an action that delivers the state to the service. */

@@ -56,6 +56,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -418,7 +419,7 @@ public final class Group<E> implements JoiningReplica<E> {
     }
 
     /** See {@code RaftService.restoreBy}. */
-    public <T> void restoreBy(SnapshotReader<T> reader, Consumer<? super T> consumer) {
+    public <T> void restoreBy(SnapshotReader<T> reader, ObjLongConsumer<? super T> consumer) {
         snapshotter.restoreBy(reader, consumer);
     }
 
