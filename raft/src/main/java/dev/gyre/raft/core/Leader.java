@@ -79,6 +79,11 @@ final class Leader<E> extends Role<E> {
                 node.recordsFounders() && replica.membershipIndex() == 0
                         ? new Entry.Configuration<>(firstIndex, node.term(), replica.membership())
                         : new Entry.NoOp<>(firstIndex, node.term()));
+        // A leader has every committed entry (§3.6.1). It cannot wait for a quorum to confirm those that its state
+        // includes: the quorum may depend on a member that first needs a checkpoint of that state.
+        if (replica.appliedBeforeStartIndex() < firstIndex) {
+            replica.commitTo(replica.appliedBeforeStartIndex());
+        }
         heartbeatNanos = node.now() + node.settings().timing().heartbeatIntervalNanos();
     }
 

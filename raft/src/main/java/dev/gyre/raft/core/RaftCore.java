@@ -160,11 +160,13 @@ public final class RaftCore<E> {
     }
 
     /**
-     * Makes this node output a committed entry only once its own log has it durably. A state machine that persists
-     * itself is then never ahead of the log after a crash.
+     * Declares that the state machine persists itself. A committed entry is then output only once this node's log has it
+     * durably, so that a crash does not leave the state ahead of the log. Call this before the first step.
+     *
+     * @param appliedIndex the last entry that the stored state includes, which is therefore known to be committed
      */
-    public void applyOnlyDurable() {
-        node.replica().applyOnlyDurable();
+    public void persistsItself(long appliedIndex) {
+        node.replica().persistsItself(appliedIndex);
     }
 
     /** Makes a leader keep compacted entries in {@code archive} for the members that catch up from a snapshot. */

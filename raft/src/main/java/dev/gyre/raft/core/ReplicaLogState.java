@@ -42,6 +42,7 @@ final class ReplicaLogState<E> {
     private long wantedForBytes;
 
     private boolean appliesOnlyDurable;
+    private long appliedBeforeStartIndex;
     private @Nullable ArchivedEntries<E> archived;
 
     private Output<E> output = new Output<>();
@@ -98,9 +99,15 @@ final class ReplicaLogState<E> {
         return restoreToken != 0 || writeBuilder.isInstalling();
     }
 
-    /** See {@link RaftCore#applyOnlyDurable}. */
-    void applyOnlyDurable() {
+    /** See {@link RaftCore#persistsItself}. */
+    void persistsItself(long appliedIndex) {
         appliesOnlyDurable = true;
+        appliedBeforeStartIndex = appliedIndex;
+    }
+
+    /** Returns the last entry that the state machine had applied before this node started, or 0. */
+    long appliedBeforeStartIndex() {
+        return appliedBeforeStartIndex;
     }
 
     boolean isHardStateDurable() {

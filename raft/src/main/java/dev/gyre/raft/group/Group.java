@@ -226,7 +226,7 @@ public final class Group<E> implements JoiningReplica<E> {
     /** The service may call {@link #persistsItself} before or after the log has been read. */
     private void prepareForSelfPersistence() {
         if (running != null && selfPersistence != null) {
-            running.core.applyOnlyDurable();
+            running.core.persistsItself(selfPersistence.storedIndex());
             logWriter.archive().ifPresent(running.core::archiveIn);
         }
     }

@@ -54,6 +54,11 @@ final class SelfPersistence {
         applyQueue.resumeFrom(stored, cutter::requested);
     }
 
+    /** Returns the last entry that the state included when the node started. */
+    long storedIndex() {
+        return stored.index();
+    }
+
     /** Records that the state machine has synced everything up to {@code index}. */
     void persisted(long index) {
         if (index > Math.max(applyQueue.appliedIndex(), stored.index())) {
@@ -87,7 +92,7 @@ final class SelfPersistence {
             offered = Optional.empty();
             deleteOldSnapshots.run();
         }
-        // After a restart, the state may be ahead of the entries that are known to be committed.
+        // After a restart, the entries that the state includes have to be skipped first.
         if (stage == Stage.IDLE && core.needsCheckpoint() && applyQueue.appliedIndex() >= stored.index()) {
             log.info("{}: a member needs entries that are gone; asking for a checkpoint", stored.label());
             stage = Stage.REQUESTED;
