@@ -25,6 +25,7 @@ public interface PeerDirectory {
      * Replaces the members that {@code group} has published. The host connects to them, and disconnects from former
      * members that no other group lists. A published address takes precedence over a configured one.
      *
+     * @param members the members, or none to withdraw the group, as if it had never published any
      * @param addresses the addresses of those members whose address is known
      */
     default void publish(String group, Collection<String> members, Map<String, String> addresses) {}

@@ -26,7 +26,7 @@ final class MemberDirectory implements PeerDirectory {
 
     @Override
     public void publish(String group, Collection<String> members, Map<String, String> addresses) {
-        var former = membersByGroup.put(group, List.copyOf(members));
+        var former = members.isEmpty() ? membersByGroup.remove(group) : membersByGroup.put(group, List.copyOf(members));
         members.forEach(member -> listings.merge(member, 1, Integer::sum));
         if (former != null) {
             former.forEach(member -> listings.computeIfPresent(member, (id, count) -> count == 1 ? null : count - 1));

@@ -156,7 +156,7 @@ public final class PeerLinks implements PeerDirectory {
             }
         });
         var current = Set.copyOf(members);
-        var former = membersByGroup.put(group, current);
+        var former = current.isEmpty() ? membersByGroup.remove(group) : membersByGroup.put(group, current);
         if (!current.equals(former)) {
             current.forEach(member -> groupCounts.merge(member, 1, Integer::sum));
             for (var member : former == null ? Set.<String>of() : former) {
