@@ -102,6 +102,9 @@ public interface HostPort {
         return true;
     }
 
+    /** Called before each signal is delivered. A simulator throws here to stop a node that signals itself without end. */
+    default void beforeSignal() {}
+
     /** Called after an unexpected exception from the service has been logged. */
     default void failed(Throwable failure) {}
 }

@@ -285,6 +285,7 @@ public final class NodeLoop {
 
     private void deliverSignals() {
         for (var delivery = signals.poll(); delivery != null; delivery = signals.poll()) {
+            port.beforeSignal();
             delivery.run();
         }
     }
