@@ -63,7 +63,7 @@ public final class AdminCli {
          * Runs the command. The exceptions below are printed without a stack trace, and determine the exit code. Any
          * other exception propagates.
          *
-         * @throws RpcError to exit with {@link #EXIT_FAILED}, or with {@link #EXIT_UNKNOWN} if its code is not definite
+         * @throws RpcError to exit with {@link #EXIT_FAILED}, or with {@link #EXIT_UNKNOWN} if it is not definite
          * @throws IOException to exit with {@link #EXIT_FAILED}
          * @throws IllegalArgumentException to exit with {@link #EXIT_MISUSE}
          */

@@ -31,8 +31,8 @@ import java.util.function.Supplier;
  * {@link Cluster#withCredentials}. Each request waits for up to {@link Cluster#timeout}. Steps that copy or verify the
  * whole state wait a minute longer.
  *
- * <p>A method throws {@link RpcError} if its request does not succeed. If the error's code is
- * {@linkplain ErrorCode#definite definite}, the change has not been made. Otherwise the outcome is unknown, and
+ * <p>A method throws {@link RpcError} if its request does not succeed. If the error is
+ * {@linkplain RpcError#isDefinite definite}, the change has not been made. Otherwise the outcome is unknown, and
  * {@link #status} shows the current members and leader.
  *
  * <p>Instances are thread-safe, and must be closed.

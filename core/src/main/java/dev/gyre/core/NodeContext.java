@@ -88,7 +88,7 @@ public interface NodeContext<M, S> {
      *
      * <ul>
      *   <li>{@link Outcome.Ok} with the result of the work.
-     *   <li>{@link Outcome.Failed} if the work threw an {@link RpcError} with a definite code, or if it was not started
+     *   <li>{@link Outcome.Failed} if the work threw a {@linkplain RpcError#isDefinite definite} error, or if it was not started
      *       because too much work is pending ({@link ErrorCode#TEMPORARILY_UNAVAILABLE}).
      *   <li>{@link Outcome.Unknown} if the work threw any other exception.
      * </ul>

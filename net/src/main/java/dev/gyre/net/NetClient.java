@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
  *       again ({@link #ask} describes one exception);
  *   <li>{@link Outcome.Unknown}: the request may have been executed, or may still be. Error codes that the service
  *       defines itself ({@value ErrorCode#FIRST_CUSTOM} and above) also arrive in this form, with their code and text,
- *       because the client cannot know whether they had an effect.
+ *       unless the service has {@linkplain dev.gyre.core.RpcError#definite declared} that the request had no effect.
  * </ul>
  *
  * <p>Use {@link #call} for a request that must be executed at most once, and {@link #ask} for one that may be executed
