@@ -119,7 +119,6 @@ final class ReplayCommand extends Subcommand {
 
     /** Returns a path, quoted for a shell if necessary. */
     static String quoted(Path path) {
-        String text = path.toString();
-        return text.matches("[A-Za-z0-9_./:=@%+,-]*") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return Phrases.quoted(path.toString());
     }
 }

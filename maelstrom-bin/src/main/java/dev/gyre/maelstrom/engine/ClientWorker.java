@@ -110,10 +110,13 @@ final class ClientWorker<I, O> {
             reportMalformed(operation, body, "an error must have a \"code\" that is a non-negative integer");
         }
         // Without a valid code, the outcome is unknown.
-        var error = new RpcError(
-                isCode ? new ErrorCode(code.intValue()) : ErrorCode.CRASH,
-                body.path("text").asText());
-        finish(operation, error.code().definite() ? new Outcome.Failed<>(error) : indefinite(operation, error));
+        var kind = isCode ? new ErrorCode(code.intValue()) : ErrorCode.CRASH;
+        var text = body.path("text").asText();
+        boolean isDeclared = body.path("definite").booleanValue()
+                && !kind.equals(ErrorCode.TIMEOUT)
+                && !kind.equals(ErrorCode.CRASH);
+        var error = isDeclared ? RpcError.definite(kind, text) : new RpcError(kind, text);
+        finish(operation, error.isDefinite() ? new Outcome.Failed<>(error) : indefinite(operation, error));
     }
 
     private void malformed(HistoryRecorder.Open<I> operation, ObjectNode body, String problem) {

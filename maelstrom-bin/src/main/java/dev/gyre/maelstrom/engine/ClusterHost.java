@@ -18,6 +18,11 @@ public interface ClusterHost {
     /** Kills a node. Output that it has not written yet is lost. */
     void kill(String node);
 
+    /** Deletes the files of a node that was killed, so that it restarts on an empty disk. */
+    default void wipe(String node) {
+        simulated(node).ifPresent(SimulatedNode::wipe);
+    }
+
     /** Pauses a node. No effect if it does not run. */
     void pause(String node);
 

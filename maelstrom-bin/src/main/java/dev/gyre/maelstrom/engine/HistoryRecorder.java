@@ -95,7 +95,7 @@ final class HistoryRecorder<I, O> {
     /** Completes all pending operations with an unknown outcome. */
     void abandon() {
         for (var operation : List.copyOf(open.values())) {
-            complete(operation, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, "the run ended first")));
+            complete(operation, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, RunFailure.ABANDONED)));
         }
     }
 

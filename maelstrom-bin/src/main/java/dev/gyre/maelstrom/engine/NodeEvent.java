@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.engine;
 
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.maelstrom.json.Json;
+import java.util.List;
 import java.util.Optional;
 
 /** Something that a node did: it sent a message, wrote an invalid line, or ended. */
@@ -40,8 +41,14 @@ public sealed interface NodeEvent {
      * The end of a node, or of its output.
      *
      * @param how such as {@code exited with code 1}
+     * @param stack the stack trace with which a simulated node ended, or an empty list
      */
-    record Ended(String node, String how) implements NodeEvent {}
+    record Ended(String node, String how, List<String> stack) implements NodeEvent {
+        /** Creates the event without a stack trace. */
+        public Ended(String node, String how) {
+            this(node, how, List.of());
+        }
+    }
 
     /**
      * A line of a node's output.

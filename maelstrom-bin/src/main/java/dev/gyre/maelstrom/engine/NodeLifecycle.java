@@ -234,6 +234,11 @@ public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
         host.kill(node);
     }
 
+    /** Deletes the files of a node that was killed. */
+    public void wipe(String node) {
+        host.wipe(node);
+    }
+
     @Override
     public void restart(String node) {
         if (states.get(node) != State.DOWN

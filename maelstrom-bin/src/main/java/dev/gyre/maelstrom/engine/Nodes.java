@@ -60,8 +60,9 @@ public final class Nodes {
             case NodeEvent.Sent sent -> sent(sent);
             case NodeEvent.BadLine bad -> fail(bad.node(), bad.problem(), bad.line());
             case NodeEvent.Ended ended when cluster.isDown(ended.node()) -> {}
-            case NodeEvent.Ended ended ->
-                fail(ended.node(), "Node " + ended.node() + " " + ended.how() + at(), Optional.empty());
+            case NodeEvent.Ended(var node, var how, var stack) ->
+                whenBroken.accept(new RunFailure(
+                        node, "Node " + node + " " + how + at(), Optional.empty(), host.logTail(node), stack));
         }
     }
 

@@ -63,7 +63,7 @@ public final class Run<I, O> {
         plan.nodes().forEach(network::nameNode);
         problems = new Problems(observer::note);
         recorder = new HistoryRecorder<>(timeline, workload, observer::event);
-        nodes = new Nodes(plan.nodes(), host, timeline, network, problems, this::broken);
+        nodes = new Nodes(plan.nodes(), host, timeline, network, problems, this::abort);
         cluster = nodes.cluster();
         nemesis = new Nemesis(timeline, cluster, plan.faults().intervalNanos(), this::nemesisStep);
         rescaler = new Rescaler(
@@ -110,6 +110,15 @@ public final class Run<I, O> {
         }
     }
 
+    /** Aborts the run for a reason that the driver has found. Has no effect after the end of the run. */
+    public void abort(RunFailure why) {
+        if (!isDone()) {
+            failure = why;
+            recorder.abandon();
+            done();
+        }
+    }
+
     /** Returns the current progress. */
     public Progress progress() {
         return new Progress(
@@ -138,7 +147,8 @@ public final class Run<I, O> {
                 traffic.counts(),
                 problems,
                 Optional.ofNullable(failure),
-                hadMajority);
+                hadMajority,
+                workers.stream().map(ClientWorker::node).toList());
     }
 
     private void greet() {
@@ -242,14 +252,6 @@ public final class Run<I, O> {
 
     private void enter(String name, long limitNanos) {
         phase = new Phase(name, timeline.nowNanos(), limitNanos);
-    }
-
-    private void broken(RunFailure why) {
-        if (failure == null && !isDone()) {
-            failure = why;
-            recorder.abandon();
-            done();
-        }
     }
 
     private void nemesisStep(Nemesis.Step step) {

@@ -4,11 +4,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Why a run was aborted: a node exited, wrote an invalid line, or did not answer a request of its start.
+ * Why a run was aborted: a node exited or threw an exception, wrote an invalid line, did not answer a request of its start, or kept a simulation from advancing.
  *
  * @param node the node
  * @param sentence a description that names the node
  * @param line the invalid line, if that is the reason
  * @param logTail the last lines of the node's log
+ * @param evidence lines that show the cause, such as a stack trace
  */
-public record RunFailure(String node, String sentence, Optional<NodeEvent.Line> line, List<String> logTail) {}
+public record RunFailure(
+        String node, String sentence, Optional<NodeEvent.Line> line, List<String> logTail, List<String> evidence) {
+    /** The text of the timeout with which operations end if they are outstanding when the run is aborted. */
+    public static final String ABANDONED = "the run ended first";
+
+    /** Creates a failure without evidence. */
+    public RunFailure(String node, String sentence, Optional<NodeEvent.Line> line, List<String> logTail) {
+        this(node, sentence, line, logTail, List.of());
+    }
+}

@@ -15,6 +15,9 @@ public interface RunObserver {
     /** Called when an event is added to the history. */
     default void event(HistoryEvent event) {}
 
+    /** Called with each line that a simulated node logs or prints. */
+    default void log(long atNanos, String node, String line) {}
+
     /** Called with a line of information for the user. */
     default void note(String line) {}
 }

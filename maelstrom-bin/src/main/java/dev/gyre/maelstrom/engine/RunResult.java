@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param problems the malformed replies
  * @param failure why the run was aborted, or empty if it was not
  * @param hadMajority whether the faults left a majority of the nodes working for long enough to serve requests
+ * @param workerNodes the node to which each worker sent its requests, or an empty list if that is not known
  */
 public record RunResult<I, O>(
         Workload<I, O> workload,
@@ -23,4 +24,22 @@ public record RunResult<I, O>(
         NetworkCounts counts,
         Problems problems,
         Optional<RunFailure> failure,
-        boolean hadMajority) {}
+        boolean hadMajority,
+        List<String> workerNodes) {
+    /** Creates a result that does not say which nodes received the operations. */
+    public RunResult(
+            Workload<I, O> workload,
+            List<Operation<I, O>> history,
+            List<HistoryEvent> events,
+            NetworkCounts counts,
+            Problems problems,
+            Optional<RunFailure> failure,
+            boolean hadMajority) {
+        this(workload, history, events, counts, problems, failure, hadMajority, List.of());
+    }
+
+    /** Returns the node to which a logical process sent its requests, if that is known. */
+    public Optional<String> nodeOf(int process) {
+        return workerNodes.isEmpty() ? Optional.empty() : Optional.of(workerNodes.get(process % workerNodes.size()));
+    }
+}

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
-/** Renders the main page of a run's report: the verdict and its explanation, results, charts and links to logs. */
+/** Renders the main page of a run's report: the verdict and its explanation, results, settings, charts and links to logs. */
 public final class IndexPage {
     private static final String STYLE = """
             body{margin:0;font:15px/1.5 FONT;color:INK;background:#f4f6f8}
@@ -51,15 +51,16 @@ public final class IndexPage {
     private final MarkupWriter html;
 
     private IndexPage(String title) {
-        html = MarkupWriter.html(title, STYLE);
+        html = MarkupWriter.html(title, STYLE + FailureSections.STYLE);
     }
 
     /** Returns the page as HTML. It embeds the other report files by the names that {@link RunReport} defines. */
     public static String render(RunView run, List<OperationView> operations, List<FaultWindow> faults) {
         var page = new IndexPage(run.title() + ": " + name(run.validity()));
         page.html.open("main");
-        page.drawVerdict(run, operations, faults);
+        page.drawVerdict(run, tally(operations, faults));
         page.drawResults(run);
+        page.drawSettings(run);
         page.drawChart(RunReport.LATENCY_RAW);
         page.drawChart(RunReport.LATENCY_QUANTILES);
         page.drawChart(RunReport.RATE);
@@ -81,24 +82,44 @@ public final class IndexPage {
         };
     }
 
-    private void drawVerdict(RunView run, List<OperationView> operations, List<FaultWindow> faults) {
+    private static String tally(List<OperationView> operations, List<FaultWindow> faults) {
+        String ended = operations.isEmpty() ? "" : ": " + OperationsByFunction.tally(operations);
+        return NumberFormats.count(operations.size(), "operation") + ended + ". "
+                + (faults.isEmpty() ? "No faults." : NumberFormats.count(faults.size(), "fault") + ".");
+    }
+
+    private void drawVerdict(RunView run, String tally) {
         html.open("section", "class", "verdict " + name(run.validity()));
         html.element("h1", run.title()).element("strong", verdict(run.validity()));
-        run.sentences().forEach(sentence -> html.element("p", TextSanitizer.cut(sentence)));
-        String ended = operations.isEmpty() ? "" : ": " + OperationsByFunction.tally(operations);
-        String tally = NumberFormats.count(operations.size(), "operation") + ended + ". "
-                + (faults.isEmpty() ? "No faults." : NumberFormats.count(faults.size(), "fault") + ".");
-        html.element("p", tally, "class", "tally");
+        if (run.failure().isEmpty()) {
+            FailureSections.drawSentences(html, run.sentences());
+            html.element("p", tally, "class", "tally").close();
+            return;
+        }
+        var failure = run.failure().get();
+        var sections = new FailureSections(html, failure);
+        sections.drawCause();
+        html.close();
+        sections.drawActivity();
+        html.open("section").element("h2", "The whole run");
+        if (failure.shrinking().isPresent()) {
+            html.element("p", "The rest of this page shows the run before it was shrunk.", "class", "muted");
+            FailureSections.drawSentences(html, run.sentences());
+            FailureSections.drawReplay(html, String.valueOf(failure.folder().getParent()));
+        }
+        html.element("p", tally, "class", "tally").close();
+    }
+
+    private void drawSettings(RunView run) {
         if (!run.facts().isEmpty()) {
-            html.open("dl");
+            html.open("section").element("h2", "Settings").open("dl");
             run.facts()
                     .forEach((name, value) -> html.element("dt", name)
                             .open("dd")
                             .element("code", TextSanitizer.cut(value))
                             .close());
-            html.close();
+            html.close().close();
         }
-        html.close();
     }
 
     private void drawChart(String file) {

@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.report;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -12,14 +13,33 @@ final class ResultTable {
     /** The maximum nesting depth. The checkers' results are four levels deep. */
     private static final int DEPTH_MAX = 12;
 
+    private static final String VALID = "valid?";
+
     private final MarkupWriter html;
 
     ResultTable(MarkupWriter html) {
         this.html = html;
     }
 
+    /** Draws results, with the checks that did not pass first. Checks that say only that they passed are left out. */
     void draw(Map<?, ?> results) {
-        drawRows(results.entrySet(), results.size(), 0);
+        var rows = results.entrySet().stream()
+                .filter(row -> !isBarePass(row.getValue(), 0))
+                .sorted(Comparator.comparing(row -> !isFailedCheck(row.getValue())))
+                .toList();
+        drawRows(rows, rows.size(), 0);
+    }
+
+    private static boolean isFailedCheck(Object value) {
+        return value instanceof Map<?, ?> check && check.containsKey(VALID) && !Boolean.TRUE.equals(check.get(VALID));
+    }
+
+    private static boolean isBarePass(Object value, int depth) {
+        return depth < DEPTH_MAX
+                && value instanceof Map<?, ?> check
+                && Boolean.TRUE.equals(check.get(VALID))
+                && check.entrySet().stream()
+                        .allMatch(part -> part.getKey().equals(VALID) || isBarePass(part.getValue(), depth + 1));
     }
 
     /** Draws a table of names and values, truncated to {@link #ELEMENTS_MAX} rows. */

@@ -25,6 +25,9 @@ public final class RunReport {
     /** The throughput chart. */
     public static final String RATE = "rate.svg";
 
+    /** The subfolder that holds the shrunk version of the run. */
+    public static final String SHRUNK = "shrunk";
+
     private RunReport() {}
 
     /**
@@ -40,6 +43,12 @@ public final class RunReport {
         Files.writeString(folder.resolve(LATENCY_RAW), LatencyRawChart.render(operations, faults));
         Files.writeString(folder.resolve(LATENCY_QUANTILES), LatencyQuantilesChart.render(operations, faults));
         Files.writeString(folder.resolve(RATE), RateChart.render(operations, faults));
+        writeIndex(folder, run, operations, faults);
+    }
+
+    /** Writes only the main page, replacing an existing one. */
+    public static void writeIndex(Path folder, RunView run, List<OperationView> operations, List<FaultWindow> faults)
+            throws IOException {
         Files.writeString(folder.resolve(INDEX), IndexPage.render(run, operations, faults));
     }
 

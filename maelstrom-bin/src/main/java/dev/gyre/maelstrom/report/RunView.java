@@ -4,6 +4,7 @@ import dev.gyre.core.checker.Validity;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
@@ -15,6 +16,7 @@ import java.util.SequencedMap;
  * @param facts the settings needed to repeat the run, such as the command and the seed
  * @param results the result map, as in {@link dev.gyre.core.checker.CheckResult#details}
  * @param logs the paths of the node logs relative to the page, such as {@code node-logs/n0.log}
+ * @param failure the explanation of a run that is not valid
  */
 public record RunView(
         String title,
@@ -22,7 +24,19 @@ public record RunView(
         List<String> sentences,
         SequencedMap<String, String> facts,
         SequencedMap<String, Object> results,
-        List<String> logs) {
+        List<String> logs,
+        Optional<FailureView> failure) {
+    /** Creates a view that explains its verdict only by its sentences. */
+    public RunView(
+            String title,
+            Validity validity,
+            List<String> sentences,
+            SequencedMap<String, String> facts,
+            SequencedMap<String, Object> results,
+            List<String> logs) {
+        this(title, validity, sentences, facts, results, logs, Optional.empty());
+    }
+
     /** Copies the collections, preserving their order. */
     public RunView {
         sentences = List.copyOf(sentences);

@@ -3,13 +3,19 @@ package dev.gyre.maelstrom.result;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.history.Operation;
+import dev.gyre.maelstrom.engine.RunFailure;
 import dev.gyre.maelstrom.engine.RunResult;
 import dev.gyre.maelstrom.text.Phrases;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
+import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -21,24 +27,43 @@ final class FailureContext {
     /** The maximum number of faults or errors listed. */
     private static final int SHOWN_MAX = 4;
 
+    /** The maximum number of alternatives listed within an error: enough for the nodes of a usual cluster. */
+    private static final int CHOICES_MAX = 5;
+
     private static final int TEXT_MAX = 300;
     private static final Pattern NUMBER = Pattern.compile("\\d+");
+
+    /** A number, or a name that ends with one, such as {@code n1}. */
+    private static final Pattern NUMBERED = Pattern.compile("(?<!\\p{L})\\p{L}*+\\d+");
+
+    private static final Pattern PROCESS = Pattern.compile("\\bprocess (\\d{1,9})\\b");
 
     /** Checkers name operations as {@code operation 7}, and transactions as {@code T7}. */
     private static final Pattern NAMED = Pattern.compile("\\b(?:operation |T)(\\d{1,9})\\b");
 
     private FailureContext() {}
 
+    /** Returns the indexes of the operations that a verdict names. */
+    static SortedSet<Integer> namedOperations(String verdict) {
+        var named = new TreeSet<Integer>();
+        NAMED.matcher(verdict).results().forEach(match -> named.add(Integer.valueOf(match.group(1))));
+        return named;
+    }
+
+    /** Adds its node to each process that a verdict names. Checkers know only the processes. */
+    static String withNodes(RunResult<?, ?> run, String verdict) {
+        return PROCESS.matcher(verdict)
+                .replaceAll(match -> run.nodeOf(Integer.parseInt(match.group(1)))
+                        .map(node -> "$0 on " + Matcher.quoteReplacement(node))
+                        .orElse("$0"));
+    }
+
     /**
      * Returns a sentence about the faults that overlapped the operations named in {@code verdict}, or an empty list if
      * it names none or the run had no faults.
      */
     static List<String> faults(RunResult<?, ?> run, String verdict) {
-        var named = new TreeSet<Integer>();
-        var matcher = NAMED.matcher(verdict);
-        while (matcher.find()) {
-            named.add(Integer.valueOf(matcher.group(1)));
-        }
+        var named = namedOperations(verdict);
         var operations = run.history().stream()
                 .filter(operation -> named.contains(operation.index()))
                 .toList();
@@ -73,30 +98,55 @@ final class FailureContext {
         return count > SHOWN_MAX ? "; and " + (count - SHOWN_MAX) + " more" : "";
     }
 
-    /** Counts the errors of operations, most frequent first. Messages that differ only in numbers count as one. */
+    /**
+     * Counts the errors of operations, most frequent first. Messages that differ only in numbers count as one, as in
+     * {@code no reply from {n0, n1}}.
+     */
     static SequencedMap<String, Integer> errors(List<? extends Operation<?, ?>> history) {
         var counts = new LinkedHashMap<String, Integer>();
-        var first = new LinkedHashMap<String, String>();
-        var kinds = new LinkedHashMap<String, String>();
         for (var operation : history) {
             RpcError error = switch (operation.outcome()) {
                 case Outcome.Ok<?> ok -> null;
                 case Outcome.Failed<?>(RpcError why) -> why;
                 case Outcome.Unknown<?>(RpcError why) -> why;
             };
-            if (error != null && !FaultFreeOutcomeCounts.REFUSALS.contains(error.code())) {
-                var text = String.valueOf(error.getMessage());
-                var kind = kinds.computeIfAbsent(
-                        text, absent -> NUMBER.matcher(absent).replaceAll("#"));
-                first.putIfAbsent(kind, Phrases.abridged(text, TEXT_MAX));
-                counts.merge(kind, 1, Integer::sum);
+            if (error != null && !FaultFreeOutcomeCounts.REFUSALS.contains(error.code()) && !isAbandoned(operation)) {
+                counts.merge(Phrases.abridged(String.valueOf(error.getMessage()), TEXT_MAX), 1, Integer::sum);
             }
         }
+        var kinds = new LinkedHashMap<List<String>, List<String>>();
+        for (var text : counts.keySet()) {
+            kinds.computeIfAbsent(List.of(NUMBER.split(text, -1)), absent -> new ArrayList<>())
+                    .add(text);
+        }
         var sorted = new LinkedHashMap<String, Integer>();
-        counts.entrySet().stream()
+        kinds.values().stream()
+                .map(texts -> Map.entry(
+                        merged(texts), texts.stream().mapToInt(counts::get).sum()))
                 .sorted(Comparator.comparingInt(entry -> -entry.getValue()))
-                .forEach(entry -> sorted.put(first.get(entry.getKey()), entry.getValue()));
+                .forEach(entry -> sorted.merge(entry.getKey(), entry.getValue(), Integer::sum));
         return sorted;
+    }
+
+    /** Returns whether an operation was outstanding when its run was aborted. */
+    static boolean isAbandoned(Operation<?, ?> operation) {
+        return operation.outcome() instanceof Outcome.Unknown<?>(RpcError why)
+                && why.text().equals(RunFailure.ABANDONED);
+    }
+
+    /** Merges texts that differ only in numbers into one, which lists the alternatives wherever they differ. */
+    private static String merged(List<String> texts) {
+        var numbers = texts.stream()
+                .map(text ->
+                        NUMBERED.matcher(text).results().map(MatchResult::group).iterator())
+                .toList();
+        return NUMBERED.matcher(texts.getFirst()).replaceAll(match -> {
+            var choices =
+                    new TreeSet<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+            numbers.forEach(ofText -> choices.add(ofText.next()));
+            var shown = choices.stream().limit(CHOICES_MAX).collect(Collectors.joining(", "));
+            return choices.size() == 1 ? shown : "{" + shown + (choices.size() > CHOICES_MAX ? ", …}" : "}");
+        });
     }
 
     /** Returns a summary of the errors, or an empty list if there were none. */

@@ -24,11 +24,19 @@ record OperationStats(Tally all, SequencedMap<String, Tally> byFunction) {
             return new Tally(operations.size(), (int) ok, (int) unknown);
         }
 
+        Tally plus(Tally other) {
+            return new Tally(count + other.count, ok + other.ok, unknown + other.unknown);
+        }
+
+        int failed() {
+            return count - ok - unknown;
+        }
+
         SequencedMap<String, Object> toMap() {
             var map = new LinkedHashMap<String, Object>();
             map.put("count", count);
             map.put("ok-count", ok);
-            map.put("fail-count", count - ok - unknown);
+            map.put("fail-count", failed());
             map.put("info-count", unknown);
             return map;
         }

@@ -1,5 +1,7 @@
 package dev.gyre.maelstrom.result;
 
+import static dev.gyre.maelstrom.result.RequestOutcomeCounts.REMOVE_MEMBER;
+
 import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.history.Operation;
@@ -7,6 +9,7 @@ import dev.gyre.maelstrom.engine.NetworkCounts;
 import dev.gyre.maelstrom.engine.NetworkCounts.Tally;
 import dev.gyre.maelstrom.engine.RunFailure;
 import dev.gyre.maelstrom.engine.RunResult;
+import dev.gyre.maelstrom.nemesis.Rescaler.Ending;
 import dev.gyre.maelstrom.workload.Workload;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,10 +28,6 @@ import java.util.SequencedMap;
 public record Results(Validity validity, List<String> sentences, SequencedMap<String, Object> map) {
     private static final String OUTSIDE_FAULTS = "outside-faults";
     private static final String MAJORITY = "majority";
-    private static final String NO_MAJORITY =
-            "The faults never left a majority of the nodes running and connected for 3 s, so it is"
-                    + " unknown whether the nodes could have served requests. Run again with another --seed or"
-                    + " a longer --time-limit.";
 
     /** Checks a run. An aborted run is invalid, and its incomplete history is not checked. */
     public static <I, O> Results of(RunResult<I, O> run, Optional<Availability> required) {
@@ -37,7 +36,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
 
     /**
      * Checks one run of a sweep over seeds. With some seeds, faults leave no node able to serve, so a function that
-     * never succeeded is reported but does not affect the verdict.
+     * never succeeded is reported but does not affect the verdict. {@link SweepSummary} checks that over all seeds.
      */
     public static <I, O> Results ofSweep(RunResult<I, O> run, Optional<Availability> required) {
         return of(run, required, false);
@@ -45,29 +44,31 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
 
     private static <I, O> Results of(RunResult<I, O> run, Optional<Availability> required, boolean mustServe) {
         var stats = OperationStats.of(run.workload(), run.history());
-        var wrong = new ArrayList<String>();
-        run.failure().ifPresent(failure -> wrong.addAll(sentences(failure)));
+        var findings = new Findings();
+        run.failure().ifPresent(failure -> findings.add(Validity.INVALID, sentences(failure)));
         CheckResult check =
                 run.failure().isPresent() ? brokeOff() : run.workload().check(run.history());
-        if (run.failure().isEmpty() && check.validity() != Validity.VALID) {
-            wrong.add(check.sentence());
-            wrong.addAll(FailureContext.faults(run, check.sentence()));
+        var explanation = FailureContext.withNodes(run, check.sentence());
+        if (run.failure().isEmpty()) {
+            if (check.validity() != Validity.VALID) {
+                findings.add(check.validity(), List.of(explanation));
+                findings.add(check.validity(), FailureContext.faults(run, explanation));
+            }
+            if (mustServe) {
+                findings.addNeverServed(stats.neverServed(), run.hadMajority());
+                findings.addRemovals(
+                        RequestOutcomeCounts.requested(REMOVE_MEMBER, run.events()),
+                        RequestOutcomeCounts.ended(REMOVE_MEMBER, Ending.COMMITTED, run.events()));
+            }
         }
-        if (mustServe) {
-            addNeverServed(stats, run.hadMajority(), wrong);
-        }
-        var available = availability(stats, required, wrong);
+        var available = availability(stats, required, findings);
         if (run.events().stream().anyMatch(event -> event.isNemesis())) {
             available.put(OUTSIDE_FAULTS, FaultFreeOutcomeCounts.of(run).toMap());
         }
-
         if (!run.hadMajority()) {
             available.put(MAJORITY, false);
         }
         var errors = FailureContext.errors(run.history());
-        if (!wrong.isEmpty()) {
-            wrong.addAll(FailureContext.errorSentence(errors));
-        }
 
         var map = figures();
         map.put("perf", perf());
@@ -79,18 +80,32 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         if (!errors.isEmpty()) {
             map.put("errors", errors);
         }
-        var rescales = RescaleOutcomeCounts.of(run.events());
-        if (!rescales.isEmpty()) {
-            map.put("rescales", rescales);
+        for (var kind : RequestOutcomeCounts.KINDS) {
+            var counts = RequestOutcomeCounts.of(kind, run.events());
+            if (!counts.isEmpty()) {
+                map.put(kind + "s", counts);
+            }
         }
         map.put("workload", workload(check));
         run.failure().ifPresent(failure -> map.put("failure", failure(failure)));
-        var validity = Verdicts.of(run.failure().isEmpty())
-                .and(check.validity())
-                .and(mustServe ? served(stats, run.hadMajority()) : Validity.VALID)
-                .and(Verdicts.of(Boolean.TRUE.equals(available.get("valid?"))));
+        return conclude(findings, explanation, errors, map);
+    }
+
+    /**
+     * Completes the results with their verdict.
+     *
+     * @param checked a summary of what was checked, which stands in for the findings if there are none
+     */
+    private static Results conclude(
+            Findings findings, String checked, SequencedMap<String, Integer> errors, SequencedMap<String, Object> map) {
+        var validity = findings.validity();
         map.put("valid?", Verdicts.value(validity));
-        return new Results(validity, wrong.isEmpty() ? List.of(check.sentence()) : wrong, map);
+        if (validity == Validity.VALID) {
+            return new Results(validity, List.of(checked), map);
+        }
+        var sentences = new ArrayList<>(findings.sentences());
+        sentences.addAll(FailureContext.errorSentence(errors));
+        return new Results(validity, sentences, map);
     }
 
     /**
@@ -104,51 +119,36 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
             Optional<Availability> required,
             SequencedMap<String, Object> stored) {
         var stats = OperationStats.of(workload, history);
-        var wrong = new ArrayList<String>();
+        var findings = new Findings();
         var failure = stored.get("failure");
-        if (failure instanceof Map<?, ?> storedFailure) {
-            wrong.add(storedFailure.get("sentence") + ".");
+        if (failure != null) {
+            var sentence = failure instanceof Map<?, ?> parts ? parts.get("sentence") : failure;
+            findings.add(Validity.INVALID, List.of(sentence + "."));
         }
         var check = failure == null ? workload.check(history) : brokeOff();
-        if (failure == null && check.validity() != Validity.VALID) {
-            wrong.add(check.sentence());
-        }
         var before = stored.get("availability") instanceof Map<?, ?> had ? had : figures();
-        boolean hadMajority = !before.containsKey(MAJORITY);
-        addNeverServed(stats, hadMajority, wrong);
-        var available = availability(stats, required, wrong);
+        if (failure == null) {
+            if (check.validity() != Validity.VALID) {
+                findings.add(check.validity(), List.of(check.sentence()));
+            }
+            findings.addNeverServed(stats.neverServed(), !before.containsKey(MAJORITY));
+            if (stored.get(REMOVE_MEMBER + "s") instanceof Map<?, ?> removals
+                    && removals.get("count") instanceof Number requested
+                    && removals.get("committed-count") instanceof Number committed) {
+                findings.addRemovals(requested.longValue(), committed.longValue());
+            }
+        }
+        var available = availability(stats, required, findings);
         for (var kept : List.of(OUTSIDE_FAULTS, MAJORITY)) {
             if (before.containsKey(kept)) {
                 available.put(kept, before.get(kept));
             }
         }
-        if (!wrong.isEmpty()) {
-            wrong.addAll(FailureContext.errorSentence(FailureContext.errors(history)));
-        }
         var map = new LinkedHashMap<>(stored);
         map.put("stats", stats.toMap());
         map.put("availability", available);
         map.put("workload", workload(check));
-        var validity = Verdicts.of(failure == null)
-                .and(check.validity())
-                .and(served(stats, hadMajority))
-                .and(Verdicts.of(Boolean.TRUE.equals(available.get("valid?"))));
-        map.put("valid?", Verdicts.value(validity));
-        return new Results(validity, wrong.isEmpty() ? List.of(check.sentence()) : wrong, map);
-    }
-
-    private static void addNeverServed(OperationStats stats, boolean hadMajority, List<String> wrong) {
-        if (!hadMajority && !stats.neverServed().isEmpty()) {
-            wrong.addFirst(NO_MAJORITY);
-        }
-        stats.neverServed().forEach(function -> wrong.add("No " + function + " operation succeeded."));
-    }
-
-    /**
-     * Returns the verdict on functions that never succeeded. The nodes are not to blame if they never had a majority.
-     */
-    private static Validity served(OperationStats stats, boolean hadMajority) {
-        return stats.neverServed().isEmpty() ? Validity.VALID : hadMajority ? Validity.INVALID : Validity.UNKNOWN;
+        return conclude(findings, check.sentence(), FailureContext.errors(history), map);
     }
 
     /** Returns the results for a standalone history, which has no run folder. */
@@ -167,6 +167,9 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
     private static List<String> sentences(RunFailure failure) {
         var sentences = new ArrayList<String>();
         sentences.add(failure.sentence() + ".");
+        if (!failure.evidence().isEmpty()) {
+            sentences.add(String.join("\n", failure.evidence()));
+        }
         failure.line().ifPresent(line -> sentences.add("The line is: " + line.text()));
         if (!failure.logTail().isEmpty()) {
             sentences.add("The last lines in the log of " + failure.node() + ":\n  "
@@ -176,12 +179,14 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
     }
 
     private static SequencedMap<String, Object> availability(
-            OperationStats stats, Optional<Availability> required, List<String> wrong) {
+            OperationStats stats, Optional<Availability> required, Findings findings) {
         double fraction = stats.okFraction();
         boolean enough = required.isEmpty() || fraction >= required.get().okFractionMin();
         if (!enough) {
-            wrong.add("The fraction of successful operations was " + fraction + ", less than the "
-                    + required.get().okFractionMin() + " required.");
+            findings.add(
+                    Validity.INVALID,
+                    List.of("The fraction of successful operations was " + fraction + ", less than the "
+                            + required.get().okFractionMin() + " required."));
         }
         var map = figures();
         map.put("valid?", enough);
@@ -248,6 +253,9 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
             map.put("line-number", line.number());
             map.put("line", line.text());
         });
+        if (!failure.evidence().isEmpty()) {
+            map.put("evidence", failure.evidence());
+        }
         map.put("log-tail", failure.logTail());
         return map;
     }

@@ -14,8 +14,4 @@ public final class Verdicts {
             case INVALID -> false;
         };
     }
-
-    static Validity of(boolean holds) {
-        return holds ? Validity.VALID : Validity.INVALID;
-    }
 }

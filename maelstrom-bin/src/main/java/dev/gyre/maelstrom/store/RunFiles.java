@@ -1,22 +1,27 @@
 package dev.gyre.maelstrom.store;
 
+import dev.gyre.core.checker.Validity;
 import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.engine.RunResult;
 import dev.gyre.maelstrom.journal.JournalEntry;
+import dev.gyre.maelstrom.journal.JournalReader;
 import dev.gyre.maelstrom.journal.JournalWriter;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.report.Activity;
+import dev.gyre.maelstrom.report.FailureView;
 import dev.gyre.maelstrom.report.RunReport;
 import dev.gyre.maelstrom.report.RunView;
 import dev.gyre.maelstrom.result.Edn;
 import dev.gyre.maelstrom.result.Results;
+import dev.gyre.maelstrom.result.Story;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.ZonedDateTime;
-import java.util.LinkedHashMap;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.stream.Collectors;
 
 /** Writes the files of a run: messages as they come, everything else at the end. */
 public final class RunFiles implements AutoCloseable {
@@ -26,6 +31,8 @@ public final class RunFiles implements AutoCloseable {
     private final StoreFolder folder;
     private final JournalWriter journal;
     private final RunLog log;
+    private final NodeLogs nodeLogs;
+    private long journalEntries;
 
     /**
      * Opens the files of a run in its folder.
@@ -37,6 +44,7 @@ public final class RunFiles implements AutoCloseable {
         this.folder = folder;
         journal = JournalWriter.create(folder.resolve(RunReport.JOURNAL));
         log = new RunLog(folder.resolve(RunLog.NAME), begin, logsJson);
+        nodeLogs = new NodeLogs(folder.resolve(StoreFolder.LOGS));
     }
 
     /** Adds a line of the history to the log. */
@@ -49,10 +57,16 @@ public final class RunFiles implements AutoCloseable {
         log.note(text);
     }
 
+    /** Adds a line to the log of a simulated node. */
+    public void log(long atNanos, String node, String line) {
+        nodeLogs.add(new NodeLogs.Line(journalEntries, atNanos, node, line));
+    }
+
     /** Adds a message to the journal. */
     public void message(JournalEntry entry) {
         try {
             journal.append(entry);
+            journalEntries++;
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "cannot write " + folder.resolve(RunReport.JOURNAL) + ": " + e.getMessage(), e);
@@ -64,28 +78,92 @@ public final class RunFiles implements AutoCloseable {
      *
      * @param title a short description of the run
      * @param settings the settings to display and store, in order
+     * @return the explanation with which the report opens, or empty if the run is valid
      */
-    public void write(RunResult<?, ?> run, Results results, String title, SequencedMap<String, Object> settings)
+    public Optional<FailureView> write(
+            RunResult<?, ?> run, Results results, String title, SequencedMap<String, Object> settings)
             throws IOException {
         Files.writeString(folder.resolve("test.json"), Json.of(settings).toPrettyString() + "\n");
         journal.flush();
+        nodeLogs.flush();
         HistoryFile.write(folder.resolve(HistoryFile.NAME), run.events());
         JepsenFiles.write(folder.path(), run.events());
         Files.writeString(folder.resolve("results.edn"), Edn.write(results.map()) + "\n");
         Files.writeString(folder.resolve(RESULTS), Json.of(results.map()).toPrettyString() + "\n");
-        var facts = new LinkedHashMap<String, String>();
-        settings.forEach((name, value) ->
-                facts.put(name, value instanceof List<?> list ? words(list) : value.toString()));
-        var view = new RunView(title, results.validity(), results.sentences(), facts, results.map(), logs());
-        RunReport.write(folder.path(), view, RunViewBuilder.operations(run), RunViewBuilder.faults(run.events()));
+        var failure = results.validity() == Validity.VALID
+                ? Optional.<FailureView>empty()
+                : Optional.of(explain(run, results));
+        RunReport.write(
+                folder.path(),
+                view(folder, results, title, settings, failure),
+                RunViewBuilder.operations(run),
+                RunViewBuilder.faults(run.events()));
+        return failure;
     }
 
-    private static String words(List<?> list) {
-        return list.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    /** Replaces the main page of a stored run by one that opens with another explanation: that of its shrunk version. */
+    public static void explainAnew(
+            StoreFolder folder,
+            RunResult<?, ?> run,
+            Results results,
+            String title,
+            SequencedMap<String, Object> settings,
+            FailureView failure)
+            throws IOException {
+        RunReport.writeIndex(
+                folder.path(),
+                view(folder, results, title, settings, Optional.of(failure)),
+                RunViewBuilder.operations(run),
+                RunViewBuilder.faults(run.events()));
     }
 
-    private List<String> logs() throws IOException {
-        try (var files = Files.list(folder.resolve(StoreFolder.LOGS))) {
+    private FailureView explain(RunResult<?, ?> run, Results results) throws IOException {
+        var story = Story.of(run, results);
+        return new FailureView(
+                results.sentences(), story, activity(story), folder.path().toAbsolutePath(), Optional.empty());
+    }
+
+    /** Merges the journal and the nodes' logs over the period of a story. */
+    private Activity activity(Story story) throws IOException {
+        var activity = new Activity();
+        var lines = new ArrayDeque<>(nodeLogs.latest());
+        try (var entries = JournalReader.open(folder.resolve(RunReport.JOURNAL))) {
+            for (long position = 0; ; position++) {
+                while (!lines.isEmpty() && lines.element().position() <= position) {
+                    var line = lines.remove();
+                    if (story.covers(line.atNanos())) {
+                        activity.log(line.atNanos(), line.node(), line.text());
+                    }
+                }
+                var entry = entries.next();
+                if (entry.isEmpty()) {
+                    return activity;
+                }
+                entry.filter(next -> story.covers(next.atNanos())).ifPresent(activity::message);
+            }
+        }
+    }
+
+    private static RunView view(
+            StoreFolder folder,
+            Results results,
+            String title,
+            SequencedMap<String, Object> settings,
+            Optional<FailureView> failure)
+            throws IOException {
+        return new RunView(
+                title,
+                results.validity(),
+                results.sentences(),
+                RunViewBuilder.facts(settings),
+                results.map(),
+                logs(folder),
+                failure);
+    }
+
+    private static List<String> logs(StoreFolder folder) throws IOException {
+        var logs = Files.createDirectories(folder.resolve(StoreFolder.LOGS));
+        try (var files = Files.list(logs)) {
             return files.map(file -> StoreFolder.LOGS + "/" + file.getFileName())
                     .sorted()
                     .toList();
@@ -94,7 +172,8 @@ public final class RunFiles implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (log) {
+        try (log;
+                nodeLogs) {
             journal.close();
         }
     }

@@ -11,11 +11,37 @@ import dev.gyre.maelstrom.report.OperationView;
 import dev.gyre.maelstrom.report.OperationView.Kind;
 import dev.gyre.maelstrom.result.FaultSpan;
 import dev.gyre.maelstrom.workload.Workload;
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
+import java.util.stream.Collectors;
 
 /** Converts a run to the views that its report displays. */
 final class RunViewBuilder {
+    private static final String NANOS = "-nanos";
+
     private RunViewBuilder() {}
+
+    /** Returns settings as text, with durations in seconds. */
+    static SequencedMap<String, String> facts(SequencedMap<String, Object> settings) {
+        var facts = new LinkedHashMap<String, String>();
+        settings.forEach((name, value) -> {
+            if (name.endsWith(NANOS) && value instanceof Long nanos) {
+                var seconds = BigDecimal.valueOf(nanos, 9).stripTrailingZeros();
+                facts.put(name.substring(0, name.length() - NANOS.length()), seconds.toPlainString() + " s");
+            } else if (value instanceof List<?> list) {
+                facts.put(
+                        name,
+                        list.isEmpty()
+                                ? "none"
+                                : list.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+            } else {
+                facts.put(name, value.toString());
+            }
+        });
+        return facts;
+    }
 
     static <I, O> List<OperationView> operations(RunResult<I, O> run) {
         return run.history().stream()

@@ -23,6 +23,11 @@ public final class Phrases {
         return count + " " + noun + (count == 1 ? "" : "s");
     }
 
+    /** Returns text as one word of a shell command, in quotes if necessary. */
+    public static String quoted(String text) {
+        return text.matches("[A-Za-z0-9_./:=@%+,-]*") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
     /** Formats a time in seconds, such as {@code 1.500 s}. */
     public static String seconds(long nanos, int decimals) {
         return String.format(Locale.ROOT, "%." + decimals + "f s", nanos / NANOS_PER_SECOND);

@@ -79,8 +79,8 @@ final class KafkaSession implements Session<KafkaAction, AnsweredKafkaRequest> {
     private SortedMap<String, Long> places(List<String> keys, ObjectNode committed) {
         var next = new TreeMap<String, Long>();
         for (var key : keys) {
-            var known = committed.get(key);
-            next.put(key, places.getOrDefault(key, known == null ? 0L : after(known.longValue())));
+            var known = committed.path(key);
+            next.put(key, places.getOrDefault(key, known.isNumber() ? after(known.longValue()) : 0L));
         }
         return next;
     }

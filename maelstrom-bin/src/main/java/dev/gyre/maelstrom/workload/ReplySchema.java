@@ -41,7 +41,7 @@ public final class ReplySchema {
         INTEGERS("an array of 64-bit integers"),
         PAIRS("an array of pairs of 64-bit integers"),
         TRANSACTION("an array of operations [function, key, value]"),
-        OFFSETS("an object that maps each key to an offset (a 64-bit integer)"),
+        OFFSETS("an object that maps each key to an offset (a 64-bit integer), or to null if it has none"),
         MESSAGES("an object that maps each key to an array of [offset, message] (64-bit integers)");
 
         private final String description;
@@ -57,7 +57,7 @@ public final class ReplySchema {
                 case INTEGERS -> isList(value, INTEGER::accepts);
                 case PAIRS -> isList(value, Kind::isPair);
                 case TRANSACTION -> value.isArray() && all(value, Kind::isOperation);
-                case OFFSETS -> value.isObject() && all(value, INTEGER::accepts);
+                case OFFSETS -> value.isObject() && all(value, offset -> offset.isNull() || INTEGER.accepts(offset));
                 case MESSAGES -> value.isObject() && all(value, log -> isList(log, Kind::isPair));
             };
         }

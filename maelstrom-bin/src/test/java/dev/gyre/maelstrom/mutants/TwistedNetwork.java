@@ -4,6 +4,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Network;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Request;
+import dev.gyre.core.RpcError;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -39,6 +40,11 @@ class TwistedNetwork<M> implements Network<M> {
     @Override
     public void reply(Request request, ErrorCode code, String text) {
         network.reply(request, code, text);
+    }
+
+    @Override
+    public void reply(Request request, RpcError error) {
+        network.reply(request, error);
     }
 
     @Override

@@ -74,9 +74,9 @@ class ResultsTest {
         assertThat(results.sentences())
                 .endsWith(
                         "No echo operation succeeded.",
-                        "Operations ended with these errors:\n  2 × 11 temporarily-unavailable: disk 7 is full\n"
+                        "Operations ended with these errors:\n  2 × 11 temporarily-unavailable: disk {7, 8} is full\n"
                                 + "  1 × 0 timeout");
-        assertThat(part(results, "errors")).contains("disk 7 is full\" 2");
+        assertThat(part(results, "errors")).contains("disk {7, 8} is full\" 2");
     }
 
     @Test

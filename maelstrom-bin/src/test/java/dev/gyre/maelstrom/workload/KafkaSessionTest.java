@@ -51,6 +51,13 @@ class KafkaSessionTest {
     }
 
     @Test
+    void nullStandsForAKeyWithoutACommittedOffset() throws Exception {
+        assign("{\"a\":null,\"b\":4}", "a", "b");
+
+        assertThat(begin(new KafkaRequest.Poll(new TreeMap<>()))).contains("\"offsets\":{\"a\":0,\"b\":5}");
+    }
+
+    @Test
     void aSendIsToldItsOffset() throws Exception {
         var send = new KafkaRequest.Send("7", 12);
 

@@ -1,0 +1,183 @@
+package dev.gyre.maelstrom.result;
+
+import dev.gyre.core.checker.Validity;
+import dev.gyre.maelstrom.engine.HistoryEvent;
+import dev.gyre.maelstrom.engine.RunPlan;
+import dev.gyre.maelstrom.engine.RunResult;
+import dev.gyre.maelstrom.nemesis.Rescaler.Ending;
+import dev.gyre.maelstrom.text.Phrases;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The sum of the seeds of a sweep in which none was invalid, and the verdict on the whole. One seed may test little,
+ * because its faults leave no node able to serve. A sweep must test something: each kind of operation must succeed in
+ * some seed, and most seeds must be conclusive. Not thread-safe.
+ */
+public final class SweepSummary {
+    private final Map<String, OperationStats.Tally> operations = new TreeMap<>();
+    private final Map<String, Injections> faults = new TreeMap<>();
+    /** For each function, the first seed that never served it although its faults left a majority working. */
+    private final Map<String, Long> unservedIn = new TreeMap<>();
+
+    private FaultFreeOutcomeCounts faultFree = FaultFreeOutcomeCounts.NONE;
+    private Optional<String> firstDoubt = Optional.empty();
+    private int seeds;
+    private int inconclusive;
+
+    /** How often a kind of fault was injected and in how many seeds, and how often it was committed if it is a request. */
+    private record Injections(long count, int seeds, long committed) {
+        static Injections of(String fault, List<HistoryEvent> events) {
+            long count = RequestOutcomeCounts.requested(fault, events);
+            return new Injections(
+                    count, Long.signum(count), RequestOutcomeCounts.ended(fault, Ending.COMMITTED, events));
+        }
+
+        Injections plus(Injections other) {
+            return new Injections(count + other.count, seeds + other.seeds, committed + other.committed);
+        }
+
+        String remark(String fault) {
+            if (count == 0) {
+                return "  never injected";
+            }
+            return RequestOutcomeCounts.KINDS.contains(fault) ? "  " + committed + " committed" : "";
+        }
+    }
+
+    /** Creates the summary of no seeds. */
+    public SweepSummary() {}
+
+    /** Returns the summary of one seed. */
+    public static <I, O> SweepSummary of(RunPlan plan, RunResult<I, O> run, Results results) {
+        long seed = plan.random().seed();
+        var summary = new SweepSummary();
+        var stats = OperationStats.of(run.workload(), run.history());
+        summary.operations.putAll(stats.byFunction());
+        if (run.hadMajority()) {
+            stats.neverServed().forEach(function -> summary.unservedIn.put(function, seed));
+        }
+        var kinds = new TreeSet<>(plan.faults().names());
+        run.events().stream().filter(HistoryEvent::isNemesis).forEach(step -> kinds.add(step.fault()));
+        kinds.forEach(fault -> summary.faults.put(fault, Injections.of(fault, run.events())));
+        summary.faultFree = FaultFreeOutcomeCounts.of(run);
+        summary.seeds = 1;
+        if (results.validity() == Validity.UNKNOWN) {
+            summary.inconclusive = 1;
+            summary.firstDoubt =
+                    Optional.of("Seed " + seed + ": " + results.sentences().getFirst());
+        }
+        return summary;
+    }
+
+    /** Adds the summary of later seeds. */
+    public void add(SweepSummary later) {
+        later.operations.forEach((function, tally) -> operations.merge(function, tally, OperationStats.Tally::plus));
+        later.faults.forEach((fault, injections) -> faults.merge(fault, injections, Injections::plus));
+        later.unservedIn.forEach(unservedIn::putIfAbsent);
+        faultFree = faultFree.plus(later.faultFree);
+        firstDoubt = firstDoubt.or(() -> later.firstDoubt);
+        seeds += later.seeds;
+        inconclusive += later.inconclusive;
+    }
+
+    /** Returns the number of seeds whose verdict is unknown. */
+    public int inconclusive() {
+        return inconclusive;
+    }
+
+    /** Returns the verdict on the sweep. */
+    public Validity validity() {
+        return findings().validity();
+    }
+
+    /** Returns the reasons why the sweep is not valid, most serious first. */
+    public List<String> sentences() {
+        return findings().sentences();
+    }
+
+    /** Returns a seed that shows why the sweep is invalid, or empty if it is not. */
+    public OptionalLong failingSeed() {
+        return neverServed().stream()
+                .filter(unservedIn::containsKey)
+                .mapToLong(unservedIn::get)
+                .min();
+    }
+
+    private List<String> neverServed() {
+        return operations.entrySet().stream()
+                .filter(entry -> entry.getValue().ok() == 0)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private Findings findings() {
+        var findings = new Findings();
+        for (var function : neverServed()) {
+            var sentence = "No " + function + " operation succeeded in " + Phrases.count(seeds, "seed");
+            if (unservedIn.containsKey(function)) {
+                findings.add(Validity.INVALID, List.of(sentence + "."));
+            } else {
+                findings.add(
+                        Validity.UNKNOWN,
+                        List.of(sentence + ", but the faults never left a majority of the nodes working. Use more"
+                                + " --seeds or a longer --time-limit."));
+            }
+        }
+        if (operations.isEmpty()) {
+            findings.add(Validity.UNKNOWN, List.of("No operation was made. Raise --rate or --time-limit."));
+        }
+        if (2 * inconclusive > seeds) {
+            findings.add(Validity.UNKNOWN, List.of("Most seeds were inconclusive. " + firstDoubt.orElseThrow()));
+        }
+        if (!faults.isEmpty() && faults.values().stream().allMatch(injections -> injections.count == 0)) {
+            findings.add(
+                    Validity.UNKNOWN,
+                    List.of("None of the requested faults was injected. Raise --time-limit or lower"
+                            + " --nemesis-interval, and check that the faults apply to these nodes."));
+        }
+        var removals = faults.get(RequestOutcomeCounts.REMOVE_MEMBER);
+        if (removals != null) {
+            findings.addRemovals(removals.count, removals.committed);
+        }
+        return findings;
+    }
+
+    /** Returns tables of the operations and faults by kind. */
+    public List<String> lines() {
+        var lines = new ArrayList<String>();
+        lines.add(row("operation", "made", "ok", "failed", "unknown"));
+        operations.forEach(
+                (function, tally) -> lines.add(row(function, tally.count(), tally.ok(), tally.failed(), tally.unknown())
+                        + (tally.ok() == 0 ? "  never served" : "")));
+        if (!faults.isEmpty()) {
+            lines.add("");
+            lines.add(row("fault", "injected", "in seeds"));
+            faults.forEach((fault, injections) ->
+                    lines.add(row(fault, injections.count, injections.seeds) + injections.remark(fault)));
+        }
+        lines.add("");
+        lines.add(String.format(
+                Locale.ROOT,
+                "Of the %d operations made while no fault was active, %.1f %% succeeded (%.1f %%"
+                        + " including those rejected because of the stored value, such as a failed cas)",
+                faultFree.count(),
+                100 * faultFree.okFraction(),
+                100 * faultFree.answeredFraction()));
+        return lines;
+    }
+
+    private static String row(String kind, Object... cells) {
+        var row = new StringBuilder(String.format(Locale.ROOT, "  %-14s", kind));
+        for (var cell : cells) {
+            row.append(String.format(Locale.ROOT, " %10s", cell));
+        }
+        return row.toString();
+    }
+}
