@@ -4,8 +4,8 @@ import java.util.OptionalInt;
 
 /**
  * Hooks through which a replicated service lets the simulator compare its replicas, force early snapshots and change
- * its membership. Outside a simulation they do nothing. Gyre's Raft calls them itself, so only a service with its own
- * state machine or replication protocol needs them:
+ * its membership. Outside a simulation they do nothing. Gyre's Raft calls them itself, so apart from
+ * {@link #sometimes}, only a service with its own state machine or replication protocol needs them:
  *
  * <pre>{@code
  * SimulationHooks hooks = SimulationHooks.of(node);
@@ -44,6 +44,16 @@ public interface SimulationHooks {
      * was {@linkplain #applied reported} for the last entry up to {@code index}.
      */
     default void restored(String group, long index, Object state) {}
+
+    /**
+     * Asserts that {@code condition} is true at least once, on some node and in some seed of a sweep. Use it to make sure
+     * that tests reach a rare path, such as a retry after a change of leader. The sweep fails if the assertion was
+     * evaluated but never held.
+     *
+     * @param name a constant that identifies the assertion in reports
+     * @see dev.gyre.core.simulation.SimulationRun#sometimes
+     */
+    default void sometimes(String name, boolean condition) {}
 
     /**
      * Lets the simulated operator change the members of the cluster through this node. A later call replaces an earlier

@@ -46,6 +46,7 @@ class DeterminismTest {
             "dev.gyre.stream.io.FileStat", // compares a file's modification time with the machine's clock
             "dev.gyre.stream.state.HeapGauge$Jvm", // measures garbage collection, to fail a job that is out of memory
             "dev.gyre.stream.testing.SinkKit", // waits for writers that commit in the background
+            "dev.gyre.core.simulation.ExitGuard", // finds the thread of a node that has called System.exit
             "dev.gyre.examples.kv.Kv", // a command line client, which waits for replies
             "dev.gyre.core.codec.DeepStack"); // parses deeply nested JSON on a thread with a large stack
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
@@ -74,6 +75,36 @@ public enum FaultKind {
             }
         }
         return new FaultPlan(steps);
+    }
+
+    /** Returns the kind of a fault, or an empty result if it is a repair. */
+    static Optional<FaultKind> of(Fault fault) {
+        return switch (fault) {
+            case Fault.Partition partition -> Optional.of(PARTITION);
+            case Fault.OneWayCut cut -> Optional.of(ONE_WAY_CUT);
+            case Fault.SlowLink slow -> SLOW_LINK.unless(slow.factor() == 1);
+            case Fault.ClogLink clog -> Optional.of(CLOGGED_LINK);
+            case Fault.Loss loss -> LOSS.unless(loss.probability() == 0);
+            case Fault.Duplication duplication -> DUPLICATION.unless(duplication.probability() == 0);
+            case Fault.Crash crash -> Optional.of(CRASH);
+            case Fault.Pause pause -> Optional.of(PAUSE);
+            case Fault.Clock clock -> CLOCK.unless(clock.jump().isZero() && clock.rate() == 1);
+            case Fault.SlowDisk slow -> SLOW_DISK.unless(slow.factor() == 1);
+            case Fault.FullDisk full -> Optional.of(FULL_DISK);
+            case Fault.FailingDisk failing -> Optional.of(FAILED_SYNC);
+            case Fault.FlippedBit flipped -> Optional.of(FLIPPED_BIT);
+            case Fault.HealPartition repair -> Optional.empty();
+            case Fault.HealOneWayCut repair -> Optional.empty();
+            case Fault.UnclogLink repair -> Optional.empty();
+            case Fault.HealLinks repair -> Optional.empty();
+            case Fault.Restart repair -> Optional.empty();
+            case Fault.Resume repair -> Optional.empty();
+            case Fault.MendDisk repair -> Optional.empty();
+        };
+    }
+
+    private Optional<FaultKind> unless(boolean isRepair) {
+        return isRepair ? Optional.empty() : Optional.of(this);
     }
 
     private boolean needsTwo() {

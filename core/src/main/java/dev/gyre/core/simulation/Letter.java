@@ -3,11 +3,13 @@ package dev.gyre.core.simulation;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.LocalMessage;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A message in transit in a simulation, as a {@link SimulatedNetwork.Observer} sees it. The payload is passed by
- * reference and must not be modified.
+ * A message in transit in a simulation, as a {@link SimulatedNetwork.Observer} sees it. The payload is the
+ * sender's object and must not be modified.
  *
  * @param src the id of the sender
  * @param dest the id of the receiver
@@ -17,6 +19,9 @@ import java.util.OptionalLong;
  * @param payload a payload record, or the whole body as a JSON object
  */
 public record Letter(String src, String dest, String type, OptionalLong msgId, OptionalLong inReplyTo, Object payload) {
+    private static final int SUMMARY_MAX = 48;
+    private static final List<String> HEADER_FIELDS = List.of("type", "msg_id", "in_reply_to");
+
     /**
      * Creates a message from a JSON body.
      *
@@ -43,6 +48,41 @@ public record Letter(String src, String dest, String type, OptionalLong msgId, O
         msgId.ifPresent(id -> body.put("msg_id", id));
         inReplyTo.ifPresent(id -> body.put("in_reply_to", id));
         return body.setAll((ObjectNode) Json.MAPPER.valueToTree(payload));
+    }
+
+    /** Returns the body as JSON text, or an empty result if the payload has no JSON form, which a simulation allows. */
+    Optional<String> json() {
+        return body().map(ObjectNode::toString);
+    }
+
+    /** Returns the beginning of the payload's fields as JSON, or an empty string if it has none. */
+    String summary() {
+        return body().map(body -> body.deepCopy().remove(HEADER_FIELDS))
+                .filter(fields -> !fields.isEmpty())
+                .map(fields -> Wording.abridged(fields.toString(), SUMMARY_MAX))
+                .orElse("");
+    }
+
+    private Optional<ObjectNode> body() {
+        try {
+            return Optional.of(toBody());
+        } catch (IllegalArgumentException | ClassCastException notJson) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns this message with a payload that shares no mutable object with this one's. */
+    Letter copy() {
+        var copy = PayloadCopy.of(payload);
+        return PayloadCopy.isIdentical(copy, payload) ? this : new Letter(src, dest, type, msgId, inReplyTo, copy);
+    }
+
+    boolean hasSameHeader(Letter other) {
+        return src.equals(other.src)
+                && dest.equals(other.dest)
+                && type.equals(other.type)
+                && msgId.equals(other.msgId)
+                && inReplyTo.equals(other.inReplyTo);
     }
 
     /** Converts this message to the form that a node's loop receives. */

@@ -1,41 +1,59 @@
 package dev.gyre.core.simulation;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
- * A recorder of messages that renders the relevant ones as a text sequence diagram, for the report of a shrunk run.
+ * A recorder of messages, faults and log lines that renders the relevant ones as a text sequence diagram, for the report
+ * of a shrunk run.
  *
  * <p>A message is relevant if a client's request may have caused it, and if it was either lost or may have influenced a
- * reply to a client. Messages of the same type between the same two nodes are shown once, with a count. The diagram has
- * at most 20 messages. This class is not thread-safe.
+ * reply to a client or the failure of a node. Messages of the same type between the same two nodes are shown once, with
+ * a count. The diagram has at most 20 messages, and always includes the one on which a node failed. Its last lines say
+ * what was left out. This class is not thread-safe.
  */
 public final class MessageStory {
     /** Keeps the diagram within one screen. */
     private static final int HOPS_MAX = 20;
 
-    /** Bounds memory. Later messages are not recorded. */
+    /** The number of messages that are kept from the beginning of a story that is too long. The rest are its end. */
+    private static final int OPENING_HOPS = 6;
+
+    /** Bounds memory. Later messages and notes are not recorded. */
     private static final int ENTRIES_MAX = 200_000;
 
-    private static final int BODY_MAX = 48;
-    private static final List<String> HEADER_FIELDS = List.of("type", "msg_id", "in_reply_to");
+    private static final int FAILURE_TEXT_MAX = 160;
 
     private final List<Entry> entries = new ArrayList<>();
     /** The reason for each lost message, by message number. */
     private final SequencedMap<Long, String> lost = new TreeMap<>();
 
+    private final Map<String, Entry> lastReceived = new TreeMap<>();
+    private final List<Row> notes = new ArrayList<>();
+    private final LogTail log = new LogTail();
+    private Optional<Failure> failure = Optional.empty();
+    private boolean isFull;
+
     /** The sending or the delivery of a message. */
     private record Entry(long atNanos, boolean isSent, long number, Letter letter) {}
 
-    /** One line of the diagram: the first of {@code count} similar messages. */
-    record Hop(long atNanos, Letter letter, String body, Optional<String> lost, int count) {}
+    /** The failure of a node, and the delivery that caused it unless a timer or the disk did. */
+    private record Failure(long atNanos, String node, String text, Optional<Entry> delivery) {}
+
+    /** One message of the diagram: the first of {@code count} similar ones. */
+    record Hop(long atNanos, Letter letter, Optional<String> lost, int count) {}
+
+    /** One line of the diagram, which can be drawn once the columns are known. */
+    private record Row(long atNanos, Function<TextSequenceDiagram, String> drawing) {}
 
     /** Creates an empty recorder. */
     public MessageStory() {}
@@ -47,16 +65,47 @@ public final class MessageStory {
 
     /** Records that a message was delivered. */
     public void received(long atNanos, long number, Letter letter) {
-        add(new Entry(atNanos, false, number, letter));
+        var entry = new Entry(atNanos, false, number, letter);
+        lastReceived.put(letter.dest(), entry);
+        add(entry);
     }
 
     /** Records that a message was lost, and why. */
     public void dropped(long number, String reason) {
-        lost.put(number, reason);
+        if (!isFull) {
+            lost.put(number, reason);
+        }
+    }
+
+    /** Records an event that concerns no single node, such as a fault. */
+    public void note(long atNanos, String text) {
+        if (notes.size() < ENTRIES_MAX) {
+            notes.add(new Row(atNanos, diagram -> Wording.row(atNanos, text)));
+        }
+    }
+
+    /** Records a line of a node's log. The diagram shows the last few lines of each node. */
+    public void logged(NodeOutput.Line line) {
+        log.add(line);
+    }
+
+    /**
+     * Records that a node has failed. If it received a message at the same time, that is shown as the cause. Only the
+     * first failure is recorded.
+     *
+     * @param text follows the node's id in the diagram, such as {@code threw java.lang.NullPointerException}
+     */
+    public void failed(long atNanos, String node, String text) {
+        if (failure.isEmpty()) {
+            var delivery = Optional.ofNullable(lastReceived.get(node)).filter(entry -> entry.atNanos == atNanos);
+            var oneLine = text.strip().replaceAll("\\s+", " ");
+            failure = Optional.of(new Failure(atNanos, node, Wording.abridged(oneLine, FAILURE_TEXT_MAX), delivery));
+        }
     }
 
     private void add(Entry entry) {
-        if (entries.size() < ENTRIES_MAX) {
+        isFull = entries.size() == ENTRIES_MAX;
+        if (!isFull) {
             entries.add(entry);
         }
     }
@@ -65,23 +114,85 @@ public final class MessageStory {
      * Returns the lines of the diagram, which has one column for all clients and one for each node and service.
      *
      * @param nodes the ids of the nodes, in the order of their columns
-     * @param fromNanos the time before which messages are ignored
-     * @return a heading and one line per message, or an empty list if no message is relevant
+     * @param fromNanos the time before which messages and log lines are ignored
+     * @return a heading and one line per event, or an empty list if nothing is relevant
      */
     public List<String> lines(List<String> nodes, long fromNanos) {
+        var relevant = relevantHops(fromNanos);
+        var fatal = failure.flatMap(Failure::delivery)
+                .map(entry -> new Hop(entry.atNanos, entry.letter, Optional.empty(), 1));
+        var hops = trimmed(relevant);
+        int omitted = relevant.size() - hops.size();
+        fatal.ifPresent(hops::add);
+        var logged =
+                log.shown().stream().filter(line -> line.atNanos() >= fromNanos).toList();
+        var rows = rows(hops, logged);
+        if (rows.isEmpty()) {
+            return List.of();
+        }
+        var diagram = new TextSequenceDiagram(nodes, hops);
+        var lines = new ArrayList<>(List.of(diagram.heading()));
+        rows.forEach(row -> lines.add(row.drawing.apply(diagram)));
+        lines.addAll(omissions(omitted, log.count() - logged.size()));
+        return lines;
+    }
+
+    /** Returns the rows in order of time. At the same time, a fault precedes a message, which precedes its effects. */
+    private List<Row> rows(List<Hop> hops, List<NodeOutput.Line> logged) {
+        var rows = new ArrayList<>(notes);
+        hops.forEach(hop -> rows.add(new Row(hop.atNanos, diagram -> diagram.line(hop))));
+        logged.forEach(line -> rows.add(marked(line.atNanos(), line.node(), '·', line.node() + ": " + line.text())));
+        failure.ifPresent(it -> rows.add(marked(it.atNanos, it.node, '✗', it.node + " " + it.text)));
+        rows.sort(Comparator.comparingLong(Row::atNanos));
+        return rows;
+    }
+
+    private static Row marked(long atNanos, String node, char mark, String text) {
+        return new Row(atNanos, diagram -> diagram.line(atNanos, node, mark, text));
+    }
+
+    private List<String> omissions(int hops, long logLines) {
+        var omitted = new ArrayList<String>();
+        if (hops > 0) {
+            omitted.add(Wording.count(hops, "more message"));
+        }
+        if (isFull) {
+            omitted.add("the messages after " + Wording.time(entries.getLast().atNanos));
+        }
+        if (logLines > 0) {
+            omitted.add(Wording.count(logLines, "more log line"));
+        }
+        return omitted.isEmpty()
+                ? List.of()
+                : List.of("The story is cut. Not shown: " + String.join(", ", omitted) + ".");
+    }
+
+    /** Returns the relevant messages, except for the one on which a node failed and the error that answers it. */
+    private List<Hop> relevantHops(long fromNanos) {
+        long untilNanos = failure.map(Failure::atNanos).orElse(Long.MAX_VALUE);
         var shown = entries.stream()
-                .filter(entry -> entry.atNanos >= fromNanos && !isStart(entry.letter))
+                .filter(entry -> entry.atNanos >= fromNanos && entry.atNanos <= untilNanos && !isStart(entry.letter))
                 .toList();
+        var fatal = failure.flatMap(Failure::delivery);
         var caused = causedByClients(shown);
-        var leading = leadingToClients(shown);
+        var leading = leadingTo(failure.map(Failure::node), shown);
         var hops = new LinkedHashMap<String, Hop>();
         for (var entry : shown) {
             boolean matters = lost.containsKey(entry.number) || leading.contains(entry.number);
-            if (entry.isSent && matters && caused.contains(entry.number)) {
+            boolean isFatal = fatal.isPresent() && fatal.get().number == entry.number;
+            boolean isErrorReply = fatal.isPresent() && answers(entry.letter, fatal.get().letter);
+            if (entry.isSent && matters && !isFatal && !isErrorReply && caused.contains(entry.number)) {
                 add(hops, entry);
             }
         }
-        return hops.isEmpty() ? List.of() : TextSequenceDiagram.draw(nodes, trimmed(hops));
+        return List.copyOf(hops.values());
+    }
+
+    private static boolean answers(Letter reply, Letter request) {
+        return reply.src().equals(request.dest())
+                && reply.dest().equals(request.src())
+                && reply.inReplyTo().isPresent()
+                && reply.inReplyTo().equals(request.msgId());
     }
 
     /**
@@ -107,9 +218,13 @@ public final class MessageStory {
         return caused;
     }
 
-    /** Returns the messages that reached a client, or reached a node before it sent such a message, transitively. */
-    private static Set<Long> leadingToClients(List<Entry> entries) {
+    /**
+     * Returns the messages that reached a client or the failed node, or reached a node before it sent such a message,
+     * transitively.
+     */
+    private static Set<Long> leadingTo(Optional<String> failedNode, List<Entry> entries) {
         var influencing = new TreeSet<String>();
+        failedNode.ifPresent(influencing::add);
         var leading = new TreeSet<Long>();
         for (var entry : entries.reversed()) {
             var letter = entry.letter;
@@ -132,29 +247,29 @@ public final class MessageStory {
         hops.put(
                 kind,
                 first == null
-                        ? new Hop(entry.atNanos, letter, body(letter), why, 1)
-                        : new Hop(first.atNanos, first.letter, first.body, first.lost, first.count + 1));
+                        ? new Hop(entry.atNanos, letter, why, 1)
+                        : new Hop(first.atNanos, first.letter, first.lost, first.count + 1));
     }
 
     private static boolean isOfClient(Letter letter) {
         return SimulatedNetwork.isClient(letter.src()) || SimulatedNetwork.isClient(letter.dest());
     }
 
-    private static String body(Letter letter) {
-        ObjectNode fields = letter.toBody().deepCopy();
-        var text = fields.without(HEADER_FIELDS).isEmpty() ? "" : fields.toString();
-        return text.length() <= BODY_MAX ? text : text.substring(0, BODY_MAX - 1) + "…";
-    }
-
-    /** Trims the diagram to {@link #HOPS_MAX} lines, preferring lost messages and those of clients. */
-    private static List<Hop> trimmed(SequencedMap<String, Hop> hops) {
-        var all = List.copyOf(hops.values());
+    /**
+     * Trims the diagram to {@link #HOPS_MAX} lines, preferring lost messages and those of clients, and among those the
+     * first and the last.
+     */
+    private static List<Hop> trimmed(List<Hop> all) {
         var trimmed = new ArrayList<>(all);
         for (int i = all.size() - 1; i >= 0 && trimmed.size() > HOPS_MAX; i--) {
             if (all.get(i).lost.isEmpty() && !isOfClient(all.get(i).letter)) {
                 trimmed.remove(i);
             }
         }
-        return List.copyOf(trimmed.subList(0, Math.min(HOPS_MAX, trimmed.size())));
+        if (trimmed.size() > HOPS_MAX) {
+            trimmed.subList(OPENING_HOPS, trimmed.size() - (HOPS_MAX - OPENING_HOPS))
+                    .clear();
+        }
+        return trimmed;
     }
 }

@@ -5,8 +5,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Compares the states that the replicas of one run report for the same index of their log. The first replica to reach
@@ -20,7 +18,8 @@ public final class ReplicaComparison {
      */
     private static final int VALUES_PER_ENTRY = 64;
 
-    private final Consumer<Supplier<String>> transcript;
+    private final Optional<Transcript> transcript;
+    private final boolean transcribesEveryState;
     private final Map<String, Group> groups = new TreeMap<>();
 
     private record Sample(String node, StateImage state) {}
@@ -34,22 +33,30 @@ public final class ReplicaComparison {
 
     /** Creates a comparison that has seen no state. */
     public ReplicaComparison() {
-        this(line -> {});
+        this(Optional.empty(), false);
     }
 
-    /** @param transcript receives a line for each state, which it computes only if it needs it */
-    ReplicaComparison(Consumer<Supplier<String>> transcript) {
+    /** Creates a comparison that also records a digest of the states that it compares in {@code transcript}. */
+    public ReplicaComparison(Transcript transcript) {
+        this(Optional.of(transcript), false);
+    }
+
+    /** @param transcribesEveryState whether to digest even the states that are too large to compare after each entry */
+    ReplicaComparison(Optional<Transcript> transcript, boolean transcribesEveryState) {
         this.transcript = transcript;
+        this.transcribesEveryState = transcribesEveryState;
     }
 
     /**
      * Returns the description of a difference from the state that another replica had at this index, if there is one.
      */
     Optional<String> applied(String node, String group, long index, Object state) {
-        transcript.accept(() -> node + " has at index " + index + " of " + group + " a state with the digest "
-                + Long.toHexString(StateImage.digestOf(state)));
         var known = groups.computeIfAbsent(group, name -> new Group());
         var sample = known.samples.get(index);
+        if (transcribesEveryState || (sample == null && index >= known.nextSampledIndex)) {
+            transcript.ifPresent(it -> it.event(node + " has at index " + index + " of " + group
+                    + " a state with the digest " + Long.toHexString(StateImage.digestOf(state))));
+        }
         if (sample != null) {
             return sample.flatMap(expected -> difference(expected, node, group, index, state))
                     .map(text -> text + ". A state machine must not depend on a clock, on random numbers or on the"

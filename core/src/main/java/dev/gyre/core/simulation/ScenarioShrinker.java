@@ -1,80 +1,73 @@
 package dev.gyre.core.simulation;
 
+import static dev.gyre.core.simulation.Wording.count;
+
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Locale;
-import java.util.Optional;
+import java.util.Arrays;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 
 /**
  * Shrinks a failing run of a {@link Simulation}. It removes faults, then operator procedures, then scenario actions,
  * then nodes, and then time, for as long as the same check fails.
  */
 final class ScenarioShrinker<M, S> {
-    /** Keeps shrinking within seconds, since a run takes milliseconds. */
-    private static final int RUNS_MAX = 500;
-
-    private static final double NANOS_PER_SECOND = 1e9;
-
-    /** Matches the stack frames of the JDK and of assertion libraries, which are skipped to find the user's check. */
-    private static final Pattern LIBRARY = Pattern.compile(
-            "^(java|javax|jdk|sun|kotlin|groovy|org\\.(assertj|junit|hamcrest|opentest4j|mockito)|com\\.google\\.common)\\..*");
+    /** The step budget while a livelock is shrunk, because hundreds of runs with the full budget would take minutes. */
+    private static final int LIVELOCK_STEPS = 20_000;
 
     private final Scenario<M> scenario;
     private final long seed;
     private final String reason;
-    private int runs;
+    private int runsLeft;
 
-    private ScenarioShrinker(Scenario<M> scenario, long seed, Throwable failure) {
+    private ScenarioShrinker(Scenario<M> scenario, long seed, Throwable failure, int runs) {
         this.scenario = scenario;
         this.seed = seed;
         this.reason = reason(failure);
+        this.runsLeft = runs;
     }
 
     /** Returns a failure that describes the smallest run found that fails in the same way as {@code found}. */
-    static <M, S> SimulationFailure shrink(Simulation<M, S> simulation, Scenario<M> scenario, SimulationFailure found) {
-        long seed = found.seed();
-        var whole = simulation.attempt(seed, scenario, Optional.empty());
-        if (whole.failure().isEmpty()) {
-            return new SimulationFailure(
-                    seed,
-                    found.getMessage() + "\nThe failure did not recur, so the service or the scenario is not"
-                            + " deterministic; use verify(" + seed + ", …) to find the first difference",
-                    found);
+    static <M, S> SimulationFailure shrink(Simulation<M, S> simulation, Scenario<M> scenario, Attempt found) {
+        var failure = found.failure().orElseThrow();
+        var shrinker = new ScenarioShrinker<M, S>(scenario, found.seed(), failure, simulation.shrinkRuns());
+        var planned = simulation.copy().faults(found.plans().faults()).actions(found.actions());
+        found.plans().administration().ifPresent(planned::administration);
+        var quick = planned.copy();
+        if (failure instanceof Livelock) {
+            quick.stepBudget(Math.min(simulation.stepBudget(), LIVELOCK_STEPS));
         }
-        var shrinker =
-                new ScenarioShrinker<M, S>(scenario, seed, whole.failure().get());
-        var planned = simulation.copy().faults(whole.plans().faults()).actions(whole.actions());
-        whole.plans().administration().ifPresent(planned::administration);
-        var smallest = shrinker.fails(planned) ? shrinker.smallest(planned) : planned;
-        var messages = new MessageStory();
-        var left = smallest.attempt(seed, scenario, Optional.of(messages));
-        var failure = left.failure().orElse(whole.failure().get());
-        return new SimulationFailure(seed, describe(seed, size(planned), smallest, left, failure, messages), failure);
+        var smallest = shrinker.fails(quick) ? shrinker.smallest(quick).stepBudget(simulation.stepBudget()) : planned;
+        var participants = smallest.participants(smallest.adminPlan().orElse(AdminPlan.NONE));
+        var narrated = shrinker.attempt(smallest, RunLog.narrated());
+        if (narrated.failure().isPresent()) {
+            return FailureReport.shrunk(narrated, size(planned), size(smallest), participants);
+        }
+        return shrinker.attempt(simulation, RunLog.plain()).failure().isPresent()
+                ? FailureReport.of(found)
+                : FailureReport.notRecurring(found);
     }
 
     /** Identifies a failure by its exception class and the line of the check that raised it. */
     private static String reason(Throwable failure) {
-        var cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        for (var frame : cause.getStackTrace()) {
-            if (!LIBRARY.matcher(frame.getClassName()).matches()) {
-                return cause.getClass().getName() + " at " + frame;
-            }
-        }
-        return cause.getClass().getName();
+        var cause = UserFrames.rootCause(failure);
+        return cause.getClass().getName()
+                + Arrays.stream(cause.getStackTrace())
+                        .filter(frame -> !UserFrames.isLibrary(frame))
+                        .findFirst()
+                        .map(frame -> " at " + frame)
+                        .orElse("");
+    }
+
+    private Attempt attempt(Simulation<M, S> simulation, RunLog log) {
+        return simulation.attempt(new RandomStreams(seed), scenario, log.capturingOutput());
     }
 
     private boolean fails(Simulation<M, S> simulation) {
-        if (runs >= RUNS_MAX) {
+        if (runsLeft == 0) {
             return false;
         }
-        runs++;
-        return simulation
-                .attempt(seed, scenario, Optional.empty())
+        runsLeft--;
+        return attempt(simulation, RunLog.plain())
                 .failure()
                 .filter(failure -> reason(failure).equals(reason))
                 .isPresent();
@@ -111,29 +104,6 @@ final class ScenarioShrinker<M, S> {
             }
             smallest = next;
         }
-    }
-
-    private static String describe(
-            long seed,
-            String before,
-            Simulation<?, ?> smallest,
-            Simulation.Attempt attempt,
-            Throwable failure,
-            MessageStory messages) {
-        var lines = new ArrayList<String>();
-        lines.add("seed " + seed + " fails; run(" + seed + ", …) replays it");
-        lines.add(String.valueOf(failure.getMessage()));
-        lines.add("");
-        lines.add("Shrunk from " + before + " to " + size(smallest) + ":");
-        Simulation.story(smallest.plan(), attempt.journal())
-                .forEach(note -> lines.add(String.format(
-                        Locale.ROOT, "%9.3f s  %s", note.at().toNanos() / NANOS_PER_SECOND, note.text())));
-        lines.addAll(messages.lines(smallest.participants(smallest.adminPlan().orElse(AdminPlan.NONE)), 0));
-        return String.join("\n", lines);
-    }
-
-    private static String count(int count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
     }
 
     private static String size(Simulation<?, ?> simulation) {

@@ -25,16 +25,19 @@ public final class SimulatedClient<M> implements SimulatedNetwork.Endpoint {
     private final PayloadTypes<M> types;
     private final Timeline timeline;
     private final SimulatedNetwork network;
+    private final SweepSummary summary;
     private final IdCounter ids = new IdCounter();
     private final Map<Long, Call<M>> calls = new TreeMap<>();
 
     private record Call<M>(Promise<M> promise, Timeline.Handle timeout) {}
 
-    SimulatedClient(String id, PayloadTypes<M> types, Timeline timeline, SimulatedNetwork network) {
+    SimulatedClient(
+            String id, PayloadTypes<M> types, Timeline timeline, SimulatedNetwork network, SweepSummary summary) {
         this.id = id;
         this.types = types;
         this.timeline = timeline;
         this.network = network;
+        this.summary = summary;
         network.attach(id, this);
     }
 
@@ -52,15 +55,16 @@ public final class SimulatedClient<M> implements SimulatedNetwork.Endpoint {
      */
     public Promise<M> call(String node, M request, Duration timeout) {
         long msgId = ids.next();
+        var type = types.of(request).name();
         var promise = new Promise<M>();
+        promise.whenDone(outcome -> summary.answered(type, outcome));
         var expiry = timeline.after(timeout.toNanos(), () -> {
             calls.remove(msgId);
             promise.complete(Outcome.of(
                     new RpcError(ErrorCode.TIMEOUT, node + " did not reply within " + timeout.toMillis() + " ms")));
         });
         calls.put(msgId, new Call<>(promise, expiry));
-        network.send(
-                new Letter(id, node, types.of(request).name(), OptionalLong.of(msgId), OptionalLong.empty(), request));
+        network.send(new Letter(id, node, type, OptionalLong.of(msgId), OptionalLong.empty(), request));
         return promise;
     }
 

@@ -1,6 +1,5 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.codec.PayloadChecks;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -13,7 +12,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A network on a {@link Timeline} that delays, drops, duplicates and holds back messages. This is a low-level class for
@@ -138,7 +136,8 @@ public final class SimulatedNetwork {
     }
 
     /**
-     * Schedules the delivery of a message. The delivery throws {@link IllegalStateException} if the payload has been
+     * Schedules the delivery of a message. The receiver gets its own copy of the payload, unless that is immutable. The
+     * delivery throws {@link IllegalStateException} if the payload has been
      * modified in the meantime.
      *
      * @throws IllegalArgumentException if the destination is unknown
@@ -155,23 +154,26 @@ public final class SimulatedNetwork {
             observer.dropped(number, letter, "loss");
             return;
         }
-        var sentPayload = PayloadChecks.frozen(letter.payload());
-        Runnable delivery = () -> {
-            requireUnchanged(letter, sentPayload);
-            deliver(number, letter);
-        };
-        timeline.after(delayNanos(letter), delivery);
+        schedule(number, letter);
         if (isBreakable && duplication > 0 && random.nextDouble() < duplication) {
-            timeline.after(delayNanos(letter), delivery);
+            schedule(number, letter);
         }
     }
 
+    private void schedule(long number, Letter letter) {
+        var copy = letter.copy();
+        timeline.after(delayNanos(letter), () -> {
+            requireUnchanged(letter, copy);
+            deliver(number, letter, copy);
+        });
+    }
+
     /**
-     * Fails if a payload was modified in flight. Payloads are passed by reference, so a live collection would leak the
-     * sender's later state to the receiver and hide bugs that a real network exposes.
+     * Fails if a payload was modified in flight. Other hosts pass payloads by reference or serialize them later, so a
+     * live collection would leak the sender's later state to the receiver there.
      */
-    private static void requireUnchanged(Letter letter, @Nullable Object sentPayload) {
-        var component = PayloadChecks.changed(letter.payload(), sentPayload);
+    private static void requireUnchanged(Letter letter, Letter copy) {
+        var component = PayloadCopy.changed(letter.payload(), copy.payload());
         if (component.isPresent()) {
             throw new IllegalStateException("\"" + component.get() + "\" of the payload "
                     + letter.payload().getClass().getName() + " was changed after it was sent (" + letter
@@ -188,11 +190,11 @@ public final class SimulatedNetwork {
         return factor == null ? nanos : Math.round(nanos * factor);
     }
 
-    private void deliver(long number, Letter letter) {
+    private void deliver(long number, Letter letter, Letter copy) {
         var endpoint = Objects.requireNonNull(endpoints.get(letter.dest()));
         var held = clogged.isEmpty() ? null : clogged.get(link(letter.src(), letter.dest()));
         if (held != null) {
-            held.add(() -> deliver(number, letter));
+            held.add(() -> deliver(number, letter, copy));
             return;
         }
         var cut = cut(letter);
@@ -201,7 +203,7 @@ public final class SimulatedNetwork {
             observer.dropped(number, letter, refusal.get());
         } else {
             observer.received(number, letter);
-            endpoint.receive(number, letter);
+            endpoint.receive(number, copy);
             observer.taken(number, letter);
         }
     }

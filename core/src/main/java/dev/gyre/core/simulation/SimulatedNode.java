@@ -2,6 +2,7 @@ package dev.gyre.core.simulation;
 
 import dev.gyre.core.Administration;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Monitoring;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -48,7 +49,10 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     /** A listener for the failures and disk activity of a node, which also selects the checks that apply to it. */
     @FunctionalInterface
     public interface Watcher {
-        /** Called when the service throws an unexpected exception, or when its replica has diverged. */
+        /**
+         * Called when the service throws an unexpected exception, or when its replica has diverged. After an
+         * {@link AssertionError}, a {@link LinkageError} or an {@link InvariantViolation}, the node has also crashed.
+         */
         void failed(String node, Throwable failure);
 
         /** Called when the node has crashed because of a {@link StorageException}. */
@@ -56,6 +60,9 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         /** Called with a short description of each event on the node's disk, such as a completed sync. */
         default void disk(String node, String what) {}
+
+        /** Called when the service evaluates a {@linkplain SimulationHooks#sometimes sometimes assertion}. */
+        default void sometimes(String name, boolean condition) {}
 
         /** Returns the comparison to which the node reports the states of its replicas, if there is one. */
         default Optional<ReplicaComparison> replicas() {
@@ -319,6 +326,11 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         }
 
         @Override
+        public void sometimes(String name, boolean condition) {
+            watcher.sometimes(name, condition);
+        }
+
+        @Override
         public void administer(Administration offered) {
             administration = offered;
         }
@@ -333,6 +345,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         private Timeline.Handle wake = timeline.at(0, () -> {});
         private final Storage storage = disk.mount(this);
         private final Hooks hooks = new Hooks();
+        private final Optional<String> name = Optional.of(identity.id);
         private boolean isOver;
         private @Nullable RandomGenerator workRandom;
         /** Set only on the threads that have run the node. */
@@ -350,18 +363,30 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         /** Runs {@code step} on the event loop, and then schedules a wake-up for the loop's next timer. */
         void advance(Runnable step) {
             isOwnThread.set(true);
-            try {
-                step.run();
-            } catch (StorageException e) {
-                crash();
-                watcher.stopped(identity.id, e);
-            }
+            execute(step);
             if (!isOver) {
                 wake.cancel();
                 long deadline = loop.nextDeadlineNanos();
                 if (deadline != Long.MAX_VALUE) {
                     wake = timeline.at(clock.whenItShows(deadline), runDueTimers);
                 }
+            }
+        }
+
+        /** Runs code of the service, and crashes the node if that throws something that would end its process. */
+        private void execute(Runnable code) {
+            var outer = timeline.runningNode();
+            timeline.setRunningNode(name);
+            try {
+                code.run();
+            } catch (StorageException e) {
+                crash();
+                watcher.stopped(identity.id, e);
+            } catch (AssertionError | LinkageError | InvariantViolation e) {
+                crash();
+                watcher.failed(identity.id, e);
+            } finally {
+                timeline.setRunningNode(outer);
             }
         }
 
@@ -413,11 +438,13 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
          */
         private <T> Promise<T> begin(Callable<T> work, RandomGenerator chance) {
             var promise = new Promise<T>();
-            afterWorkDelay(chance, () -> {
-                boolean isLost = chance.nextDouble() < workLoss;
-                var outcome = isLost ? lost(work, chance) : Outcome.attempt(work);
-                afterWorkDelay(chance, () -> run(() -> promise.complete(outcome)));
-            });
+            afterWorkDelay(
+                    chance,
+                    () -> execute(() -> {
+                        boolean isLost = chance.nextDouble() < workLoss;
+                        var outcome = isLost ? lost(work, chance) : Outcome.attempt(work);
+                        afterWorkDelay(chance, () -> run(() -> promise.complete(outcome)));
+                    }));
             return promise;
         }
 

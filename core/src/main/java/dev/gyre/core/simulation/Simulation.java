@@ -2,10 +2,8 @@ package dev.gyre.core.simulation;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.RecordingRandom.Action;
-import dev.gyre.core.simulation.SimulationRun.Note;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -41,8 +43,9 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>A run fails if the scenario throws, if a service throws anything other than an {@link dev.gyre.core.RpcError} or a
- * {@link dev.gyre.core.StorageException}, or if {@linkplain #compareReplicas replicas diverge}. A
- * {@code StorageException} only crashes its node.
+ * {@link dev.gyre.core.StorageException}, if {@linkplain #compareReplicas replicas diverge}, or if it exceeds its
+ * {@linkplain #stepBudget(int) step budget}. A {@code StorageException} only crashes its node. If a node calls
+ * {@link System#exit}, the seed, the node and its stack are printed, and the JVM ends with status 1.
  *
  * <p>The configuration methods modify and return this object, except for {@link #running}. A simulation can be run any
  * number of times, each time with new nodes and empty disks, but must not be modified during a run.
@@ -52,6 +55,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Simulation<M, S> {
     private static final Logger log = LoggerFactory.getLogger(Simulation.class);
+
+    /** Repeating one seed in this many adds a few percent to the time of a sweep. */
+    private static final int REPEAT_EVERY = 50;
+
+    /** Keeps shrinking within seconds, since a run typically takes milliseconds. */
+    private static final int SHRINK_RUNS = 500;
 
     private final Class<M> payloads;
     private final ServiceFactory<M, S> factory;
@@ -69,6 +78,13 @@ public final class Simulation<M, S> {
     private boolean takesEarlySnapshots = true;
     private boolean checksReplicas = true;
     private List<Long> seeds = LongStream.rangeClosed(1, 100).boxed().toList();
+    private boolean isReplay;
+    private int repeatEvery = REPEAT_EVERY;
+    private int shrinkRuns = SHRINK_RUNS;
+    private int stepBudget = StepBudget.DEFAULT_STEPS;
+    private LongConsumer runListener = seed -> {};
+    private Consumer<SweepSummary> summaryListener = summary -> {};
+    private Optional<LongFunction<String>> replayCommand = Optional.empty();
     /** The {@link SimulationRun#every} actions that the shrinker has kept, by number. If absent, all actions run. */
     private Optional<SortedMap<Integer, Action>> actions = Optional.empty();
 
@@ -226,6 +242,83 @@ public final class Simulation<M, S> {
     /** Sets the seeds that {@link #test} runs, in order. The default is 1 to 100. */
     public Simulation<M, S> seeds(List<Long> newSeeds) {
         seeds = List.copyOf(newSeeds);
+        isReplay = false;
+        return this;
+    }
+
+    /**
+     * Makes {@link #test} and {@link #sweep} replay one seed instead of running theirs. The nodes' log is then printed,
+     * and the seed is run a second time to check that it is deterministic. A later call of {@link #seeds} ends this.
+     */
+    public Simulation<M, S> replaying(long seed) {
+        seeds = List.of(seed);
+        isReplay = true;
+        return this;
+    }
+
+    /**
+     * Sets the share of a sweep's seeds that run twice, to check that the service and the scenario are deterministic.
+     * The first seed is repeated, and then one in every {@code seedCount}. The default is 50. A sweep of a single seed
+     * repeats nothing.
+     *
+     * @param seedCount 1 to repeat every seed, or 0 to repeat none
+     * @throws IllegalArgumentException if {@code seedCount} is negative
+     */
+    public Simulation<M, S> repeatEvery(int seedCount) {
+        repeatEvery = atLeast(0, seedCount, "the number of seeds per repetition");
+        return this;
+    }
+
+    /**
+     * Sets the number of further runs that {@link #test} may use to shrink a failure. The default is 500.
+     *
+     * @throws IllegalArgumentException if {@code runs} is negative
+     */
+    public Simulation<M, S> shrinkRuns(int runs) {
+        shrinkRuns = atLeast(0, runs, "the number of runs for shrinking");
+        return this;
+    }
+
+    /**
+     * Sets how many steps, such as deliveries and timers, may run at one instant of virtual time, and how many may be
+     * waiting. A run that exceeds the budget fails as a livelock, and the failure lists the circling messages. The
+     * default is 1,000,000.
+     *
+     * @throws IllegalArgumentException if {@code steps} is less than 1
+     */
+    public Simulation<M, S> stepBudget(int steps) {
+        stepBudget = atLeast(1, steps, "the step budget");
+        return this;
+    }
+
+    private static int atLeast(int min, int value, String what) {
+        if (value < min) {
+            throw new IllegalArgumentException(what + " must be at least " + min + ", but was " + value);
+        }
+        return value;
+    }
+
+    /**
+     * Adds a listener that is called with the seed before the nodes of each run start, including runs that repeat or
+     * shrink another. Use it to reset state that the nodes share with the scenario.
+     */
+    public Simulation<M, S> beforeEachRun(LongConsumer listener) {
+        runListener = runListener.andThen(listener);
+        return this;
+    }
+
+    /**
+     * Adds a listener that receives the summary when all seeds of {@link #sweep} or {@link #test} have passed. The
+     * summary of more than one seed is also logged.
+     */
+    public Simulation<M, S> onSummary(Consumer<SweepSummary> listener) {
+        summaryListener = summaryListener.andThen(listener);
+        return this;
+    }
+
+    /** Sets the function that gives the command that replays a seed. The message of a failure ends with that command. */
+    public Simulation<M, S> replayCommand(LongFunction<String> command) {
+        replayCommand = Optional.of(command);
         return this;
     }
 
@@ -247,6 +340,13 @@ public final class Simulation<M, S> {
         other.takesEarlySnapshots = takesEarlySnapshots;
         other.checksReplicas = checksReplicas;
         other.seeds = seeds;
+        other.isReplay = isReplay;
+        other.repeatEvery = repeatEvery;
+        other.shrinkRuns = shrinkRuns;
+        other.stepBudget = stepBudget;
+        other.runListener = runListener;
+        other.summaryListener = summaryListener;
+        other.replayCommand = replayCommand;
         other.actions = actions;
         return other;
     }
@@ -320,6 +420,14 @@ public final class Simulation<M, S> {
         return latency;
     }
 
+    int stepBudget() {
+        return stepBudget;
+    }
+
+    int shrinkRuns() {
+        return shrinkRuns;
+    }
+
     long chaosNanos() {
         return chaos.toNanos();
     }
@@ -357,83 +465,56 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Runs the scenario with {@code count} consecutive seeds, starting at {@code firstSeed}. Unlike {@link #test}, it
-     * does not shrink a failure.
+     * Runs the scenario with {@code count} consecutive seeds, starting at {@code firstSeed}. This is like {@link #test},
+     * except that it does not shrink a failure.
      *
-     * @throws SimulationFailure for the first run that fails
+     * @throws SimulationFailure for the first run that fails or is not deterministic
+     * @throws AssertionError if a {@linkplain SimulationRun#sometimes sometimes assertion} held in no seed
      */
     public void sweep(long firstSeed, int count, Scenario<M> scenario) {
-        for (long seed = firstSeed; seed < firstSeed + count; seed++) {
-            run(seed, scenario);
-        }
+        var range = LongStream.range(firstSeed, firstSeed + count).boxed();
+        sweep(isReplay ? seeds : range.toList(), scenario, FailureReport::of);
     }
 
     /**
      * Runs the scenario with each of the configured {@linkplain #seeds seeds}, and shrinks the first failure. Shrinking
      * removes faults, operator procedures, {@link SimulationRun#every} actions, nodes and time for as long as the same
-     * check still fails, using up to 500 further runs.
+     * check still fails, using up to {@linkplain #shrinkRuns(int) 500} further runs.
      *
-     * @throws SimulationFailure if a run fails; the message lists the faults and messages of the smallest failing run
-     *     found
+     * <p>{@linkplain #repeatEvery Some seeds} run twice, so the scenario must not carry state from one run to the next.
+     * What the nodes write to the console is not printed; a failure includes the end of it.
+     *
+     * @throws SimulationFailure if a run fails or is not deterministic; the message has the faults, messages and logs of
+     *     the smallest failing run found
+     * @throws AssertionError if a {@linkplain SimulationRun#sometimes sometimes assertion} held in no seed
      */
     public void test(Scenario<M> scenario) {
-        for (long seed : seeds) {
-            try {
-                run(seed, scenario);
-            } catch (SimulationFailure failure) {
-                throw ScenarioShrinker.shrink(this, scenario, failure);
+        sweep(seeds, scenario, failed -> ScenarioShrinker.shrink(this, scenario, failed));
+    }
+
+    private void sweep(List<Long> all, Scenario<M> scenario, Function<Attempt, SimulationFailure> explain) {
+        var summary = SweepSummary.empty(isPlanned ? EnumSet.noneOf(FaultKind.class) : kinds);
+        boolean isSweep = all.size() > 1;
+        for (long seed : all) {
+            boolean isRepeated = repeatEvery > 0 && (isReplay || (isSweep && summary.seeds() % repeatEvery == 0));
+            var runLog = isRepeated ? RunLog.transcribed() : RunLog.plain();
+            var first = attempt(new RandomStreams(seed), scenario, isReplay ? runLog : runLog.capturingOutput());
+            if (first.failure().isPresent()) {
+                throw explain.apply(first);
+            }
+            summary.add(runLog.summary());
+            if (isRepeated) {
+                requireSameAgain(first, scenario, RunLog.transcribed().capturingOutput(), FailureReport.CAUSES);
+                summary.repeatedOne();
             }
         }
-    }
-
-    /**
-     * The result of a run that may have failed.
-     *
-     * @param actions the {@link SimulationRun#every} actions that were executed
-     * @param journal the actions of the operator
-     */
-    record Attempt(Plans plans, List<Action> actions, List<Note> journal, Optional<Throwable> failure) {}
-
-    /** The faults of a run, and its administration if it has an operator. */
-    record Plans(FaultPlan faults, Optional<AdminPlan> administration) {}
-
-    /** Runs one seed without throwing, and records its messages in {@code story} if there is one. */
-    Attempt attempt(long seed, Scenario<M> scenario, Optional<MessageStory> story) {
-        var timeline = new Timeline();
-        var streams = new RandomStreams(seed);
-        var plans = drawPlans(streams);
-        var run = new SimulationRun<>(this, streams, new Trace(timeline, false));
-        story.ifPresent(recorder -> run.observe(new Listener(timeline, recorder)));
-        try {
-            play(scenario, run, plans);
-            return new Attempt(plans, run.actions(), run.journal(), Optional.empty());
-        } catch (Exception | AssertionError e) {
-            return new Attempt(plans, run.actions(), run.journal(), Optional.of(e));
-        }
-    }
-
-    private Plans drawPlans(RandomStreams streams) {
-        var administration = adminPlan.isPresent() || adminKinds.isEmpty()
-                ? adminPlan
-                : Optional.of(AdminSwarm.draw(adminKinds, nodeIds, chaos, streams));
-        var targets = administration.map(this::participants).orElse(nodeIds);
-        return new Plans(isPlanned ? plan : FaultKind.swarm(kinds, targets, chaos, streams), administration);
-    }
-
-    private record Listener(Timeline timeline, MessageStory story) implements SimulatedNetwork.Observer {
-        @Override
-        public void sent(long number, Letter letter) {
-            story.sent(timeline.nowNanos(), number, letter);
-        }
-
-        @Override
-        public void received(long number, Letter letter) {
-            story.received(timeline.nowNanos(), number, letter);
-        }
-
-        @Override
-        public void dropped(long number, Letter letter, String reason) {
-            story.dropped(number, reason);
+        summaryListener.accept(summary);
+        if (isSweep) {
+            var unmet = summary.sometimes().unmet();
+            if (!unmet.isEmpty()) {
+                throw FailureReport.unmet(unmet, summary);
+            }
+            log.info("{}", summary);
         }
     }
 
@@ -445,71 +526,56 @@ public final class Simulation<M, S> {
      *     differs
      */
     public Report verify(long seed, Scenario<M> scenario) {
-        var first = Trace.withContents(new Timeline());
-        var report = run(new RandomStreams(seed), scenario, first);
-        var second = Trace.withContents(new Timeline());
-        run(new RandomStreams(seed), scenario, second);
-        if (first.hash() != second.hash() || !first.lines().equals(second.lines())) {
-            throw new SimulationFailure(seed, differs(seed, first.lines(), second.lines()));
-        }
+        var first = attempt(new RandomStreams(seed), scenario, RunLog.transcribedWithEveryState());
+        var report = first.reportOrThrow();
+        requireSameAgain(first, scenario, RunLog.transcribedWithEveryState(), "");
         return report;
     }
 
-    private static String differs(long seed, List<String> first, List<String> second) {
-        int same = 0;
-        while (same < Math.min(first.size(), second.size()) && first.get(same).equals(second.get(same))) {
-            same++;
+    private void requireSameAgain(Attempt first, Scenario<M> scenario, RunLog runLog, String advice) {
+        var second = attempt(new RandomStreams(first.seed()), scenario, runLog);
+        first.log().difference(runLog).ifPresent(difference -> {
+            throw FailureReport.notDeterministic(second, difference + advice);
+        });
+        if (second.failure().isPresent()) {
+            throw FailureReport.notDeterministic(second, "it passes in one run and fails in the next" + advice);
         }
-        return "seed " + seed + " is not deterministic: event " + same + " is \"" + line(first, same)
-                + "\" in one run and \"" + line(second, same) + "\" in the next";
-    }
-
-    private static String line(List<String> lines, int index) {
-        return index < lines.size() ? lines.get(index) : "the end";
     }
 
     private Report run(RandomStreams streams, Scenario<M> scenario) {
-        return run(streams, scenario, new Trace(new Timeline(), false));
+        return attempt(streams, scenario, RunLog.plain()).reportOrThrow();
     }
 
-    private Report run(RandomStreams streams, Scenario<M> scenario, Trace trace) {
+    /** Runs one seed, and returns its failure instead of throwing it. */
+    @SuppressWarnings("try") // the guard and the capture work by being open
+    Attempt attempt(RandomStreams streams, Scenario<M> scenario, RunLog runLog) {
         long seed = streams.seed();
+        runListener.accept(seed);
+        var command = replayCommand.map(of -> of.apply(seed));
         var plans = drawPlans(streams);
-        var run = new SimulationRun<>(this, streams, trace);
-        try {
+        var run = new SimulationRun<>(this, streams, runLog);
+        try (var guard = ExitGuard.watch(runLog.timeline(), exit -> FailureReport.exited(seed, exit, command));
+                var output = runLog.openOutput()) {
             play(scenario, run, plans);
+            return new Attempt(seed, command, plans, run.actions(), runLog, Optional.empty());
         } catch (Exception | AssertionError e) {
-            throw new SimulationFailure(seed, failed(seed, trace, story(plans.faults, run.journal()), e), e);
+            return new Attempt(seed, command, plans, run.actions(), runLog, Optional.of(e));
         }
-        return new Report(
-                seed, trace.hash(), trace.events(), Duration.ofNanos(trace.timeline.nowNanos()), plans.faults);
     }
 
-    private void play(Scenario<M> scenario, SimulationRun<M> run, Plans plans) {
+    private Attempt.Plans drawPlans(RandomStreams streams) {
+        var administration = adminPlan.isPresent() || adminKinds.isEmpty()
+                ? adminPlan
+                : Optional.of(AdminSwarm.draw(adminKinds, nodeIds, chaos, streams));
+        var targets = administration.map(this::participants).orElse(nodeIds);
+        return new Attempt.Plans(isPlanned ? plan : FaultKind.swarm(kinds, targets, chaos, streams), administration);
+    }
+
+    private void play(Scenario<M> scenario, SimulationRun<M> run, Attempt.Plans plans) {
         var parts = new ArrayList<>(services);
         machines().forEach(id -> parts.add(new Part<>(id, payloads, factory, arguments)));
         run.start(parts);
-        plans.administration.ifPresent(administration -> run.administer(administration, arguments));
-        run.play(scenario, plans.faults, chaos, settle);
-    }
-
-    /** Returns the faults of a run and the actions of its operator, merged by time if there are any of the latter. */
-    static List<Note> story(FaultPlan faults, List<Note> journal) {
-        var story = new ArrayList<Note>();
-        faults.steps()
-                .forEach(step -> story.add(new Note(step.at(), step.fault().toString())));
-        if (!journal.isEmpty()) {
-            story.addAll(journal);
-            story.sort(Comparator.comparing(Note::at));
-        }
-        return story;
-    }
-
-    private static String failed(long seed, Trace trace, List<Note> story, Throwable cause) {
-        var message = new StringBuilder("seed %d fails at %.6f s; run(%d, …) replays it (trace hash %016x, %d events)%n"
-                .formatted(seed, trace.timeline.nowNanos() / 1e9, seed, trace.hash(), trace.events()));
-        message.append(cause.getMessage()).append("\nfaults:");
-        story.forEach(note -> message.append("\n  %.3f s %s".formatted(note.at().toNanos() / 1e9, note.text())));
-        return message.toString();
+        plans.administration().ifPresent(administration -> run.administer(administration, arguments));
+        run.play(scenario, plans.faults(), chaos, settle);
     }
 }

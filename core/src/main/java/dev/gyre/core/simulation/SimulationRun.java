@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a {@link Simulation}. A {@link Scenario} uses it to create clients, schedule actions in virtual time,
@@ -39,7 +38,8 @@ public final class SimulationRun<M> {
     private static final Duration LAST_REPLIES = Duration.ofSeconds(5);
 
     private final PayloadTypes<M> types;
-    private final Trace trace;
+    private final RunLog log;
+    private final StepBudget budget;
     private final Timeline timeline;
     private final SimulatedNetwork network;
     private final RandomStreams streams;
@@ -48,7 +48,6 @@ public final class SimulationRun<M> {
     /** The founders and the nodes that may join, without auxiliary services. */
     private final List<String> machines;
 
-    private final List<Note> journal = new ArrayList<>();
     private final Optional<ReplicaComparison> replicas;
     private Optional<SimulatedOperator> operator = Optional.empty();
     private final Map<String, SimulatedNode<?, ?>> nodes = new TreeMap<>();
@@ -56,7 +55,6 @@ public final class SimulationRun<M> {
     private final List<Runnable> checks = new ArrayList<>();
     private final List<SimulatedNetwork.Observer> observers = new ArrayList<>();
     private final long chaosNanos;
-    private @Nullable Throwable nodeFailure;
     private final Simulation<M, ?> simulation;
     private int clients;
     /** The number of {@link #every} actions that have become due. */
@@ -64,21 +62,19 @@ public final class SimulationRun<M> {
 
     private boolean isFinished;
 
-    /** An action of the operator, or a fault, for the failure report. */
-    record Note(Duration at, String text) {}
-
-    SimulationRun(Simulation<M, ?> simulation, RandomStreams streams, Trace trace) {
+    SimulationRun(Simulation<M, ?> simulation, RandomStreams streams, RunLog log) {
         this.simulation = simulation;
         this.types = PayloadTypes.of(simulation.payloads());
-        this.trace = trace;
-        this.observers.add(trace);
-        this.timeline = trace.timeline;
+        this.log = log;
+        this.timeline = log.timeline();
+        this.budget = new StepBudget(timeline, simulation.stepBudget());
+        this.observers.add(log);
+        this.observers.add(budget);
         this.streams = streams;
         this.random = new RecordingRandom(streams.fork("clients"));
         this.founders = simulation.nodeIds();
         this.machines = simulation.machines();
-        this.replicas =
-                simulation.checksReplicas() ? Optional.of(new ReplicaComparison(trace::content)) : Optional.empty();
+        this.replicas = simulation.checksReplicas() ? Optional.of(log.newReplicaComparison()) : Optional.empty();
         this.chaosNanos = simulation.chaosNanos();
         this.network = new SimulatedNetwork(timeline, simulation.latency(), streams.fork("network"), new Messages());
     }
@@ -104,11 +100,6 @@ public final class SimulationRun<M> {
         return operator.map(SimulatedOperator::completed).orElse(List.of());
     }
 
-    /** Returns what the operator has done so far. */
-    List<Note> journal() {
-        return journal;
-    }
-
     /**
      * Returns the random generator for the scenario. Use it for every random decision, so that the run can be replayed.
      */
@@ -123,12 +114,12 @@ public final class SimulationRun<M> {
 
     /** Creates a client that uses the service's protocol. Clients are named {@code c1}, {@code c2} and so on. */
     public SimulatedClient<M> client() {
-        return new SimulatedClient<>("c" + ++clients, types, timeline, network);
+        return new SimulatedClient<>("c" + ++clients, types, timeline, network, log.summary());
     }
 
     /** Returns a new client that speaks another protocol of the nodes, such as that of an embedded service. */
     public <P> SimulatedClient<P> client(Class<P> payloads) {
-        return new SimulatedClient<>("c" + ++clients, PayloadTypes.of(payloads), timeline, network);
+        return new SimulatedClient<>("c" + ++clients, PayloadTypes.of(payloads), timeline, network, log.summary());
     }
 
     /** Schedules {@code action} to run once, after {@code delay} of virtual time. */
@@ -169,6 +160,25 @@ public final class SimulationRun<M> {
     }
 
     /**
+     * Asserts that {@code condition} is true at least once, in some seed of the sweep. Use it to make sure that a test
+     * reaches the situation that it is meant for, and does not pass because nothing happened:
+     *
+     * <pre>{@code
+     * run.check(() -> run.sometimes("an add is acknowledged", !acknowledged.isEmpty()));
+     * }</pre>
+     *
+     * <p>{@link Simulation#sweep} and {@link Simulation#test} fail after their last seed if the assertion never held,
+     * unless they run only one seed. An assertion that is never evaluated is unknown to them, so if it stands on a path
+     * that may not be taken, also call this method with {@code false} at the start of the scenario. A service makes
+     * such assertions through {@link dev.gyre.core.SimulationHooks#sometimes}, and shares their names with the scenario.
+     *
+     * @param name a constant that identifies the assertion in reports
+     */
+    public void sometimes(String name, boolean condition) {
+        log.summary().sometimes().record(name, condition);
+    }
+
+    /**
      * Registers an observer of all messages, including those of clients. Call this method from {@link Scenario#play}. A
      * fault that is {@linkplain #inject injected} from {@link SimulatedNetwork.Observer#taken} takes effect before any
      * other event, so a test can crash a node right after a particular message.
@@ -198,7 +208,17 @@ public final class SimulationRun<M> {
      * @throws IllegalArgumentException if a process, clock or disk fault names an unknown node
      */
     public void inject(Fault fault) {
-        trace.event("fault", fault.toString());
+        log.injected(fault);
+        apply(fault);
+    }
+
+    /** Applies a repair that every run has, and that the story of a failure therefore omits. */
+    private void heal(Fault repair) {
+        log.event("fault", repair.toString());
+        apply(repair);
+    }
+
+    private void apply(Fault fault) {
         switch (fault) {
             case Fault.Partition(List<List<String>> groups) -> partition(groups);
             case Fault.HealPartition() -> network.mend(PARTITION);
@@ -282,15 +302,17 @@ public final class SimulationRun<M> {
         List.copyOf(whenSettled).forEach(Runnable::run);
         advance(Duration.ofNanos(timeline.nowNanos()).plus(LAST_REPLIES));
         List.copyOf(checks).forEach(Runnable::run);
+        log.summary().administered(administered().size());
     }
 
-    /** Advances virtual time, and fails as soon as a service has thrown an unexpected exception. */
+    /** Advances virtual time, and fails as soon as a node has failed or the step budget is exceeded. */
     private void advance(Duration until) {
-        while (!isFinished && timeline.runNext(until.toNanos())) {
-            if (nodeFailure != null) {
-                throw new AssertionError("a node failed: " + nodeFailure, nodeFailure);
-            }
-        }
+        do {
+            log.requireNoNodeFailure();
+            budget.exceeded().ifPresent(livelock -> {
+                throw new Livelock(livelock);
+            });
+        } while (!isFinished && timeline.runNext(until.toNanos()));
         if (!isFinished) {
             timeline.advanceTo(until.toNanos());
         }
@@ -298,15 +320,15 @@ public final class SimulationRun<M> {
 
     /** Heals all faults and restarts crashed nodes. */
     private void healAll() {
-        inject(new Fault.HealLinks());
-        inject(new Fault.Loss(0));
-        inject(new Fault.Duplication(0));
+        heal(new Fault.HealLinks());
+        heal(new Fault.Loss(0));
+        heal(new Fault.Duplication(0));
         for (var id : List.copyOf(nodes.keySet())) {
-            inject(new Fault.MendDisk(id));
+            heal(new Fault.MendDisk(id));
             // A resumed node may stop on a pending disk error, so restart it after resuming.
-            inject(new Fault.Resume(id));
-            inject(new Fault.Restart(id));
-            inject(new Fault.Clock(id, Duration.ZERO, 1));
+            heal(new Fault.Resume(id));
+            heal(new Fault.Restart(id));
+            heal(new Fault.Clock(id, Duration.ZERO, 1));
         }
     }
 
@@ -314,7 +336,7 @@ public final class SimulationRun<M> {
     private void restartStopped() {
         nodes.forEach((id, node) -> {
             if (!node.isUp() && !node.isSwitchedOff()) {
-                inject(new Fault.Restart(id));
+                heal(new Fault.Restart(id));
             }
         });
     }
@@ -333,10 +355,7 @@ public final class SimulationRun<M> {
     void administer(AdminPlan plan, List<String> arguments) {
         var cluster = new TreeMap<>(nodes);
         cluster.keySet().retainAll(machines);
-        operator = Optional.of(new SimulatedOperator(timeline, cluster, founders, arguments, plan, text -> {
-            trace.event("operator", text);
-            journal.add(new Note(Duration.ofNanos(timeline.nowNanos()), "the operator " + text));
-        }));
+        operator = Optional.of(new SimulatedOperator(timeline, cluster, founders, arguments, plan, log::operated));
     }
 
     private <P, S> void add(Simulation.Part<P, S> part) {
@@ -394,20 +413,22 @@ public final class SimulationRun<M> {
 
         @Override
         public void failed(String node, Throwable failure) {
-            trace.event("failed", node);
-            if (nodeFailure == null) {
-                nodeFailure = failure;
-            }
+            log.failed(node, failure);
+        }
+
+        @Override
+        public void sometimes(String name, boolean condition) {
+            SimulationRun.this.sometimes(name, condition);
         }
 
         @Override
         public void stopped(String node, StorageException failure) {
-            trace.event("stopped", node + ": " + failure.getMessage());
+            log.event("stopped", node + ": " + failure.getMessage());
         }
 
         @Override
         public void disk(String node, String what) {
-            trace.event("disk", node + " " + what);
+            log.event("disk", node + " " + what);
         }
     }
 }

@@ -18,11 +18,11 @@ final class TextSequenceDiagram {
     private static final int LABEL_PADDING = 5;
 
     private static final String CLIENTS = "clients";
-    private static final double NANOS_PER_SECOND = 1e9;
 
     private final List<String> columns = new ArrayList<>();
 
-    private TextSequenceDiagram(List<String> nodes, List<Hop> hops) {
+    /** Creates a diagram with a column for each of the nodes, and for each other participant in {@code hops}. */
+    TextSequenceDiagram(List<String> nodes, List<Hop> hops) {
         columns.add(CLIENTS);
         columns.addAll(nodes);
         hops.stream()
@@ -35,42 +35,61 @@ final class TextSequenceDiagram {
                 .forEach(columns::add);
     }
 
-    static List<String> draw(List<String> nodes, List<Hop> hops) {
-        var drawing = new TextSequenceDiagram(nodes, hops);
-        var lines = new ArrayList<String>();
-        var heading = new StringBuilder(" ".repeat(13));
-        drawing.columns.forEach(column -> heading.append(String.format(Locale.ROOT, "%-" + WIDTH + "s", column)));
-        lines.add(heading.toString().stripTrailing());
-        hops.forEach(hop -> lines.add(drawing.line(hop)));
-        return lines;
+    /** Returns the line with the names of the columns. */
+    String heading() {
+        var heading = new StringBuilder(" ".repeat(Wording.row(0, "").length()));
+        columns.forEach(column -> heading.append(String.format(Locale.ROOT, "%-" + WIDTH + "s", column)));
+        return heading.toString().stripTrailing();
     }
 
     private static String column(String id) {
         return SimulatedNetwork.isClient(id) ? CLIENTS : id;
     }
 
-    private String line(Hop hop) {
-        var row = new char[(columns.size() - 1) * WIDTH + 1];
-        Arrays.fill(row, ' ');
-        for (int i = 0; i < row.length; i += WIDTH) {
-            row[i] = '│';
+    /** Returns the line of a message. */
+    String line(Hop hop) {
+        var row = lifelines();
+        int from = position(hop.letter().src());
+        int to = position(hop.letter().dest());
+        var toItself = "";
+        if (from == to) {
+            row[from] = hop.lost().isPresent() ? '╳' : '↺';
+            toItself = hop.letter().type() + " to itself";
+        } else {
+            arrow(row, hop, from, to);
         }
-        arrow(row, hop);
         var lost = hop.lost().map(why -> "lost: " + why).orElse("");
         var count = hop.count() == 1 ? "" : "(" + hop.count() + " times)";
-        return String.format(Locale.ROOT, "%9.3f s  %s", hop.atNanos() / NANOS_PER_SECOND, new String(row))
-                + Stream.of(hop.body(), lost, count)
+        return Wording.row(hop.atNanos(), new String(row))
+                + Stream.of(toItself, hop.letter().summary(), lost, count)
                         .filter(text -> !text.isEmpty())
                         .map(text -> "  " + text)
                         .reduce("", String::concat);
     }
 
-    private void arrow(char[] row, Hop hop) {
-        int from = columns.indexOf(column(hop.letter().src())) * WIDTH;
-        int to = columns.indexOf(column(hop.letter().dest())) * WIDTH;
-        if (from == to) {
-            return;
+    /** Returns a line with a mark in the column of {@code node}, and a text beside the diagram. */
+    String line(long atNanos, String node, char mark, String text) {
+        var row = lifelines();
+        if (columns.contains(column(node))) {
+            row[position(node)] = mark;
         }
+        return Wording.row(atNanos, new String(row) + "  " + text);
+    }
+
+    private int position(String id) {
+        return columns.indexOf(column(id)) * WIDTH;
+    }
+
+    private char[] lifelines() {
+        var row = new char[(columns.size() - 1) * WIDTH + 1];
+        Arrays.fill(row, ' ');
+        for (int i = 0; i < row.length; i += WIDTH) {
+            row[i] = '│';
+        }
+        return row;
+    }
+
+    private static void arrow(char[] row, Hop hop, int from, int to) {
         int left = Math.min(from, to);
         int right = Math.max(from, to);
         Arrays.fill(row, left + 1, right, '─');

@@ -1,6 +1,7 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.loop.TimerHeap;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -11,6 +12,10 @@ import java.util.OptionalLong;
 public final class Timeline {
     private final TimerHeap<Due> queue = new TimerHeap<>();
     private long nowNanos;
+    private long stepsAtInstant;
+    private int waiting;
+    private Optional<String> runningNode = Optional.empty();
+    private Optional<String> lastNode = Optional.empty();
 
     /** Creates an empty timeline at time zero. */
     public Timeline() {}
@@ -29,7 +34,8 @@ public final class Timeline {
     public Handle at(long nanos, Runnable action) {
         var due = new Due(action);
         queue.add(due, Math.max(nanos, nowNanos));
-        return new Handle(queue, due);
+        waiting++;
+        return new Handle(this, due);
     }
 
     /** Schedules an action {@code delayNanos} nanoseconds from now, and returns a handle for cancelling it. */
@@ -52,8 +58,9 @@ public final class Timeline {
         if (next == null || next.deadline() > untilNanos) {
             return false;
         }
-        nowNanos = next.deadline();
-        queue.remove(next);
+        moveTo(next.deadline());
+        stepsAtInstant++;
+        remove(next);
         next.action.run();
         return true;
     }
@@ -67,7 +74,48 @@ public final class Timeline {
         while (runNext(until)) {
             // runNext advances the time to each action
         }
-        nowNanos = until;
+        moveTo(until);
+    }
+
+    private void moveTo(long nanos) {
+        if (nanos != nowNanos) {
+            nowNanos = nanos;
+            stepsAtInstant = 0;
+        }
+    }
+
+    private void remove(Due due) {
+        if (due.isActive()) {
+            waiting--;
+            queue.remove(due);
+        }
+    }
+
+    /** Returns the number of actions that have run since the time last advanced. */
+    long stepsAtInstant() {
+        return stepsAtInstant;
+    }
+
+    /** Returns the number of actions that are scheduled. */
+    int waiting() {
+        return waiting;
+    }
+
+    /** Returns the id of the {@link SimulatedNode} whose code is running, or an empty result if there is none. */
+    public Optional<String> runningNode() {
+        return runningNode;
+    }
+
+    /** Returns the id of the node that is running or ran last. */
+    Optional<String> lastNode() {
+        return lastNode;
+    }
+
+    void setRunningNode(Optional<String> node) {
+        runningNode = node;
+        if (node.isPresent()) {
+            lastNode = node;
+        }
     }
 
     private static final class Due extends TimerHeap.Entry {
@@ -80,11 +128,11 @@ public final class Timeline {
 
     /** A handle for a scheduled action. */
     public static final class Handle {
-        private final TimerHeap<Due> queue;
+        private final Timeline timeline;
         private final Due due;
 
-        private Handle(TimerHeap<Due> queue, Due due) {
-            this.queue = queue;
+        private Handle(Timeline timeline, Due due) {
+            this.timeline = timeline;
             this.due = due;
         }
 
@@ -95,7 +143,7 @@ public final class Timeline {
 
         /** Cancels the action. This has no effect if it has already run. */
         public void cancel() {
-            queue.remove(due);
+            timeline.remove(due);
         }
     }
 }

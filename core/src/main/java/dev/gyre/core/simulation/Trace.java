@@ -3,24 +3,22 @@ package dev.gyre.core.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A record of the events of a run, as a rolling hash and optionally as lines of text. Comparing the hashes of two runs
  * shows whether they were identical.
  *
- * <p>The hash covers times, message ids and names, but not payloads. It does not use {@code hashCode}, so it is the
+ * <p>The hash covers times, message ids and names, but not payloads; a {@link Transcript} covers those. It does not use {@code hashCode}, so it is the
  * same on every JDK.
  */
 public final class Trace implements SimulatedNetwork.Observer {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 
-    final Timeline timeline;
+    private final Timeline timeline;
     private final @Nullable List<String> lines;
     private long hash = 0x6A09E667F3BCC909L;
     private long events;
-    private boolean keepsContents;
 
     /**
      * Creates an empty trace.
@@ -33,35 +31,9 @@ public final class Trace implements SimulatedNetwork.Observer {
         this.lines = keepsLines ? new ArrayList<>() : null;
     }
 
-    /** Returns a trace whose lines also hold payloads and states. Its hash is the same as that of any other trace. */
-    static Trace withContents(Timeline timeline) {
-        var trace = new Trace(timeline, true);
-        trace.keepsContents = true;
-        return trace;
-    }
-
-    /** Adds a line that is not part of the hash, if this trace keeps contents. */
-    void content(Supplier<String> line) {
-        if (keepsContents) {
-            keep(line.get());
-        }
-    }
-
-    private static String payload(Letter letter) {
-        try {
-            return letter.toBody().toString();
-        } catch (IllegalArgumentException | ClassCastException notJson) {
-            // Payloads pass by reference in a simulation, so they need not have a JSON form.
-            return "no JSON";
-        }
-    }
-
     @Override
     public void sent(long number, Letter letter) {
         letter("sent", letter);
-        if (keepsContents) {
-            keep(letter + " carries " + payload(letter));
-        }
     }
 
     @Override

@@ -1,0 +1,147 @@
+package dev.gyre.core.simulation;
+
+import dev.gyre.core.simulation.RunLog.Note;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Writes the messages of a simulation's failures. Each has the same order: what failed, how the run got there, the file
+ * and line, and the command that replays it.
+ */
+final class FailureReport {
+    /** Follows the first difference between two runs of a sweep. */
+    static final String CAUSES =
+            "\nA service must take time and random numbers from its NodeContext, and a scenario from"
+                    + " its run. Neither may keep state from one run to the next, or depend on identity hash codes."
+                    + " Simulation.repeatEvery(0) turns this check off";
+
+    private final Attempt attempt;
+    private final List<String> lines = new ArrayList<>();
+
+    private FailureReport(Attempt attempt) {
+        this.attempt = attempt;
+    }
+
+    /** Returns the failure of a run as it happened, with all its faults. */
+    static SimulationFailure of(Attempt failed) {
+        return new FailureReport(failed).whole().finish();
+    }
+
+    /** Returns the failure of a run that passed when it was repeated. */
+    static SimulationFailure notRecurring(Attempt failed) {
+        return new FailureReport(failed)
+                .whole()
+                .add("The failure did not recur, so the service or the scenario is not deterministic; use verify("
+                        + failed.seed() + ", …) to find the first difference")
+                .finish();
+    }
+
+    /**
+     * Returns the failure of a shrunk run, with its story.
+     *
+     * @param before the size of the original run
+     * @param after the size of this one
+     */
+    static SimulationFailure shrunk(Attempt narrated, String before, String after, List<String> nodes) {
+        var report = new FailureReport(narrated)
+                .add("seed " + narrated.seed() + " fails; run(" + narrated.seed() + ", …) replays it")
+                .check()
+                .add("")
+                .add("Shrunk from " + before + " to " + after + ":");
+        narrated.log().story().orElseThrow().lines(nodes, 0).forEach(report::add);
+        return report.finish();
+    }
+
+    static SimulationFailure notDeterministic(Attempt second, String difference) {
+        return new FailureReport(second)
+                .add("seed " + second.seed() + " is not deterministic: " + difference)
+                .finish();
+    }
+
+    static AssertionError unmet(List<String> names, SweepSummary summary) {
+        var quoted = names.stream().map(name -> "sometimes(\"" + name + "\")").collect(Collectors.joining(" and "));
+        return new AssertionError(quoted + " held in none of the " + summary.seeds() + " seeds, so the test did not"
+                + " reach what it is meant to cover. Change the scenario or the faults, or run more seeds.\n"
+                + summary);
+    }
+
+    /** Prints that a node has called {@link System#exit}, and returns the status with which the JVM should end. */
+    static int exited(long seed, ExitGuard.Exit exit, Optional<String> command) {
+        // Build tools replace System.err with a buffer, which they no longer empty when the JVM is ending.
+        var console = new PrintStream(new FileOutputStream(FileDescriptor.err), true, System.err.charset());
+        console.println("seed " + seed + " fails: " + exit.describe());
+        console.println("In a simulation this ends all tests. To stop a node, throw an InvariantViolation.");
+        command.ifPresent(known -> console.println("Replay: " + known));
+        return 1;
+    }
+
+    private FailureReport add(String line) {
+        lines.add(line);
+        return this;
+    }
+
+    private FailureReport check() {
+        var failure = attempt.failure().orElseThrow();
+        return add(failure.getMessage() == null ? failure.toString() : failure.getMessage());
+    }
+
+    private FailureReport whole() {
+        var log = attempt.log();
+        add(String.format(
+                Locale.ROOT,
+                "seed %d fails at %s; run(%d, …) replays it (trace hash %016x, %d events)",
+                attempt.seed(),
+                Wording.time(log.timeline().nowNanos()),
+                attempt.seed(),
+                log.trace().hash(),
+                log.trace().events()));
+        check().add("faults:");
+        faults().forEach(note -> add("  " + Wording.row(note.atNanos(), "").strip() + " " + note.text()));
+        var shown = log.output().shown();
+        if (!shown.isEmpty()) {
+            add("log (" + shown.size() + " of " + Wording.count(log.output().count(), "line") + "):");
+            shown.forEach(line -> add(Wording.row(line.atNanos(), line.node() + ": " + line.text())));
+        }
+        return this;
+    }
+
+    /** Returns the faults of the run and the actions of its operator, merged by time if there are any of the latter. */
+    private List<Note> faults() {
+        var notes = new ArrayList<Note>();
+        for (var step : attempt.plans().faults().steps()) {
+            notes.add(new Note(step.at().toNanos(), step.fault().toString()));
+        }
+        if (notes.addAll(attempt.log().operations())) {
+            notes.sort(Comparator.comparingLong(Note::atNanos));
+        }
+        return notes;
+    }
+
+    private SimulationFailure finish() {
+        attempt.failure().ifPresent(this::place);
+        attempt.command().ifPresent(command -> add("").add("Replay: " + command));
+        var message = String.join("\n", lines);
+        return attempt.failure()
+                .map(cause -> new SimulationFailure(attempt.seed(), message, cause))
+                .orElseGet(() -> new SimulationFailure(attempt.seed(), message));
+    }
+
+    private void place(Throwable failure) {
+        var frames = UserFrames.of(failure);
+        var type = UserFrames.rootCause(failure).getClass().getName();
+        var node = attempt.log().nodeFailure();
+        if (node.isPresent() || !frames.isEmpty()) {
+            add("");
+            add(node.map(it -> it.node() + " failed at " + Wording.time(it.atNanos()) + " with " + type)
+                    .orElse(type));
+            frames.forEach(frame -> add("    at " + frame));
+        }
+    }
+}

@@ -1,0 +1,263 @@
+package dev.gyre.core.simulation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.lang.reflect.Array;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deep copies of payloads, which keep the sender and the receivers of a message from sharing mutable objects.
+ *
+ * <p>Serializing every message would dominate the cost of a simulation, so the copy is structural, and whatever cannot
+ * change is shared: a record of strings and numbers, or a {@code List.of} of such records, is its own copy. Records,
+ * beans, arrays, JSON trees and the JDK's common collections are copied, in their order of iteration. Any other object,
+ * such as a callback in a protocol that never leaves the process, is shared.
+ */
+final class PayloadCopy {
+    /** The beans that enclose the current value. Only a bean can be part of a cycle that JSON would ignore. */
+    private final List<Object> enclosing = new ArrayList<>(0);
+
+    private PayloadCopy() {}
+
+    /** Returns a deep copy of {@code payload}, or the payload itself if it is immutable. */
+    static Object of(Object payload) {
+        return Objects.requireNonNull(new PayloadCopy().copy(payload));
+    }
+
+    /** Returns whether two payloads have the same content. Objects that are not copied are compared with equals. */
+    static boolean isSame(Object one, Object other) {
+        return new PayloadCopy().same(one, other);
+    }
+
+    /** Returns the name of the first component in which a payload differs from an earlier copy of it, if any. */
+    static Optional<String> changed(Object payload, Object copy) {
+        var comparison = new PayloadCopy();
+        if (comparison.same(payload, copy)) {
+            return Optional.empty();
+        }
+        // A record's constructor may reorder what it is given, so only two copies are certain to be alike.
+        var now = of(payload);
+        if (comparison.same(now, copy)) {
+            return Optional.empty();
+        }
+        return Optional.of(PayloadShape.of(payload.getClass())
+                .flatMap(shape -> IntStream.range(0, shape.size())
+                        .filter(i -> !comparison.same(shape.get(now, i), shape.get(copy, i)))
+                        .mapToObj(shape::name)
+                        .findFirst())
+                .orElse("body"));
+    }
+
+    private static boolean isSimple(Object value) {
+        return value instanceof String || value instanceof Long || value instanceof Integer || value instanceof Enum;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a value is its own copy exactly if it is immutable
+    static boolean isIdentical(@Nullable Object one, @Nullable Object other) {
+        return one == other;
+    }
+
+    private boolean encloses(Object value) {
+        return !enclosing.isEmpty() && enclosing.stream().anyMatch(bean -> isIdentical(bean, value));
+    }
+
+    // Copying.
+
+    private @Nullable Object copy(@Nullable Object value) {
+        if (value == null || isSimple(value)) {
+            return value;
+        }
+        return switch (value) {
+            case Record record -> copyFields(record);
+            case byte[] bytes -> bytes.clone();
+            case JsonNode json -> json.deepCopy();
+            case Collection<?> all when isOfJdk(all) -> copyCollection(all);
+            case Map<?, ?> map when isOfJdk(map) -> copyMap(map);
+            case Optional<?> optional -> {
+                var content = copy(optional.orElse(null));
+                yield isIdentical(content, optional.orElse(null)) ? optional : Optional.ofNullable(content);
+            }
+            case ByteBuffer buffer ->
+                ByteBuffer.allocate(buffer.limit())
+                        .put(0, buffer, 0, buffer.limit())
+                        .position(buffer.position())
+                        .order(buffer.order());
+            case BitSet bits -> bits.clone();
+            default -> value.getClass().isArray() ? copyArray(value) : copyFields(value);
+        };
+    }
+
+    private static boolean isOfJdk(Object container) {
+        return container.getClass().getName().startsWith("java.util.");
+    }
+
+    /** Returns whether a container comes from {@code List.of} or one of its relatives. */
+    private static boolean isFixed(Object container) {
+        return container.getClass().getName().startsWith("java.util.ImmutableCollections$");
+    }
+
+    private Object copyFields(Object value) {
+        var shape = PayloadShape.of(value.getClass()).orElse(null);
+        if (shape == null || shape.isImmutable() || encloses(value)) {
+            return value;
+        }
+        if (!shape.isRecord()) {
+            enclosing.add(value);
+        }
+        var values = new @Nullable Object[shape.size()];
+        boolean isShared = shape.isRecord();
+        for (int i = 0; i < values.length; i++) {
+            var field = shape.get(value, i);
+            var copy = copy(field);
+            values[i] = isIdentical(copy, field) || shape.accepts(i, copy) ? copy : field;
+            isShared &= isIdentical(values[i], field);
+        }
+        if (!shape.isRecord()) {
+            enclosing.removeLast();
+        }
+        return isShared ? value : shape.create(values);
+    }
+
+    private Object copyArray(Object array) {
+        int length = Array.getLength(array);
+        var type = array.getClass().getComponentType();
+        var copy = Array.newInstance(type, length);
+        System.arraycopy(array, 0, copy, 0, length);
+        if (copy instanceof Object[] elements) {
+            for (int i = 0; i < length; i++) {
+                var element = copy(elements[i]);
+                if (element != null && type.isInstance(element)) {
+                    elements[i] = element;
+                }
+            }
+        }
+        return copy;
+    }
+
+    @SuppressWarnings({"unchecked", "JdkObsolete"}) // the comparator accepts the copies; a LinkedList stays one
+    private Object copyCollection(Collection<?> all) {
+        if (all instanceof EnumSet<?> constants) {
+            return constants.clone();
+        }
+        var copies = new ArrayList<@Nullable Object>(all.size());
+        boolean isShared = isFixed(all);
+        for (var element : all) {
+            var copy = copy(element);
+            copies.add(copy);
+            isShared &= isIdentical(copy, element);
+        }
+        if (isShared) {
+            return all;
+        }
+        return switch (all) {
+            case SortedSet<?> sorted -> {
+                var copy = new TreeSet<@Nullable Object>(((SortedSet<Object>) sorted).comparator());
+                copy.addAll(copies);
+                yield copy;
+            }
+            case Set<?> set -> new LinkedHashSet<>(copies);
+            case LinkedList<?> list -> new LinkedList<>(copies);
+            case ArrayDeque<?> deque -> new ArrayDeque<>(copies);
+            case Queue<?> queue -> all;
+            default -> copies;
+        };
+    }
+
+    @SuppressWarnings("unchecked") // the copies have the types of the originals
+    private Object copyMap(Map<?, ?> map) {
+        Map<@Nullable Object, @Nullable Object> copies = switch (map) {
+            case SortedMap<?, ?> sorted -> new TreeMap<>(((SortedMap<Object, ?>) sorted).comparator());
+            case EnumMap<?, ?> byConstant -> (Map<@Nullable Object, @Nullable Object>) (Map<?, ?>) byConstant.clone();
+            default -> new LinkedHashMap<>();
+        };
+        boolean isShared = isFixed(map);
+        for (var entry : map.entrySet()) {
+            var key = copy(entry.getKey());
+            var value = copy(entry.getValue());
+            copies.put(key, value);
+            isShared &= isIdentical(key, entry.getKey()) && isIdentical(value, entry.getValue());
+        }
+        return isShared ? map : copies;
+    }
+
+    // Comparing.
+
+    private boolean same(@Nullable Object one, @Nullable Object other) {
+        if (isIdentical(one, other)) {
+            return true;
+        }
+        if (one == null || other == null) {
+            return false;
+        }
+        if (isSimple(one) || one instanceof JsonNode) {
+            return one.equals(other);
+        }
+        return switch (one) {
+            case Collection<?> all -> other instanceof Collection<?> others && sameElements(all, others);
+            case Map<?, ?> map ->
+                other instanceof Map<?, ?> others
+                        && sameElements(map.keySet(), others.keySet())
+                        && sameElements(map.values(), others.values());
+            case Optional<?> optional ->
+                other instanceof Optional<?> another && same(optional.orElse(null), another.orElse(null));
+            case Object[] all ->
+                other instanceof Object[] others && sameElements(Arrays.asList(all), Arrays.asList(others));
+            default -> sameFields(one, other);
+        };
+    }
+
+    private boolean sameElements(Collection<?> all, Collection<?> others) {
+        if (all.size() != others.size()) {
+            return false;
+        }
+        var rest = others.iterator();
+        for (var element : all) {
+            if (!same(element, rest.next())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean sameFields(Object one, Object other) {
+        var shape = PayloadShape.of(one.getClass()).orElse(null);
+        if (shape == null || one.getClass() != other.getClass()) {
+            return Objects.deepEquals(one, other);
+        }
+        if (encloses(one)) {
+            return true;
+        }
+        if (!shape.isRecord()) {
+            enclosing.add(one);
+        }
+        boolean isSame = true;
+        for (int i = 0; isSame && i < shape.size(); i++) {
+            isSame = same(shape.get(one, i), shape.get(other, i));
+        }
+        if (!shape.isRecord()) {
+            enclosing.removeLast();
+        }
+        return isSame;
+    }
+}

@@ -1,0 +1,153 @@
+package dev.gyre.core.simulation;
+
+import dev.gyre.core.Outcome;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * What the runs of a sweep have covered: the faults that were injected, the outcomes of the clients' requests, and the
+ * {@linkplain SimulationRun#sometimes sometimes assertions}. A seed that ran twice counts once.
+ *
+ * @see Simulation#onSummary
+ */
+public final class SweepSummary {
+    private final Map<FaultKind, Injections> faults = new EnumMap<>(FaultKind.class);
+    private final Map<String, Outcomes> requests = new TreeMap<>();
+    private final Sometimes sometimes = new Sometimes();
+    private int seeds;
+    private int repeated;
+    private long procedures;
+
+    private record Injections(long count, int seeds) {
+        static final Injections NONE = new Injections(0, 0);
+
+        Injections plus(Injections other) {
+            return new Injections(count + other.count, seeds + other.seeds);
+        }
+    }
+
+    private record Outcomes(long ok, long failed, long unknown) {
+        static final Outcomes OK = new Outcomes(1, 0, 0);
+        static final Outcomes FAILED = new Outcomes(0, 1, 0);
+        static final Outcomes UNKNOWN = new Outcomes(0, 0, 1);
+
+        Outcomes plus(Outcomes other) {
+            return new Outcomes(ok + other.ok, failed + other.failed, unknown + other.unknown);
+        }
+    }
+
+    private SweepSummary() {}
+
+    /** Returns the summary of one run, which the run fills in. */
+    static SweepSummary ofRun() {
+        var summary = new SweepSummary();
+        summary.seeds = 1;
+        return summary;
+    }
+
+    /** Returns the summary of no runs, which lists the {@code allowed} kinds even if they never occur. */
+    static SweepSummary empty(Set<FaultKind> allowed) {
+        var summary = new SweepSummary();
+        allowed.forEach(kind -> summary.faults.put(kind, Injections.NONE));
+        return summary;
+    }
+
+    void injected(FaultKind kind) {
+        faults.put(kind, new Injections(injections(kind) + 1, 1));
+    }
+
+    void answered(String type, Outcome<?> outcome) {
+        var one = outcome instanceof Outcome.Ok
+                ? Outcomes.OK
+                : outcome instanceof Outcome.Unknown ? Outcomes.UNKNOWN : Outcomes.FAILED;
+        requests.merge(type, one, Outcomes::plus);
+    }
+
+    void administered(int completedProcedures) {
+        procedures += completedProcedures;
+    }
+
+    void repeatedOne() {
+        repeated++;
+    }
+
+    void add(SweepSummary other) {
+        seeds += other.seeds;
+        procedures += other.procedures;
+        other.faults.forEach((kind, injections) -> faults.merge(kind, injections, Injections::plus));
+        other.requests.forEach((type, outcomes) -> requests.merge(type, outcomes, Outcomes::plus));
+        sometimes.addAll(other.sometimes);
+    }
+
+    Sometimes sometimes() {
+        return sometimes;
+    }
+
+    /** Returns the number of seeds that ran. */
+    public int seeds() {
+        return seeds;
+    }
+
+    /** Returns the number of seeds that ran twice, to check that they are deterministic. */
+    public int repeatedSeeds() {
+        return repeated;
+    }
+
+    /** Returns how often a kind of fault was injected, whether generated, planned or injected by the scenario. */
+    public long injections(FaultKind kind) {
+        return faults.getOrDefault(kind, Injections.NONE).count;
+    }
+
+    /**
+     * Returns the number of clients' requests that succeeded.
+     *
+     * @param type the wire name of the request, such as {@code read}
+     */
+    public long served(String type) {
+        var outcomes = requests.get(type);
+        return outcomes == null ? 0 : outcomes.ok;
+    }
+
+    /** Returns the number of seeds in which the sometimes assertion of this name held. */
+    public int seedsWith(String name) {
+        return sometimes.runsOf(name);
+    }
+
+    /** Returns the summary as text for people. The layout may change between releases. */
+    @Override
+    public String toString() {
+        var lines = new ArrayList<String>();
+        lines.add(Wording.count(seeds, "seed") + " ran, " + repeated + " of them twice to check determinism");
+        section(lines, "requests", describeRequests());
+        section(lines, "faults", describeFaults());
+        section(lines, "operator", procedures == 0 ? List.of() : List.of(Wording.count(procedures, "procedure")));
+        section(lines, "sometimes", sometimes.lines());
+        return String.join("\n", lines);
+    }
+
+    private List<String> describeRequests() {
+        var lines = new ArrayList<String>();
+        requests.forEach((type, outcomes) -> lines.add(type + ": " + outcomes.ok + " ok, " + outcomes.failed
+                + " failed, " + outcomes.unknown + " unknown" + (outcomes.ok == 0 ? " (never served)" : "")));
+        return lines;
+    }
+
+    private List<String> describeFaults() {
+        var lines = new ArrayList<String>();
+        faults.forEach((kind, injections) -> lines.add(kind + ": "
+                + (injections.count == 0
+                        ? "never"
+                        : Wording.count(injections.count, "time") + " in " + Wording.count(injections.seeds, "seed"))));
+        return lines.isEmpty() ? List.of("none") : lines;
+    }
+
+    private static void section(List<String> lines, String heading, List<String> entries) {
+        for (int i = 0; i < entries.size(); i++) {
+            lines.add("  %-10s %s".formatted(i == 0 ? heading : "", entries.get(i)));
+        }
+    }
+}
