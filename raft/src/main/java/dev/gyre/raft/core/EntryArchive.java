@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Internal: a place outside the heap for committed entries that only a member that is catching up still needs. Sending
+ * Internal: a place outside the heap for committed entries that only a member that lags still needs. Sending
  * a large state can take so long that the entries which follow it would not fit into memory.
  *
  * <p>An archive need not be durable, and may lose its content at any time. The member then gets a newer snapshot.

@@ -357,10 +357,11 @@ final class Leader<E> extends Role<E> {
 
     @Override
     long neededIndex() {
+        var replica = node.replica();
         long needed = Long.MAX_VALUE;
         for (var progress : peers.all()) {
             if (!progress.isSilent()) {
-                needed = Math.min(needed, progress.neededIndex(node.replica().commitIndex()));
+                needed = Math.min(needed, progress.neededIndex(replica.commitIndex(), replica.hasArchive()));
             }
         }
         return needed;

@@ -267,13 +267,19 @@ final class Progress {
     /**
      * Returns the index after which the log should be retained for this member, or {@link Long#MAX_VALUE}. Without it,
      * a member could need the next snapshot as soon as it has received one, and never catch up.
+     *
+     * @param hasArchive whether retained entries cost no memory. They are then retained for any member that lags, which
+     *     includes one that has stopped accepting entries while it restores a large snapshot
      */
-    long neededIndex(long commitIndex) {
+    long neededIndex(long commitIndex, boolean hasArchive) {
         if (transfer != null) {
             return transfer.snapshot().last().index();
         }
         if (awaitsSnapshot()) {
             return awaitedIndex;
+        }
+        if (hasArchive) {
+            return matchIndex > 0 ? matchIndex : nextIndex - 1;
         }
         isCatchingUp &= nextIndex <= commitIndex;
         return isCatchingUp ? matchIndex : Long.MAX_VALUE;

@@ -169,7 +169,7 @@ public final class RaftCore<E> {
         node.replica().persistsItself(appliedIndex);
     }
 
-    /** Makes a leader keep compacted entries in {@code archive} for the members that catch up from a snapshot. */
+    /** Makes a leader keep compacted entries in {@code archive} for the members that still need them. */
     public void archiveIn(EntryArchive<E> archive) {
         node.replica().archiveIn(archive, node.settings().limits().maxBatchBytes());
     }

@@ -290,6 +290,10 @@ final class ReplicaLogState<E> {
         archived = new ArchivedEntries<>(archive, log, blockBytes);
     }
 
+    boolean hasArchive() {
+        return archived != null;
+    }
+
     /** Returns the index before the first entry that can be sent, from the log or from the archive. */
     long sendableAfterIndex() {
         return archived == null ? log.base().index() : archived.baseIndex();

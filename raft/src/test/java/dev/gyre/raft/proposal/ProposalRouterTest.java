@@ -2,7 +2,9 @@ package dev.gyre.raft.proposal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
@@ -145,6 +147,34 @@ class ProposalRouterTest {
         assertThat(follower.outcomes)
                 .hasExactlyElementsOfTypes(RaftEvent.ProposalUnknown.class, RaftEvent.ProposalFailed.class);
         assertThat(follower.router.queuedCount()).isZero();
+    }
+
+    private Promise<Long> submit(String value) {
+        var promise = new Promise<Long>();
+        follower.router.propose(value, new Proposer.ByPromise(promise));
+        return promise;
+    }
+
+    @Test
+    void promiseReceivesTheErrorInPlaceOfAnEvent() {
+        var tooLarge = submit("x".repeat(101));
+        var superseded = submit("superseded");
+        follower.flush(FOLLOWING);
+        follower.router.termReached(4);
+        var forwarded = submit("forwarded");
+        follower.flush(FOLLOWING);
+        var queued = submit("queued");
+        follower.router.expire(TIMEOUT_NANOS, RoleName.FOLLOWER);
+
+        assertThat(List.of(tooLarge, superseded, forwarded, queued))
+                .map(promise -> catchThrowableOfType(RpcError.class, promise.outcome()::orThrow)
+                        .code())
+                .containsExactly(
+                        ErrorCode.MALFORMED_REQUEST,
+                        ErrorCode.TEMPORARILY_UNAVAILABLE,
+                        ErrorCode.TIMEOUT,
+                        ErrorCode.TEMPORARILY_UNAVAILABLE);
+        assertThat(follower.outcomes).isEmpty();
     }
 
     @Test
