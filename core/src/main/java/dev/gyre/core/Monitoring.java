@@ -32,6 +32,12 @@ public interface Monitoring {
         return nanos -> {};
     }
 
+    /**
+     * Removes a gauge, a counter or a timer, so that it is no longer exported. The function that was returned for it
+     * then has no effect. This does nothing if there is no such meter.
+     */
+    default void unregisterMeter(String name, String which) {}
+
     /** Reports that {@code component} cannot serve. The node is not ready until the component calls {@link #ready}. */
     default void notReady(String component, String reason) {}
 

@@ -1,5 +1,6 @@
 package dev.gyre.raft;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
 import dev.gyre.core.StorageException;
@@ -8,6 +9,7 @@ import dev.gyre.raft.node.GroupMultiplexer;
 import dev.gyre.raft.shared.GroupCensus;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.function.Function;
 
 /**
@@ -104,6 +106,49 @@ public final class RaftGroups<S> {
     }
 
     /**
+     * Returns the members of a group that are alive, as {@link RaftService#liveMembers} does.
+     *
+     * @throws IllegalArgumentException if this node has no group of that name
+     */
+    public SortedSet<String> liveMembers(String group) {
+        return multiplexer.group(group).liveMembers();
+    }
+
+    /**
+     * Drains this node, so that it leads nothing, for example before maintenance. The node hands over every group that
+     * it leads, stops campaigning, and refuses transfers of leadership. The other nodes do not choose it when they
+     * balance their leaders or shut down. It continues to vote, to replicate, and to serve proposals and reads as a
+     * follower. This lasts until {@link #undrain} or a restart, and also applies to groups that are added later.
+     *
+     * <p>Draining never costs a group its availability. A node stays the leader as long as no other voter is alive and
+     * not draining. If a group has had no leader for five election timeouts, for example because only this node has the
+     * latest entries, the node campaigns after all, and hands over again as soon as it can.
+     *
+     * <p>The promise fails with one of these codes. After the first two, the node is still draining.
+     *
+     * <ul>
+     *   <li>{@link ErrorCode#PRECONDITION_FAILED} if all that remains are groups whose only voter is this node;
+     *   <li>{@link ErrorCode#TEMPORARILY_UNAVAILABLE} if no group could be handed over for ten election timeouts;
+     *   <li>{@link ErrorCode#ABORT} if {@link #undrain} was called first.
+     * </ul>
+     *
+     * @return a promise of the names of the groups that were handed over, which succeeds when this node leads none
+     */
+    public Promise<List<String>> drain() {
+        return multiplexer.node().guarded(multiplexer.drain());
+    }
+
+    /** Lets this node lead again after {@link #drain}. It has no effect on a node that is not draining. */
+    public void undrain() {
+        multiplexer.undrain();
+    }
+
+    /** Returns whether {@link #drain} has been called since the node started, and not undone by {@link #undrain}. */
+    public boolean isDraining() {
+        return multiplexer.isDraining();
+    }
+
+    /**
      * Changes the members of a group, for code that administers groups by name. This node must be the leader of that
      * group.
      *
@@ -129,6 +174,6 @@ public final class RaftGroups<S> {
      *     group; the message names the file and the offset
      */
     public <E> RaftService<E> add(RaftOptions<E> options, Function<RaftEvent<E>, S> toSignal) {
-        return new RaftService<>(multiplexer.node(), multiplexer.add(service, options, toSignal));
+        return new RaftService<>(multiplexer, multiplexer.add(service, options, toSignal));
     }
 }

@@ -19,6 +19,7 @@ import dev.gyre.raft.storage.SnapshotWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
@@ -73,7 +74,7 @@ import java.util.function.ObjLongConsumer;
  * <h2>Lifecycle</h2>
  *
  * <p>A group may still be reading its log when {@code embed} returns; see {@link #isRunning}. It runs until the node
- * stops, and cannot be closed separately. When the node shuts down gracefully, a leader first hands over its
+ * stops, or until it is stopped through {@link RaftGroups}. When the node shuts down gracefully, a leader first hands over its
  * leadership. The node waits about a second for open proposals and reads, and then reports the rest as failed or
  * unknown.
  *
@@ -88,11 +89,13 @@ import java.util.function.ObjLongConsumer;
  * @param <E> the type of the replicated values, which must not be modified after they have been proposed
  */
 public final class RaftService<E> {
+    private final GroupMultiplexer multiplexer;
     private final NodeContext<?, ?> node;
     private final Group<E> group;
 
-    RaftService(NodeContext<?, ?> node, Group<E> group) {
-        this.node = node;
+    RaftService(GroupMultiplexer multiplexer, Group<E> group) {
+        this.multiplexer = multiplexer;
+        this.node = multiplexer.node();
         this.group = group;
     }
 
@@ -135,7 +138,7 @@ public final class RaftService<E> {
         var multiplexer = GroupMultiplexer.embed(node, GroupCensus.MANY_GROUPS);
         var group = multiplexer.add(node, options, toSignal);
         SimulationHooks.of(node).administer(new SimulatedRaft(multiplexer.node(), group));
-        return new RaftService<>(multiplexer.node(), group);
+        return new RaftService<>(multiplexer, group);
     }
 
     /**
@@ -454,9 +457,50 @@ public final class RaftService<E> {
     }
 
     /**
+     * Drains this node, so that it leads nothing, for example before maintenance. This concerns all groups of the node;
+     * see {@link RaftGroups#drain} for the details and the outcomes.
+     *
+     * @return a promise of the names of the groups that were handed over
+     */
+    public Promise<List<String>> drain() {
+        return node.guarded(multiplexer.drain());
+    }
+
+    /** Lets this node lead again after {@link #drain}. It has no effect on a node that is not draining. */
+    public void undrain() {
+        multiplexer.undrain();
+    }
+
+    /** Returns whether {@link #drain} has been called since the node started, and not undone by {@link #undrain}. */
+    public boolean isDraining() {
+        return multiplexer.isDraining();
+    }
+
+    /**
+     * Returns the ids of the voters and learners that are alive, as far as this node knows. It may be called at any
+     * member, and sends no message.
+     *
+     * <ul>
+     *   <li>The leader counts a member as alive unless it has left a heartbeat unanswered for the longest election
+     *       timeout, 300 ms by default. A member that lags behind is alive; one that has stopped the group is not.
+     *   <li>A follower returns what the leader has reported with its latest heartbeat.
+     *   <li>A node that hears no leader returns itself and the members that it has heard from within that timeout.
+     * </ul>
+     *
+     * <p>The result is a hint for placing work and for monitoring. A member that is missing may be running, but slow or
+     * cut off from the leader, so the result must not decide who owns a resource.
+     *
+     * @return a new set, which is empty if the group is not {@linkplain #isRunning running}
+     */
+    public SortedSet<String> liveMembers() {
+        return group.liveMembers();
+    }
+
+    /**
      * Returns whether the group has started at this node: its log has been read and, if the group
      * {@linkplain RaftOptions#admitting admits new nodes by itself}, the node has founded or joined it. Until then,
-     * proposals fail, reads wait, and no entries are delivered. Once true, the result stays true.
+     * proposals fail, reads wait, and no entries are delivered. Once true, the result stays true until the group
+     * is stopped through {@link RaftGroups}.
      *
      * <p>It does not mean that a leader is known or that the state is up to date. A successful {@link #read} proves
      * both.

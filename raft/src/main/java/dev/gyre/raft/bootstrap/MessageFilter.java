@@ -17,9 +17,11 @@ import dev.gyre.raft.wire.RaftWire;
 import dev.gyre.raft.wire.WireMessages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +65,7 @@ public final class MessageFilter {
     private final IdentityCheck identity;
     private final RosterManager roster;
     private final ParticipationGuard guard;
+    private final MemberLiveness members;
     private Notice.LeadershipChanged leadership;
     private long leaderHeardNanos;
 
@@ -84,6 +87,8 @@ public final class MessageFilter {
         this.identity = identity;
         this.roster = roster;
         this.guard = guard;
+        this.members =
+                new MemberLiveness(node::nowNanos, options.settings().timing().electionTimeoutMaxNanos());
         this.leadership = core.status().leadership();
     }
 
@@ -124,6 +129,20 @@ public final class MessageFilter {
         return roster.members();
     }
 
+    /**
+     * Returns the members that are alive; see {@code RaftService.liveMembers}.
+     *
+     * @param isLeaderWatched whether the leader's node is known to be alive although the leader sends few heartbeats
+     */
+    public SortedSet<String> liveMembers(boolean isLeaderWatched) {
+        boolean hasLeader =
+                isLeaderWatched || hearsLeader(options.settings().timing().electionTimeoutMaxNanos());
+        var live = new TreeSet<>(core.membership().latest().all());
+        live.removeIf(member -> !member.equals(node.nodeId())
+                && (hasLeader ? members.isSilent(member) : !members.wasHeardRecently(member)));
+        return live;
+    }
+
     /** Returns the replicated addresses of the members by node id. */
     public SortedMap<String, String> addresses() {
         return roster.addresses();
@@ -159,12 +178,16 @@ public final class MessageFilter {
         if (!identity.admits(src, message)) {
             return Verdict.CONSUMED;
         }
+        members.heard(src);
         if (message instanceof RaftWire.OfLeader ofLeader && ofLeader.term() >= leadership.term()) {
             if (ofLeader.term() <= undecodableTerm) {
                 return Verdict.CONSUMED;
             }
             decodingProblem = "";
             leaderHeardNanos = node.nowNanos();
+            if (ofLeader instanceof RaftWire.RaftHeartbeat heartbeat) {
+                members.adopt(Objects.requireNonNullElse(heartbeat.silent(), List.of()));
+            }
         }
         return guard.examine(src, message) ? Verdict.PASS : Verdict.CONSUMED;
     }
@@ -217,6 +240,9 @@ public final class MessageFilter {
         boolean hasChanged = false;
         for (var notice : output.notices()) {
             if (notice instanceof Notice.LeadershipChanged changed) {
+                if (changed.role() == RoleName.PRE_CANDIDATE) {
+                    leadership.leader().ifPresent(members::missed);
+                }
                 leadership = changed;
                 decodingProblem = changed.role() == RoleName.LEADER ? "" : decodingProblem;
             }
@@ -226,12 +252,32 @@ public final class MessageFilter {
         }
         if (hasChanged) {
             roster.changed();
+            members.retain(roster.members());
         }
     }
 
     /** Converts a message of the core to its wire form, with the identity and roster that have to accompany it. */
     public <E> RaftWire.OfGroup toWire(Message<Proposal<E>> message, WireMessages<E> wire) {
-        return guard.annotate(message.to(), wire.toWire(message, identity.id(), roster.attachmentFor(message)));
+        var converted = wire.toWire(message, identity.id(), roster.attachmentFor(message));
+        return guard.annotate(message.to(), withLiveness(message.to(), converted));
+    }
+
+    /** Notes a request that {@code dest} has to answer, and adds the silent members to a heartbeat. */
+    private RaftWire.OfGroup withLiveness(String dest, RaftWire.OfGroup message) {
+        if (message instanceof RaftWire.RaftVote) {
+            members.asked(dest);
+        }
+        if (!(message instanceof RaftWire.RaftHeartbeat it)) {
+            return message;
+        }
+        if (it.round() != 0) {
+            members.asked(dest);
+        }
+        var silent = members.silent();
+        return silent.isEmpty()
+                ? it
+                : new RaftWire.RaftHeartbeat(
+                        it.group(), it.term(), it.commit(), it.round(), it.id(), it.roster(), silent);
     }
 
     /** Returns why this node cannot serve, even if the group has a leader. */

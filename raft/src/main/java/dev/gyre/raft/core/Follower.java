@@ -8,10 +8,15 @@ import java.util.Optional;
  * §3.5). A learner is a follower that never starts one.
  */
 final class Follower<E> extends Role<E> {
+    /** A node that avoids leadership lets this many timeouts pass: enough for others to retry a failed election. */
+    private static final int SKIPPED_TIMEOUTS_MAX = 4;
+
     private final FollowerReads<E> reads;
     private String leader;
     private Optional<String> leaderIfKnown;
     private long electionNanos;
+    /** The election timeouts that have passed without a campaign since the leader was last heard. */
+    private int skippedTimeouts;
     /** True if the election timer has already been extended once because this process was paused. */
     private boolean wasPaused;
     /** True while the term or vote is not durable, so that the candidate has not received the vote. */
@@ -55,6 +60,7 @@ final class Follower<E> extends Role<E> {
             leader = name;
             leaderIfKnown = Optional.of(name);
         }
+        skippedTimeouts = 0;
         restartTimer();
     }
 
@@ -75,6 +81,9 @@ final class Follower<E> extends Role<E> {
             // This process was paused, so the leader's heartbeats may be waiting in the inbox.
             electionNanos = node.now() + heartbeat;
             wasPaused = true;
+        } else if (node.avoidsLeadership() && !node.isSoleVoter() && skippedTimeouts < SKIPPED_TIMEOUTS_MAX) {
+            skippedTimeouts++;
+            restartTimer();
         } else if (node.mayCampaign() && !isVotePending) {
             node.becomePreCandidate();
         } else {

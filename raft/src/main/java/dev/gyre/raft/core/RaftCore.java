@@ -220,6 +220,14 @@ public final class RaftCore<E> {
     }
 
     /**
+     * Sets whether this node campaigns only as a last resort, after the other voters have had several election timeouts
+     * to elect one of themselves. It cannot abstain for good, because it may be the only one that can be elected.
+     */
+    public void avoidLeadership(boolean avoids) {
+        node.setAvoidsLeadership(avoids);
+    }
+
+    /**
      * Makes a leader append a no-op in its next step. The host uses this to replicate information that it attaches to
      * such entries. It has no effect on other roles.
      */

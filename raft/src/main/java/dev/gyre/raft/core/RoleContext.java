@@ -42,6 +42,7 @@ final class RoleContext<E> {
     private int termsWithoutLeader;
 
     private boolean recordsFounders;
+    private boolean avoidsLeadership;
     private String votedFor;
     private long withholdVotesUntilNanos;
     private boolean isStorageStalled;
@@ -129,6 +130,15 @@ final class RoleContext<E> {
     /** See {@link RaftCore#recordFounders}. */
     boolean recordsFounders() {
         return recordsFounders;
+    }
+
+    void setAvoidsLeadership(boolean avoids) {
+        avoidsLeadership = avoids;
+    }
+
+    /** See {@link RaftCore#avoidLeadership}. */
+    boolean avoidsLeadership() {
+        return avoidsLeadership;
     }
 
     // ---- a step

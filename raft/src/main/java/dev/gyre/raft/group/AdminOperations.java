@@ -95,6 +95,13 @@ final class AdminOperations {
         }
     }
 
+    /** Ends the operations in progress with an unknown outcome, because this replica will not hear how they end. */
+    void abandon(String reason) {
+        var error = new RpcError(ErrorCode.TIMEOUT, reason);
+        change.complete(new Outcome.Unknown<>(error));
+        transfer.complete(new Outcome.Unknown<>(error));
+    }
+
     /** The next leader completes a change that has become joint, but this node may never hear of it. */
     private void lostLeadership(Optional<String> leader) {
         change.complete(new Outcome.Unknown<>(new RpcError(

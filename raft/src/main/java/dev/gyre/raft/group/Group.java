@@ -55,6 +55,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +81,7 @@ import org.slf4j.LoggerFactory;
  * and everything written in the turn is synced once. See {@link EventLoop}.
  *
  * <p>A group exists before its log has been read. Until {@link #start} it has no core: proposals fail, reads wait, and
- * messages are deferred.
+ * messages are deferred. After {@link #stop} the core is no longer stepped, and all requests are refused.
  *
  * @param <E> the type of the replicated values
  */
@@ -130,7 +132,9 @@ public final class Group<E> implements JoiningReplica<E> {
     private Notice.LeadershipChanged leadership = new Notice.LeadershipChanged(RoleName.FOLLOWER, 0, Optional.empty());
     private boolean awaitsTurnEnd;
 
-    /** The transfer of leadership that was started because the node is shutting down. */
+    private boolean isStopped;
+
+    /** The latest transfer of leadership that was started because this replica is stopping or its node is draining. */
     private Optional<Promise<String>> handOver = Optional.empty();
 
     /**
@@ -149,7 +153,7 @@ public final class Group<E> implements JoiningReplica<E> {
         this.loop = shared.loop();
         this.label = loop.nodeId() + " " + options.group();
         this.onLeadershipChange = onLeadershipChange;
-        var monitoring = shared.node().monitoring();
+        var monitoring = shared.monitoring();
         var census = shared.census();
         var timing = options.settings().timing();
         this.wire = new WireMessages<>(options.group(), options.codec());
@@ -178,6 +182,9 @@ public final class Group<E> implements JoiningReplica<E> {
 
     @Override
     public void start(LogStorage<Proposal<E>> storage, PersistedState<Proposal<E>> state) {
+        if (isStopped) {
+            return;
+        }
         long term = state.hardState().term();
         log.info(
                 "{}: starting in term {} with entries up to {}, {}",
@@ -187,7 +194,7 @@ public final class Group<E> implements JoiningReplica<E> {
                 options.durability().isDurable() ? "on durable storage" : "IN MEMORY: a restart loses the log");
         logWriter.start(storage);
         var core = createCore(storage, state);
-        var damageReporter = new DamageReporter(label, shared.node().monitoring(), name(), storage.damages());
+        var damageReporter = new DamageReporter(label, shared.monitoring(), name(), storage.damages());
         damageReporter.reportLoss(core.lastIndex(), storage.lacksUpTo());
         var filter = MessageFilter.start(shared, options, core, storage, state, logWriter, new GuardedReplica());
         var proposals = new ProposalRouter<>(options, loop, admission, this::send, new ProposalListener(), term);
@@ -233,7 +240,11 @@ public final class Group<E> implements JoiningReplica<E> {
 
     @Override
     public boolean isRunning() {
-        return running != null;
+        return running != null && !isStopped;
+    }
+
+    public boolean isStopped() {
+        return isStopped;
     }
 
     private Running<E> running() {
@@ -266,6 +277,16 @@ public final class Group<E> implements JoiningReplica<E> {
     @Override
     public Set<String> knownMembers() {
         return running().filter.knownMembers();
+    }
+
+    /** See {@code RaftService.liveMembers}. */
+    public SortedSet<String> liveMembers() {
+        if (!isRunning()) {
+            return new TreeSet<>();
+        }
+        boolean isLeaderSlow =
+                leadership.leader().filter(shared.liveness()::isSlowAndAlive).isPresent();
+        return running().filter.liveMembers(quiescence.isAsleep() || isLeaderSlow);
     }
 
     MembershipState membership() {
@@ -331,7 +352,7 @@ public final class Group<E> implements JoiningReplica<E> {
         var parts = running;
         var refusal = refusal();
         if (parts == null) {
-            applyQueue.add(new RaftEvent.ProposalFailed<>(value, NOT_RUNNING));
+            applyQueue.add(new RaftEvent.ProposalFailed<>(value, refusal.orElse(NOT_RUNNING)));
         } else if (refusal.isPresent()) {
             applyQueue.addAhead(new RaftEvent.ProposalFailed<>(value, refusal.get()));
         } else {
@@ -342,7 +363,7 @@ public final class Group<E> implements JoiningReplica<E> {
 
     /** See {@code RaftService.submit}. */
     public Promise<Long> submit(E value) {
-        var refusal = isRunning() ? refusal() : Optional.of(NOT_RUNNING);
+        var refusal = isRunning() || isStopped ? refusal() : Optional.of(NOT_RUNNING);
         if (refusal.isPresent()) {
             return unavailable(refusal.get());
         }
@@ -360,6 +381,9 @@ public final class Group<E> implements JoiningReplica<E> {
 
     /** Returns why this node has to send its clients elsewhere, if it has to. */
     private Optional<String> refusal() {
+        if (isStopped) {
+            return Optional.of(stoppedReason());
+        }
         return running == null ? Optional.empty() : running.filter.refusal();
     }
 
@@ -380,6 +404,9 @@ public final class Group<E> implements JoiningReplica<E> {
         if (parts == null || index > applyQueue.appliedIndex()) {
             throw new IllegalArgumentException("cannot take a snapshot at entry " + index
                     + ": the last entry delivered to the service is " + applyQueue.appliedIndex());
+        }
+        if (isStopped) {
+            return Promise.of(new Outcome.Ok<>(index));
         }
         if (selfPersistence != null && selfPersistence.awaitsCheckpoint()) {
             return selfPersistence.saveCheckpoint(parts.core, index, writer);
@@ -454,6 +481,7 @@ public final class Group<E> implements JoiningReplica<E> {
     private void compactLog(long retainedBytes) {
         var parts = running;
         if (parts != null
+                && !isStopped
                 && applyQueue.appliedIndex()
                         > parts.core.status().snapshot().last().index()) {
             parts.core.retainAtMost(retainedBytes);
@@ -471,25 +499,28 @@ public final class Group<E> implements JoiningReplica<E> {
     // ---- shutting down
 
     /**
-     * Transfers leadership to the most up-to-date voter, which saves the others an election timeout (thesis §3.10).
-     * Proposals made during the transfer wait for the new leader.
+     * Transfers leadership to the most up-to-date voter that is alive and not draining, if there is one. This saves
+     * the others an election timeout (thesis §3.10). Proposals made during the transfer wait for the new leader.
      */
     public void handOverLeadership() {
-        if (leadership.role() == RoleName.LEADER && handOver.isEmpty()) {
+        if (leadership.role() == RoleName.LEADER && !isHandingOver()) {
             endTurn();
             handOver = successor(coreStatus()).map(this::transferLeadership);
         }
     }
 
-    private static Optional<String> successor(Status status) {
+    private Optional<String> successor(Status status) {
+        var willing = liveMembers();
+        willing.removeIf(shared.liveness()::isDraining);
         return status.members().stream()
                 .filter(member -> !member.id().equals(status.id())
-                        && status.membership().voters().contains(member.id()))
+                        && status.membership().voters().contains(member.id())
+                        && willing.contains(member.id()))
                 .max(Comparator.comparingLong(Status.Member::matchIndex))
                 .map(Status.Member::id);
     }
 
-    private boolean isHandingOver() {
+    public boolean isHandingOver() {
         return handOver.isPresent() && !handOver.get().isDone();
     }
 
@@ -518,6 +549,28 @@ public final class Group<E> implements JoiningReplica<E> {
         }
         reads.abandonAll();
         applyQueue.drain();
+    }
+
+    /**
+     * Stops this replica for good, and abandons its open requests. The caller must pass it no more messages. Events
+     * that are already queued are still delivered, and work on files that has begun runs to its end.
+     */
+    public void stop() {
+        isStopped = true;
+        loop.cancelTimers();
+        quiescence.stop();
+        batchThrottle.leadershipChanged();
+        memoryShare.release();
+        if (leadership.role() != RoleName.FOLLOWER || leadership.leader().isPresent()) {
+            leadership = new Notice.LeadershipChanged(RoleName.FOLLOWER, leadership.term(), Optional.empty());
+            applyQueue.add(new RaftEvent.LeaderChanged<>(RoleName.FOLLOWER, leadership.term(), Optional.empty()));
+        }
+        adminOperations.abandon(stoppedReason());
+        abandonRequests();
+    }
+
+    private String stoppedReason() {
+        return "the group \"" + name() + "\" has been stopped at " + loop.nodeId() + "; ask another node";
     }
 
     // ---- messages
@@ -641,6 +694,7 @@ public final class Group<E> implements JoiningReplica<E> {
                     && parts.filter.refreshRoster(!shared.census().hasManyGroups())) {
                 parts.core.requestNoOp();
             }
+            parts.core.avoidLeadership(shared.liveness().isDraining());
             step(new Input.Tick<>());
         } else {
             tickTimer.arm(parts.core.nextDeadlineNanos());
@@ -655,7 +709,7 @@ public final class Group<E> implements JoiningReplica<E> {
     }
 
     private void updateMonitoring() {
-        if (metrics.isExported()) {
+        if (metrics.isExported() && !isStopped) {
             var filter = running().filter;
             boolean hearsLeader = filter.hearsLeader(electionTimeouts(LEADER_SILENCE_TIMEOUTS));
             metrics.updateGauges(status(), hearsLeader);
@@ -675,7 +729,7 @@ public final class Group<E> implements JoiningReplica<E> {
     private void endTurn() {
         awaitsTurnEnd = false;
         var parts = running;
-        if (parts != null) {
+        if (parts != null && !isStopped) {
             if (batchThrottle.isDue(parts.proposals.queuedCount()) && !isHandingOver()) {
                 parts.proposals.flush(
                         leadership, batch -> step(new Input.Propose<>(batch)).orElseThrow());
@@ -693,7 +747,7 @@ public final class Group<E> implements JoiningReplica<E> {
     /** Steps the core and returns its answer, if it gives one. Does nothing unless the group is running. */
     private Optional<Answer> step(Input<Proposal<E>> input) {
         var parts = running;
-        if (parts == null) {
+        if (parts == null || isStopped) {
             return Optional.empty();
         }
         quiescence.beforeStep(input);

@@ -58,7 +58,11 @@ public final class MembershipEditor {
     /** Derives a target from the current members, which only a leader with no change in progress knows for certain. */
     private Promise<Membership> change(UnaryOperator<Membership> edit) {
         if (!group.isRunning()) {
-            return failed(ErrorCode.TEMPORARILY_UNAVAILABLE, "this node is still reading its log");
+            return failed(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    group.isStopped()
+                            ? "the group has been stopped at this node"
+                            : "this node is still reading its log");
         }
         var members = group.membership();
         if (group.coreStatus().leadership().role() != RoleName.LEADER) {

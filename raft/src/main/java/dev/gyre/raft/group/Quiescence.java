@@ -167,6 +167,15 @@ final class Quiescence implements PeerLiveness.Sleeper {
         liveness.watch(peers, this);
     }
 
+    /** Ends the protocol for a replica that is stopping. */
+    void stop() {
+        wake();
+        if (isLeader() && !peers.isEmpty()) {
+            liveness.wakePeers(); // a follower that still sleeps would not notice, since this node stays alive
+        }
+        liveness.removeGroup();
+    }
+
     /** Notes an input that the core is about to take. Ticks and acknowledgements of heartbeats are not activity. */
     void beforeStep(Input<?> input) {
         boolean isRoutine = input instanceof Input.Tick

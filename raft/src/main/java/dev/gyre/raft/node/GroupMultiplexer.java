@@ -50,6 +50,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private final GroupLogs logs;
     private final LeaderBalancer balancer;
     private final LogScrubber scrubber;
+    private final Drainer drainer;
 
     /** The groups in the order of their names. */
     private final Map<String, Group<?>> groups = new TreeMap<>();
@@ -66,6 +67,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         this.logs = new GroupLogs(node::storage, shared.loop(), shared.census(), shared.memoryBudget());
         this.balancer = new LeaderBalancer(shared.loop(), node::nodeIds);
         this.scrubber = new LogScrubber(shared.loop());
+        this.drainer = new Drainer(shared.loop(), shared.liveness(), groups.values());
         node.beforeEnd(this::shutDown);
     }
 
@@ -139,7 +141,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     /** Adds a group that starts as soon as its log has been read. */
     private <E> Group<E> addPlain(RaftOptions<E> options, Membership members, Consumer<RaftEvent<E>> events) {
         var storage = logs.open(options, members);
-        var group = new Group<>(options, shared, events, balancer::leadershipChanged);
+        var group = new Group<>(options, shared, events, this::leadershipChanged);
         storage.recovered().whenDone(state -> shared.loop().runVital(() -> group.start(storage, state.orThrow())));
         register(group);
         return group;
@@ -147,7 +149,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
 
     /** Adds a group that starts when its join protocol has determined how this node takes part. */
     private <E> Group<E> addAdmitting(RaftOptions<E> options, Membership members, Consumer<RaftEvent<E>> events) {
-        var group = new Group<>(options, shared, events, balancer::leadershipChanged);
+        var group = new Group<>(options, shared, events, this::leadershipChanged);
         var join = new JoinProtocol<>(node, shared.loop(), options, members, group, first -> logs.open(options, first));
         register(group);
         joinProtocols.put(group.name(), join);
@@ -162,6 +164,11 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         balancer.add(group.name(), new BalancedGroup(group));
         logs.groupAdded();
         scrubber.add(group);
+    }
+
+    private void leadershipChanged() {
+        balancer.leadershipChanged();
+        drainer.leadershipChanged();
     }
 
     private record BalancedGroup(Group<?> group) implements LeaderBalancer.Replica {
@@ -183,6 +190,22 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         public void transferTo(String target) {
             group.transferLeadership(target);
         }
+    }
+
+    // ---- draining
+
+    /** See {@code RaftGroups.drain}. */
+    public Promise<List<String>> drain() {
+        return drainer.drain();
+    }
+
+    /** See {@code RaftGroups.undrain}. */
+    public void undrain() {
+        drainer.undrain();
+    }
+
+    public boolean isDraining() {
+        return shared.liveness().isDraining();
     }
 
     // ---- events
@@ -214,16 +237,23 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             shared.liveness().heard(src);
         }
         return switch (wire) {
+            case RaftWire.RaftTimeoutNow refused
+            when isDraining() -> node.peers().isMember(src);
             case RaftWire.OfGroup message -> route(src, message);
             case RaftWire.OfEntrance message -> {
                 var join = joinProtocols.get(message.group());
                 yield join == null ? node.peers().isMember(src) : join.receive(src, message);
             }
-            case RaftBeats(var beats, var incarnation, var slow) -> {
+            case RaftBeats(var beats, var incarnation, var slow, var draining) -> {
                 boolean isMember = node.peers().isMember(src);
                 if (isMember) {
                     shared.liveness().announced(src, incarnation == null ? 0 : incarnation, slow != null);
-                    balancer.heard(src);
+                    shared.liveness().announcedDraining(src, draining != null);
+                    if (draining == null) {
+                        balancer.heard(src);
+                    } else {
+                        balancer.heardDraining(src);
+                    }
                 }
                 // Each group checks the sender itself, as it may be a leader that the group does not know yet.
                 beats.forEach(beat -> routeBeat(src, beat));
@@ -244,7 +274,8 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private static RaftWire.OfGroup unpack(Beat beat) {
         return beat.commit() == null
                 ? new RaftHeartbeatAck(beat.group(), beat.term(), beat.round())
-                : new RaftHeartbeat(beat.group(), beat.term(), beat.commit(), beat.round(), beat.id(), null);
+                : new RaftHeartbeat(
+                        beat.group(), beat.term(), beat.commit(), beat.round(), beat.id(), null, beat.silent());
     }
 
     private boolean route(String src, RaftWire.OfGroup message) {

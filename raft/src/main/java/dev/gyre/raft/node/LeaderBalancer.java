@@ -73,6 +73,11 @@ final class LeaderBalancer {
         alive.add(node);
     }
 
+    /** Records that {@code node} is being drained, and must not be given any group. */
+    void heardDraining(String node) {
+        alive.remove(node);
+    }
+
     /** Records that the leader of some group has changed. */
     void leadershipChanged() {
         balancedAmong = null;

@@ -2,10 +2,8 @@ package dev.gyre.raft.shared;
 
 import dev.gyre.core.NodeContext;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -44,7 +42,7 @@ public final class LogMemoryBudget {
     private final long compactionBytes;
     private final long maxBytes;
     private long bytes;
-    private final List<Share> shares = new ArrayList<>();
+    private final LinkedHashSet<Share> shares = new LinkedHashSet<>();
 
     /** The groups to ask next. Selecting them takes a scan of all groups, so several are selected together. */
     private final ArrayDeque<Share> candidates = new ArrayDeque<>();
@@ -85,6 +83,14 @@ public final class LogMemoryBudget {
         /** Records that the group's snapshot is synced together with its log, so that it delays no other group. */
         public void tookCheapSnapshot() {
             costly.remove(this);
+        }
+
+        /** Returns this share to the budget, because its group has been stopped. */
+        public void release() {
+            stopAwaiting();
+            update(0);
+            shares.remove(this);
+            candidates.remove(this);
         }
 
         private long growth() {

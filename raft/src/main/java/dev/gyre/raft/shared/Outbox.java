@@ -55,9 +55,12 @@ public final class Outbox {
             case RaftForward forward ->
                 sendEntries(dest, forward, forward.proposals().sizeBytes());
             // A beat cannot carry a roster. With many groups, the roster is dropped to keep the heartbeats together.
-            case RaftHeartbeat(var group, long term, long commit, long round, var id, var roster)
+            case RaftHeartbeat(var group, long term, long commit, long round, var id, var roster, var silent)
             when census.hasSeveralGroups() && (roster == null || census.hasManyGroups()) ->
-                coalesce(dest, new Beat(group, term, commit, round, id, isQuiet ? true : null));
+                // A follower that fell asleep now would not hear that a silent member is back.
+                coalesce(
+                        dest,
+                        new Beat(group, term, commit, round, id, (isQuiet && silent == null) ? true : null, silent));
             case RaftHeartbeatAck(var group, long term, long round)
             when census.hasSeveralGroups() ->
                 coalesce(dest, new Beat(group, term, null, round, null, isQuiet ? true : null));

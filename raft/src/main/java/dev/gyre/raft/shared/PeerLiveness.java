@@ -21,12 +21,20 @@ import java.util.TreeMap;
  *
  * <p>In both cases the node sends a <i>pulse</i>, a {@link RaftBeats} message without heartbeats, at the normal
  * heartbeat interval. A failed node is therefore detected as quickly as with a single group.
+ *
+ * <p>A node that is being drained announces that too, in its heartbeats and in pulses.
  */
 public final class PeerLiveness {
     /**
      * The largest factor by which heartbeats are slowed. They also reveal lost appends, which must be resent in time.
      */
     public static final int SLOWDOWN_MAX = 10;
+
+    /** The interval at which a node repeats that it is draining. */
+    public static final Duration DRAIN_NOTICE_INTERVAL = Duration.ofMillis(250);
+
+    /** A notice outlasts a few lost ones, but not the restart of its sender by long. */
+    private static final long DRAIN_NOTICE_NANOS = 4 * DRAIN_NOTICE_INTERVAL.toNanos();
 
     /** The heartbeats of this many groups take a few percent of a processor. */
     private static final int GROUPS_AT_FULL_RATE = 100;
@@ -48,6 +56,8 @@ public final class PeerLiveness {
 
         long heardNanos;
         boolean isSlow;
+        boolean isDraining;
+        long drainNoticeNanos;
 
         /** Whether a pause of this node has already been deducted from the peer's current silence. */
         boolean isPauseDeducted;
@@ -73,6 +83,7 @@ public final class PeerLiveness {
     private long slowUntilNanos = Long.MIN_VALUE;
     private long pulseDueNanos;
     private long incarnation;
+    private boolean isDraining;
 
     PeerLiveness(EventLoop loop, GroupCensus census, Sender sender) {
         this.loop = loop;
@@ -88,12 +99,50 @@ public final class PeerLiveness {
         awakeGroups++;
     }
 
-    /** Wraps heartbeats in a message that announces this node's incarnation and whether its heartbeats are slowed. */
+    /** Unregisters a group, which must be awake. */
+    public void removeGroup() {
+        awakeGroups--;
+    }
+
+    /** Makes the peers wake all groups that watch this node, as if it had restarted. */
+    public void wakePeers() {
+        incarnation = 0;
+    }
+
+    /** Returns whether this node is being drained. */
+    public boolean isDraining() {
+        return isDraining;
+    }
+
+    public void setDraining(boolean value) {
+        isDraining = value;
+    }
+
+    /** Returns whether {@code node} has recently announced that it is being drained. */
+    public boolean isDraining(String node) {
+        var peer = peers.get(node);
+        return peer != null && peer.isDraining && loop.nowNanos() - peer.drainNoticeNanos < DRAIN_NOTICE_NANOS;
+    }
+
+    /** Records whether a peer has announced with its heartbeats that it is being drained. */
+    public void announcedDraining(String node, boolean value) {
+        var peer = peer(node);
+        peer.isDraining = value;
+        peer.drainNoticeNanos = loop.nowNanos();
+    }
+
+    /** Sends this node's announcements to {@code node}, without any heartbeats. */
+    public void sendPulse(String node) {
+        sender.send(node, envelope(List.of()));
+    }
+
+    /** Wraps heartbeats in a message with this node's announcements. */
     RaftBeats envelope(List<Beat> beats) {
         if (incarnation == 0 && census.hasManyGroups()) {
             incarnation = loop.random().nextLong(1, INCARNATION_BOUND);
         }
-        return new RaftBeats(beats, incarnation == 0 ? null : incarnation, isSlow() ? true : null);
+        return new RaftBeats(
+                beats, incarnation == 0 ? null : incarnation, isSlow() ? true : null, isDraining ? true : null);
     }
 
     /** Records that a message has just arrived from {@code node}. */
@@ -197,7 +246,7 @@ public final class PeerLiveness {
                 peer.wakeAll();
             }
             if (isSlow() || !peer.sleepers.isEmpty()) {
-                sender.send(node, envelope(List.of()));
+                sendPulse(node);
                 schedulePulse();
             }
         });

@@ -1,12 +1,19 @@
 package dev.gyre.raft.shared;
 
+import dev.gyre.core.Monitoring;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.SimulationHooks;
 import dev.gyre.raft.wire.RaftWire;
 
-/** The resources that a node provides to each of its groups. A group passes on only what each collaborator needs. */
+/**
+ * The resources that a node provides to each of its groups. A group passes on only what each collaborator needs.
+ *
+ * @param nodeStartNanos the time from which the members of a group have been able to reach this node
+ */
 public record SharedResources(
         NodeContext<RaftWire, Runnable> node,
         EventLoop loop,
+        Monitoring monitoring,
         GroupCensus census,
         PeerLiveness liveness,
         Outbox outbox,
@@ -26,11 +33,31 @@ public record SharedResources(
         return new SharedResources(
                 node,
                 loop,
+                node.monitoring(),
                 census,
                 liveness,
                 new Outbox(loop, census, liveness, network::send),
                 new LogMemoryBudget(node.memoryBytes()),
                 new FirstElectionScheduler(census),
                 node.nowNanos());
+    }
+
+    /**
+     * Returns the resources for one group, with timers and meters that can be removed when the group is stopped.
+     *
+     * @param startNanos replaces {@link #nodeStartNanos}
+     */
+    public SharedResources forGroup(String group, long startNanos) {
+        boolean isExported = !monitoring.equals(Monitoring.NONE) && !(monitoring instanceof SimulationHooks);
+        var own = isExported ? new GroupMonitoring(monitoring, group) : monitoring;
+        return new SharedResources(
+                node, loop.newScope(), own, census, liveness, outbox, memoryBudget, firstElections, startNanos);
+    }
+
+    /** Removes the meters and the readiness of the group for which these resources were made. */
+    public void withdrawMonitoring() {
+        if (monitoring instanceof GroupMonitoring own) {
+            own.withdraw();
+        }
     }
 }

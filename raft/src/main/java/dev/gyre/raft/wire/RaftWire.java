@@ -32,7 +32,8 @@ public sealed interface RaftWire {
          * Returns the number of the group. It is negative until an entry is known to be committed in the group, 0 in a
          * group that was founded without a number, and absent if the sender has none.
          */
-        @Nullable Long id();
+        @Nullable
+        Long id();
 
         /** Returns the term of the message. */
         long term();
@@ -41,7 +42,8 @@ public sealed interface RaftWire {
     /** A message that only a leader sends. */
     sealed interface OfLeader extends Identified {
         /** Returns the leader's roster, if it accompanies this message. */
-        @Nullable Roster roster();
+        @Nullable
+        Roster roster();
     }
 
     /**
@@ -143,14 +145,26 @@ public sealed interface RaftWire {
     /** See {@link dev.gyre.raft.core.Message.AppendReject}. */
     record RaftAppendReject(String group, long term, long previous, Position hint) implements OfGroup {}
 
-    /** See {@link dev.gyre.raft.core.Message.Heartbeat}. */
+    /**
+     * See {@link dev.gyre.raft.core.Message.Heartbeat}.
+     *
+     * @param silent the members that do not answer the leader; absent if all do
+     */
     record RaftHeartbeat(
             String group,
             long term,
             long commit,
             long round,
             @Nullable Long id,
-            @Nullable Roster roster) implements OfLeader {}
+            @Nullable Roster roster,
+            @Nullable List<String> silent)
+            implements OfLeader {
+        /** Creates a heartbeat of a leader whom all members answer. */
+        public RaftHeartbeat(
+                String group, long term, long commit, long round, @Nullable Long id, @Nullable Roster roster) {
+            this(group, term, commit, round, id, roster, null);
+        }
+    }
 
     /** See {@link dev.gyre.raft.core.Message.HeartbeatAck}. */
     record RaftHeartbeatAck(String group, long term, long round) implements OfGroup {}
@@ -231,9 +245,18 @@ public sealed interface RaftWire {
      * @param beats the heartbeats and replies; empty if the message only shows that the sender is alive
      * @param life the incarnation of a sender that has many groups, by which its peers detect a restart
      * @param slow present if the sender's leaders send heartbeats less often than their settings specify
+     * @param draining present if the sender is being drained, and accepts no leadership
      */
     record RaftBeats(
-            List<Beat> beats, @Nullable Long life, @Nullable Boolean slow) implements RaftWire {}
+            List<Beat> beats,
+            @Nullable Long life,
+            @Nullable Boolean slow,
+            @Nullable Boolean draining) implements RaftWire {
+        /** Creates the message of a node that is not being drained. */
+        public RaftBeats(List<Beat> beats, @Nullable Long life, @Nullable Boolean slow) {
+            this(beats, life, slow, null);
+        }
+    }
 
     /**
      * A heartbeat or a heartbeat reply of one group.
@@ -241,6 +264,7 @@ public sealed interface RaftWire {
      * @param commit the commit index; absent in a reply
      * @param id see {@link Identified#id}
      * @param quiet present if the sender's replica is quiescent, or ready to become so
+     * @param silent see {@link RaftHeartbeat#silent}
      */
     record Beat(
             String group,
@@ -248,5 +272,17 @@ public sealed interface RaftWire {
             @Nullable Long commit,
             long round,
             @Nullable Long id,
-            @Nullable Boolean quiet) {}
+            @Nullable Boolean quiet,
+            @Nullable List<String> silent) {
+        /** Creates a reply, or a heartbeat of a leader whom all members answer. */
+        public Beat(
+                String group,
+                long term,
+                @Nullable Long commit,
+                long round,
+                @Nullable Long id,
+                @Nullable Boolean quiet) {
+            this(group, term, commit, round, id, quiet, null);
+        }
+    }
 }
