@@ -35,6 +35,7 @@
     <module>net</module>
     <module>admin</module>
     <module>junit</module>
+    <module>replica</module>
     <module>connectors/kafka</module>
     <module>connectors/jdbc</module>
     <module>connectors/formats</module>
@@ -114,6 +115,11 @@
       <dependency>
         <groupId>dev.gyre</groupId>
         <artifactId>gyre-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
+        <artifactId>gyre-replica</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

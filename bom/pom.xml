@@ -42,6 +42,11 @@
       </dependency>
       <dependency>
         <groupId>dev.gyre</groupId>
+        <artifactId>gyre-replica</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
         <artifactId>gyre-junit</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -51,6 +51,11 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -70,6 +75,14 @@
         <includes>
           <include>programs</include>
         </includes>
+      </resource>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The sources that "maelstrom new" writes. They are among the tests so that the build compiles, formats and runs them. -->
+      <resource>
+        <directory>src/test/java/dev/gyre/templates</directory>
+        <targetPath>templates</targetPath>
       </resource>
     </resources>
     <plugins>

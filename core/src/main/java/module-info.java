@@ -32,7 +32,8 @@ module dev.gyre.core {
     exports dev.gyre.core.security;
     exports dev.gyre.core.simulation;
     exports dev.gyre.core.codec to
-            dev.gyre.net;
+            dev.gyre.net,
+            dev.gyre.replica;
     exports dev.gyre.core.host.realtime to
             dev.gyre.net;
     exports dev.gyre.core.loop to

@@ -289,6 +289,19 @@ public final class Sessions<A> {
      * @return the answer, or the reason why the command did not run
      */
     public SessionOutcome<A> apply(SessionRequest request, Supplier<? extends A> command) {
+        return apply(request, command, false);
+    }
+
+    /**
+     * Works like {@link #apply}, but has room for the oldest unacknowledged request of a session even if the answers to
+     * later ones have filled it. Use this if a client has several requests in flight: it cannot acknowledge the later
+     * answers before it has the oldest one, so {@code apply} could refuse that request until the client gives up.
+     */
+    public SessionOutcome<A> applyWithReserve(SessionRequest request, Supplier<? extends A> command) {
+        return apply(request, command, true);
+    }
+
+    private SessionOutcome<A> apply(SessionRequest request, Supplier<? extends A> command, boolean hasReserve) {
         var session = sessions.get(request.session());
         if (session == null) {
             return new SessionOutcome.Expired<>();
@@ -304,7 +317,8 @@ public final class Sessions<A> {
         if (known != null) {
             return new SessionOutcome.Repeated<>(codec.decode(known.clone()));
         }
-        if (!session.hasRoom(request.sequence(), settings) || storedBytes >= maxStoredBytes) {
+        boolean isReserved = hasReserve && request.sequence() == session.acknowledged() + 1;
+        if ((!isReserved && !session.hasRoom(request.sequence(), settings)) || storedBytes >= maxStoredBytes) {
             return new SessionOutcome.Full<>(session.acknowledged());
         }
         A answer = command.get();

@@ -1,0 +1,31 @@
+package dev.gyre.replica;
+
+/**
+ * One period in which this process is the leader.
+ *
+ * <p>A leader can be deposed without knowing it yet, for example during a long pause, so two leaders may briefly act at
+ * the same time. Make decisions through the state machine, or send the {@link #fencingToken} with every change to
+ * another system.
+ *
+ * @see Replica#whileLeading
+ */
+public interface Lead {
+    /** The work of a leader. */
+    @FunctionalInterface
+    interface Task {
+        /**
+         * Does the work, on a thread of its own, which is interrupted when the leadership ends. If this method throws
+         * an exception before then, the exception is logged, and the method is called again after a second.
+         */
+        void run(Lead lead) throws Exception;
+    }
+
+    /**
+     * Returns a number that is higher than that of every earlier leader. A system that remembers the highest token that
+     * it has seen, and refuses lower ones, is safe from deposed leaders.
+     */
+    long fencingToken();
+
+    /** Returns whether this process is still the leader, as far as it knows. Once false, the result stays false. */
+    boolean isActive();
+}

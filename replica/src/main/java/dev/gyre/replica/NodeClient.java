@@ -1,0 +1,85 @@
+package dev.gyre.replica;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.replica.client.ClientCore;
+import dev.gyre.replica.client.SimulatedTransport;
+import java.time.Duration;
+import java.util.function.Predicate;
+
+/**
+ * A deterministic client of a replicated state machine, for a simulation or for the inside of a node. It has the
+ * guarantees of a {@link ReplicaClient} and shares its code, but returns promises and uses no threads.
+ *
+ * <pre>{@code
+ * var client = NodeClient.in(run, spec);
+ * run.every(Duration.ofMillis(100), () -> client.submit(new Add(1)).whenDone(outcomes::add));
+ * }</pre>
+ *
+ * <p>This class is not thread-safe. Use it on the thread of its simulation or node.
+ *
+ * @param <C> the type of the commands
+ * @param <R> the type of the replies and events
+ * @see ReplicaService#client
+ */
+public final class NodeClient<C, R> {
+    private final ClientCore<C, R> core;
+
+    NodeClient(ClientCore<C, R> core) {
+        this.core = core;
+    }
+
+    /** Returns a new client of the {@link ReplicaService}s in a simulation. It moves to a random node when one fails. */
+    public static <C, R> NodeClient<C, R> in(SimulationRun<ReplicaProtocol> run, ReplicaSpec<C, R, ?> spec) {
+        return new NodeClient<>(new ClientCore<>(new SimulatedTransport(run), spec.codecs()));
+    }
+
+    /** Applies a command exactly once, as {@link ReplicaClient#submit(Object)} does. */
+    public Promise<R> submit(C command) {
+        return submit(command, ClientCore.DEFAULT_TIMEOUT);
+    }
+
+    /** Applies a command exactly once, as {@link ReplicaClient#submit(Object, Duration)} does. */
+    public Promise<R> submit(C command, Duration timeout) {
+        return core.submit(core.encode(command), ClientCore.requirePositive(timeout));
+    }
+
+    /** Applies a query, as {@link ReplicaClient#query(Object)} does. */
+    public Promise<R> query(C command) {
+        return core.query(core.encode(command), ClientCore.DEFAULT_TIMEOUT);
+    }
+
+    /** Returns a promise of the index of the latest entry, as {@link ReplicaClient#index} does. */
+    public Promise<Long> index() {
+        return core.index(ClientCore.DEFAULT_TIMEOUT);
+    }
+
+    /**
+     * Passes the events after an index to a listener, as {@link ReplicaClient#watch} does.
+     *
+     * @param listener receives each event, and returns whether the watch should continue
+     * @return a promise of the index of the event at which the listener ended the watch. It fails if the watch does.
+     */
+    public Promise<Long> watch(String prefix, long after, Predicate<? super Published<R>> listener) {
+        var ended = new Promise<Long>();
+        poll(prefix, after, listener, ended);
+        return ended;
+    }
+
+    private void poll(String prefix, long after, Predicate<? super Published<R>> listener, Promise<Long> ended) {
+        core.poll(prefix, after).page().whenDone(outcome -> {
+            if (!(outcome instanceof Outcome.Ok<ClientCore.Page<R>>(var page))) {
+                ended.complete(outcome.map(ClientCore.Page::index));
+                return;
+            }
+            for (var event : page.events()) {
+                if (!listener.test(event)) {
+                    ended.complete(new Outcome.Ok<>(event.index()));
+                    return;
+                }
+            }
+            poll(prefix, page.index(), listener, ended);
+        });
+    }
+}

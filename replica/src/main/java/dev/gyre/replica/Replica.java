@@ -1,0 +1,336 @@
+package dev.gyre.replica;
+
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.Service;
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.host.LocalHost;
+import dev.gyre.net.NetNode;
+import dev.gyre.net.NetOptions;
+import dev.gyre.net.NetSettings;
+import dev.gyre.raft.RaftService;
+import dev.gyre.raft.replicated.Admin;
+import dev.gyre.replica.client.ClientCore;
+import dev.gyre.replica.thread.FutureBridge;
+import dev.gyre.replica.thread.LeaderThread;
+import dev.gyre.replica.thread.RunningNode;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One replica of a {@link Machine}, embedded in an application. Start one in each of three or five processes. Together
+ * they serve commands as long as a majority of them can reach each other.
+ *
+ * <pre>{@code
+ * try (var replica = Replica.start(settings, Counter.class, Counter::new)) {
+ *     CompletableFuture<Long> reply = replica.submit(new Add(5));
+ *     long total = replica.read(counter -> counter.total).join();
+ *     replica.whileLeading(lead -> runScheduler(lead.fencingToken()));
+ *     // …
+ * }
+ * }</pre>
+ *
+ * <p>A replica is also a {@linkplain ReplicaClient client} of its group, with all roles. Any replica accepts commands,
+ * and applies each exactly once. Other programs connect to the same port with a {@code ReplicaClient}, with
+ * {@linkplain ReplicaProtocol JSON lines}, or with the command {@code raft-admin}.
+ *
+ * <p>This class is thread-safe, but a machine must not call it. The replica's threads are daemons, so an application
+ * that has nothing else to do must wait for {@link #ended}.
+ *
+ * @param <C> the type of the commands
+ * @param <R> the type of the replies and events
+ * @param <S> the class of the machine
+ */
+public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<C, R> {
+    private static final Logger log = LoggerFactory.getLogger(Replica.class);
+
+    /** How long {@link #close} waits for each task of the leader before it lets another process lead. */
+    private static final Duration TASK_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final Duration READ_RETRY_DELAY = Duration.ofMillis(50);
+
+    private final String nodeId;
+    private final RunningNode node;
+    private final FutureBridge bridge;
+    private final ReplicaService<C, R, S> service;
+    private final CompletableFuture<Void> ended;
+    private final List<LeaderThread> tasks = new ArrayList<>();
+    private boolean isClosing;
+
+    private Replica(String nodeId, RunningNode node, FutureBridge bridge, Startup<C, R, S> startup) {
+        super(bridge, startup.service().clientCore(), node.stop());
+        this.nodeId = nodeId;
+        this.node = node;
+        this.bridge = bridge;
+        service = startup.service();
+        ended = node.ended()
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            bridge.end(nodeId + " has stopped" + (failure == null ? "" : ": " + failure.getMessage()));
+                            stopTasks();
+                            startup.closeMachine();
+                        },
+                        Thread::startVirtualThread);
+    }
+
+    /** Creates the service on the node's thread, and hands it to the thread that starts the node. */
+    private static final class Startup<C, R, S extends Machine<C, R>>
+            implements ServiceFactory<ReplicaProtocol, Runnable> {
+        private final ReplicaSpec<C, R, S> spec;
+        private volatile @Nullable ReplicaService<C, R, S> service;
+        private volatile Closeable machine = () -> {};
+
+        Startup(ReplicaSpec<C, R, S> spec) {
+            this.spec = spec;
+        }
+
+        @Override
+        public Service<ReplicaProtocol, Runnable> create(NodeContext<ReplicaProtocol, Runnable> context) {
+            try {
+                service = new ReplicaService<>(context, spec, opened -> machine = opened);
+                return service();
+            } finally {
+                if (service == null) {
+                    closeMachine();
+                }
+            }
+        }
+
+        ReplicaService<C, R, S> service() {
+            return Objects.requireNonNull(service);
+        }
+
+        void closeMachine() {
+            try {
+                machine.close();
+            } catch (IOException e) {
+                log.warn("the machine could not be closed", e);
+            }
+        }
+    }
+
+    /**
+     * Starts a replica on the network, with the {@linkplain ReplicaSpec#of default definition} of a machine and without
+     * client authentication. See {@link #start(NetSettings, NetOptions, ReplicaSpec)}.
+     */
+    public static <C, R, S extends Machine<C, R>> Replica<C, R, S> start(
+            NetSettings settings, Class<S> type, Supplier<S> factory) {
+        return start(settings, ReplicaSpec.of(type, factory));
+    }
+
+    /**
+     * Starts a replica on the network, without client authentication. See
+     * {@link #start(NetSettings, NetOptions, ReplicaSpec)}.
+     */
+    public static <C, R, S extends Machine<C, R>> Replica<C, R, S> start(
+            NetSettings settings, ReplicaSpec<C, R, S> spec) {
+        return start(settings, NetOptions.DEFAULT, spec);
+    }
+
+    /**
+     * Starts a replica on the network, and returns when its port is open. It does not wait for the other members;
+     * requests do.
+     *
+     * @param settings the id, the address and the peers of this node, and its {@linkplain NetSettings#dataIn data
+     *     folder}, without which it forgets everything when it stops. To join an existing group, pass the
+     *     {@linkplain NetSettings#withArguments argument} {@code --join}, and call {@link #addMember} at a member.
+     * @throws IllegalArgumentException if the settings or the options are unusable
+     * @throws IllegalStateException if the port cannot be bound, or the machine or its log cannot be opened
+     */
+    public static <C, R, S extends Machine<C, R>> Replica<C, R, S> start(
+            NetSettings settings, NetOptions options, ReplicaSpec<C, R, S> spec) {
+        var startup = new Startup<>(spec);
+        var node = RunningNode.of(NetNode.start(settings, options, ReplicaProtocol.class, startup));
+        return new Replica<>(settings.nodeId(), node, new FutureBridge(node.loop()), startup);
+    }
+
+    /**
+     * Starts a replica on a host whose nodes all run in this JVM, for example in an integration test.
+     *
+     * @param id one of the host's {@linkplain LocalHost#nodeIds ids}
+     * @throws IllegalStateException if that node is already running, or the machine or its log cannot be opened
+     */
+    public static <C, R, S extends Machine<C, R>> Replica<C, R, S> start(
+            LocalHost host, String id, ReplicaSpec<C, R, S> spec) {
+        var startup = new Startup<>(spec);
+        host.start(id, ReplicaProtocol.class, startup);
+        var node = RunningNode.of(host, id);
+        return new Replica<>(id, node, new FutureBridge(node.loop()), startup);
+    }
+
+    /**
+     * Reads this replica's machine, once it includes every command that was acknowledged before this call. Nothing is
+     * written to the log. If no leader confirms the read within 30 seconds, the future fails with an {@link RpcError}.
+     *
+     * @param reader runs while no command is applied, on the same threads as {@link Machine#apply}. It must not change
+     *     the machine, and must copy any mutable part that it returns. If it throws, the future fails with that
+     *     exception.
+     */
+    public <T extends @Nullable Object> CompletableFuture<T> read(Function<? super S, ? extends T> reader) {
+        // An outcome could carry neither null nor the reader's own exception.
+        Function<S, Supplier<T>> capturing = machine -> {
+            try {
+                T value = reader.apply(machine);
+                return () -> value;
+            } catch (RuntimeException failure) {
+                return () -> {
+                    throw failure;
+                };
+            }
+        };
+        return bridge.call(() -> readUntil(service.node().nowNanos() + ClientCore.DEFAULT_TIMEOUT.toNanos(), capturing))
+                .thenApply(Supplier::get);
+    }
+
+    private <T> Promise<T> readUntil(long deadlineNanos, Function<S, T> reader) {
+        var result = new Promise<T>();
+        service.member().<T>read(reader).whenDone(outcome -> {
+            if (outcome instanceof Outcome.Failed && service.node().nowNanos() - deadlineNanos < 0) {
+                service.node()
+                        .timers()
+                        .after(
+                                READ_RETRY_DELAY,
+                                () -> readUntil(deadlineNanos, reader).whenDone(result::complete));
+            } else {
+                result.complete(outcome);
+            }
+        });
+        return result;
+    }
+
+    /**
+     * Runs a task whenever this replica becomes the leader, and returns immediately. The task starts when the replica
+     * has applied all commands of earlier leaders. It runs on a thread of its own, which is interrupted when the replica
+     * learns that it is no longer the leader, or stops. It does not start again before it has returned.
+     *
+     * @throws IllegalStateException if the replica has been closed or has stopped
+     */
+    public void whileLeading(Lead.Task task) {
+        var thread = new LeaderThread(nodeId, task);
+        synchronized (tasks) {
+            if (isClosing) {
+                throw new IllegalStateException(nodeId + " has stopped, and will not lead again");
+            }
+            tasks.add(thread);
+            thread.start();
+        }
+        bridge.execute(() -> service.onLeadership(thread::changed));
+    }
+
+    /** Returns a future of the id of the leader, as far as this replica knows. */
+    public CompletableFuture<Optional<String>> leader() {
+        return inspect(service::leader);
+    }
+
+    /**
+     * Returns a future of the conditions at this replica that need an operator's attention, such as a damaged file or
+     * a member whose state differs. Each element says what is wrong and what to do.
+     */
+    public CompletableFuture<List<String>> problems() {
+        return inspect(service::problems);
+    }
+
+    /** Returns a future of the members that this replica {@linkplain RaftService#liveMembers believes to be alive}. */
+    public CompletableFuture<SortedSet<String>> liveMembers() {
+        return inspect(() -> service.raft().liveMembers());
+    }
+
+    private <T> CompletableFuture<T> inspect(Supplier<T> value) {
+        return bridge.call(() -> Promise.of(new Outcome.Ok<>(value.get())));
+    }
+
+    /**
+     * Adds a node that was started with {@code --join} as a voter. Any member accepts the request.
+     *
+     * @param address the {@code host:port} at which the node listens
+     * @return a future that succeeds when the node has caught up and the change is committed
+     */
+    public CompletableFuture<Void> addMember(String id, String address) {
+        return administer(new Admin.AddMember(id, Optional.of(address)));
+    }
+
+    /** Removes a member, which need not be running. The future succeeds when the change is committed. */
+    public CompletableFuture<Void> removeMember(String id) {
+        return administer(new Admin.RemoveMember(id));
+    }
+
+    private CompletableFuture<Void> administer(Admin request) {
+        return bridge.call(() -> service.member().admin().serve(request)).thenRun(() -> {});
+    }
+
+    /**
+     * Makes this replica hand over its leadership, and keeps it from leading until {@link #undrain} or a restart; see
+     * {@link RaftService#drain}. The future succeeds when it no longer leads.
+     */
+    public CompletableFuture<Void> drain() {
+        return bridge.call(() -> service.raft().drain()).thenRun(() -> {});
+    }
+
+    /** Lets this replica lead again after {@link #drain}. */
+    public void undrain() {
+        bridge.execute(() -> service.raft().undrain());
+    }
+
+    /**
+     * Returns the node on which this replica runs, for its addresses, its connections and its metrics.
+     *
+     * @throws IllegalStateException if the replica runs on a {@link LocalHost}
+     */
+    public NetNode<ReplicaProtocol, Runnable> netNode() {
+        return node.net().orElseThrow(() -> new IllegalStateException(nodeId + " runs on a LocalHost"));
+    }
+
+    /**
+     * Returns a future that completes when the replica has stopped and closed its machine: normally after
+     * {@link #close}, and exceptionally, with the cause, if it has failed. A replica cannot be restarted; start a new one.
+     */
+    public CompletableFuture<Void> ended() {
+        return ended.copy();
+    }
+
+    private List<LeaderThread> stopTasks() {
+        synchronized (tasks) {
+            isClosing = true;
+            tasks.forEach(LeaderThread::stop);
+            return List.copyOf(tasks);
+        }
+    }
+
+    /**
+     * Shuts the replica down gracefully, and waits for that. It first interrupts the leader's tasks and waits up to five
+     * seconds for each, then hands over its leadership, and finally commits and closes a {@link DiskMachine}. Calling
+     * this again has no effect.
+     */
+    @Override
+    public void close() {
+        try {
+            for (var task : stopTasks()) {
+                if (!task.awaitEnd(TASK_TIMEOUT)) {
+                    log.warn("{}: a leader's task has ignored its interrupt for {}", nodeId, TASK_TIMEOUT);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        // A task that closes its own replica has just been interrupted, which would cut the shutdown short.
+        boolean isInterrupted = Thread.interrupted();
+        super.close();
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

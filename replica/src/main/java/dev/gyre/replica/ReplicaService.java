@@ -1,0 +1,141 @@
+package dev.gyre.replica;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Event;
+import dev.gyre.core.Network;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Promise;
+import dev.gyre.core.Service;
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.StorageException;
+import dev.gyre.raft.RaftService;
+import dev.gyre.raft.replicated.Admin;
+import dev.gyre.replica.client.ClientCore;
+import dev.gyre.replica.client.LocalTransport;
+import dev.gyre.replica.node.Member;
+import dev.gyre.replica.state.ReplicatedState;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * One replica of a {@link Machine} as a deterministic {@link Service}. {@link Replica} runs this service inside an
+ * application. Use it directly to test a machine in the simulator, or to run a server with {@code Node.run}:
+ *
+ * <pre>{@code
+ * var simulation = Simulation.of(ReplicaProtocol.class, ReplicaService.factory(spec));
+ * }</pre>
+ *
+ * <p>It serves the {@link ReplicaProtocol} and the {@link Admin} protocol, except for backups. A node whose arguments
+ * include {@code --join} waits to be added to an existing group. A simulation compares the states of the replicas, and
+ * fails if they differ.
+ *
+ * <p>The constructor and all methods must be called on the node's thread. The service's signals are actions, which it
+ * runs on that thread.
+ *
+ * @param <C> the type of the commands
+ * @param <R> the type of the replies and events
+ * @param <S> the class of the machine
+ */
+public final class ReplicaService<C, R, S extends Machine<C, R>> implements Service<ReplicaProtocol, Runnable> {
+    private final NodeContext<ReplicaProtocol, Runnable> node;
+    private final ReplicatedState<C, R, S> state;
+    private final Member<C, R, S> member;
+    private final ClientCore<C, R> client;
+
+    /**
+     * Creates the machine and the replica, which then reads its log and contacts its peers. Call this from the node's
+     * service factory.
+     *
+     * @throws IllegalArgumentException if the machine, its commands or its replies have a type that cannot be stored
+     * @throws StorageException if the log on disk cannot be used, for example because it belongs to another node
+     * @throws UncheckedIOException if a {@link DiskMachine} cannot report its last commit
+     */
+    public ReplicaService(NodeContext<ReplicaProtocol, Runnable> node, ReplicaSpec<C, R, S> spec) {
+        this(node, spec, state -> {});
+    }
+
+    /** @param opened receives what has to be closed when the node ends, even if this constructor fails */
+    ReplicaService(NodeContext<ReplicaProtocol, Runnable> node, ReplicaSpec<C, R, S> spec, Consumer<Closeable> opened) {
+        this.node = node;
+        var codecs = spec.codecs();
+        state = spec.open(node, codecs);
+        opened.accept(state::close);
+        try {
+            member = new Member<>(node, codecs, state, spec.settings(codecs));
+        } catch (IOException e) {
+            throw new UncheckedIOException("the machine cannot read its last commit: " + e.getMessage(), e);
+        }
+        client = new ClientCore<>(new LocalTransport(node, member::serve), codecs);
+    }
+
+    /** Returns a factory of replicas, for a simulation or a host. */
+    public static <C, R, S extends Machine<C, R>> ServiceFactory<ReplicaProtocol, Runnable> factory(
+            ReplicaSpec<C, R, S> spec) {
+        return node -> new ReplicaService<>(node, spec);
+    }
+
+    /** Returns the client through which this node submits commands of its own, with all roles. */
+    public NodeClient<C, R> client() {
+        return new NodeClient<>(client);
+    }
+
+    /**
+     * Reads the machine, as {@link Replica#read} does, but without retries: the promise fails with
+     * {@link ErrorCode#TEMPORARILY_UNAVAILABLE} if no leader confirms the read in time.
+     */
+    public <T> Promise<T> read(Function<? super S, ? extends T> reader) {
+        return node.guarded(member.read(reader));
+    }
+
+    /**
+     * Registers a listener for this node's leadership. It receives a {@linkplain Lead#fencingToken fencing token} when
+     * the node has been elected and has applied all earlier commands, and an empty value when the node learns that it
+     * is no longer the leader. If the node is already leading, the listener is called before this method returns.
+     */
+    public void onLeadership(Consumer<OptionalLong> listener) {
+        member.onLeadership(listener);
+    }
+
+    /** Returns the id of the leader, as far as this node knows. */
+    public Optional<String> leader() {
+        return member.leader();
+    }
+
+    /** Returns the conditions at this node that need an operator's attention, as {@link Replica#problems} does. */
+    public List<String> problems() {
+        return member.admin().problems();
+    }
+
+    /** Returns the Raft group, for its status and its members. Do not propose to it, or give it snapshots. */
+    public RaftService<?> raft() {
+        return member.raft();
+    }
+
+    /** Handles a message or runs an action. Only the host calls this method. */
+    @Override
+    public void step(Event<ReplicaProtocol, Runnable> event, Network<ReplicaProtocol> network) {
+        switch (event) {
+            case Event.Received(var message) -> member.receive(message, network);
+            case Event.Signal(var action) -> action.run();
+            case Event.EndOfInput() -> member.shutDown();
+        }
+    }
+
+    Member<C, R, S> member() {
+        return member;
+    }
+
+    ClientCore<C, R> clientCore() {
+        return client;
+    }
+
+    NodeContext<ReplicaProtocol, Runnable> node() {
+        return node;
+    }
+}

@@ -1,0 +1,204 @@
+package dev.gyre.replica;
+
+import dev.gyre.core.NodeContext;
+import dev.gyre.raft.core.RaftSettings;
+import dev.gyre.raft.storage.EntryCodec;
+import dev.gyre.replica.node.MemberSettings;
+import dev.gyre.replica.state.Codecs;
+import dev.gyre.replica.state.MachineHolder;
+import dev.gyre.replica.state.ReplicatedState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The definition of a replicated state machine: how to create it, its codecs and its settings. Instances are immutable.
+ *
+ * <pre>{@code
+ * var spec = ReplicaSpec.of(Counter.class, Counter::new).withEventHistory(16 << 20);
+ * }</pre>
+ *
+ * <p>All members and clients must use the same codecs. The other settings may differ between members, for example
+ * during a rolling restart.
+ *
+ * @param <C> the type of the commands
+ * @param <R> the type of the replies and events
+ * @param <S> the class of the machine
+ */
+public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
+    /** A retry must reach the log well within the life of its session. */
+    private static final Duration MIN_SESSION_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration MAX_DURATION = Duration.ofDays(3650);
+
+    private final Class<S> type;
+    private final Function<Optional<Path>, S> factory;
+
+    // A method that derives a copy assigns these before it returns the copy.
+    private Optional<EntryCodec<C>> commandCodec = Optional.empty();
+    private Optional<EntryCodec<R>> replyCodec = Optional.empty();
+    private Optional<SnapshotCodec<S>> snapshotCodec = Optional.empty();
+    private OptionalInt version = OptionalInt.empty();
+    private RaftSettings raftSettings = RaftSettings.defaults();
+    private Duration sessionTimeout = Duration.ofHours(1);
+    private Duration hashInterval = Duration.ofMinutes(1);
+    private int eventHistoryBytes = 4 << 20;
+
+    private ReplicaSpec(Class<S> type, Function<Optional<Path>, S> factory) {
+        this.type = type;
+        this.factory = factory;
+    }
+
+    /**
+     * Returns the default definition of a machine.
+     *
+     * @param type the class of the machine, which must name its types of commands and replies in its declaration
+     * @param factory creates the machine, once for each start of a replica. A machine in memory must have the same
+     *     initial state at all members.
+     */
+    public static <C, R, S extends Machine<C, R>> ReplicaSpec<C, R, S> of(Class<S> type, Supplier<S> factory) {
+        return new ReplicaSpec<>(type, folder -> factory.get());
+    }
+
+    /**
+     * Returns the default definition of a machine that keeps its files beside the log, so that they are copied and
+     * deleted together. The node must have a data folder. A simulated node has none, so use {@link #of} there.
+     *
+     * @param factory opens the machine in the folder {@code machine} of the node's data folder, which exists
+     */
+    public static <C, R, S extends DiskMachine<C, R>> ReplicaSpec<C, R, S> onDisk(
+            Class<S> type, Function<Path, S> factory) {
+        return new ReplicaSpec<>(type, dataFolder -> {
+            var folder = dataFolder
+                    .orElseThrow(() -> new IllegalArgumentException(type.getSimpleName()
+                            + " keeps its state on disk, but the node has no data folder: set one with"
+                            + " NetSettings.dataIn or --data-dir"))
+                    .resolve("machine");
+            try {
+                return factory.apply(Files.createDirectories(folder));
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot create the folder " + folder + ": " + e, e);
+            }
+        });
+    }
+
+    private ReplicaSpec<C, R, S> with(Consumer<ReplicaSpec<C, R, S>> change) {
+        var copy = new ReplicaSpec<C, R, S>(type, factory);
+        copy.commandCodec = commandCodec;
+        copy.replyCodec = replyCodec;
+        copy.snapshotCodec = snapshotCodec;
+        copy.version = version;
+        copy.raftSettings = raftSettings;
+        copy.sessionTimeout = sessionTimeout;
+        copy.hashInterval = hashInterval;
+        copy.eventHistoryBytes = eventHistoryBytes;
+        change.accept(copy);
+        return copy;
+    }
+
+    /** Returns a copy that encodes commands with {@code codec} instead of as JSON. */
+    public ReplicaSpec<C, R, S> withCommandCodec(EntryCodec<C> codec) {
+        return with(copy -> copy.commandCodec = Optional.of(codec));
+    }
+
+    /** Returns a copy that encodes replies and events with {@code codec} instead of as JSON. */
+    public ReplicaSpec<C, R, S> withReplyCodec(EntryCodec<R> codec) {
+        return with(copy -> copy.replyCodec = Optional.of(codec));
+    }
+
+    /**
+     * Returns a copy that writes snapshots with {@code codec} instead of as JSON.
+     *
+     * @throws IllegalArgumentException if the machine is a {@link DiskMachine}, which writes its own checkpoints
+     */
+    public ReplicaSpec<C, R, S> withSnapshotCodec(SnapshotCodec<S> codec) {
+        if (DiskMachine.class.isAssignableFrom(type)) {
+            throw new IllegalArgumentException(
+                    type.getSimpleName() + " is a DiskMachine, which writes its own checkpoints and needs no codec");
+        }
+        return with(copy -> copy.snapshotCodec = Optional.of(codec));
+    }
+
+    /**
+     * Returns a copy that announces the given program version, instead of the highest {@link Since} of its commands.
+     * Use a higher one for a change that adds no command. Use the previous one to roll out a new program without
+     * activating it, which keeps a rollback possible.
+     *
+     * @throws IllegalArgumentException if {@code number} is less than 1
+     */
+    public ReplicaSpec<C, R, S> withVersion(int number) {
+        if (number < 1) {
+            throw new IllegalArgumentException("the program version must be at least 1, but was " + number);
+        }
+        return with(copy -> copy.version = OptionalInt.of(number));
+    }
+
+    /** Returns a copy with the given election timeouts, size limits and snapshot thresholds. */
+    public ReplicaSpec<C, R, S> withRaftSettings(RaftSettings settings) {
+        return with(copy -> copy.raftSettings = settings);
+    }
+
+    /**
+     * Returns a copy with the given time after which an unused session expires; the default is an hour. The leader's
+     * value applies. A client whose session has expired opens a new one by itself.
+     *
+     * @throws IllegalArgumentException unless the timeout is between ten seconds and ten years
+     */
+    public ReplicaSpec<C, R, S> withSessionTimeout(Duration timeout) {
+        requireWithin("the session timeout", timeout, MIN_SESSION_TIMEOUT);
+        return with(copy -> copy.sessionTimeout = timeout);
+    }
+
+    /**
+     * Returns a copy with the given interval at which the members compare hashes of their states; the default is a
+     * minute. The leader's value applies. It is stretched so that hashing takes at most a hundredth of the time.
+     *
+     * @throws IllegalArgumentException unless the interval is between 100 milliseconds and ten years
+     */
+    public ReplicaSpec<C, R, S> withHashInterval(Duration interval) {
+        requireWithin("the hash interval", interval, Duration.ofMillis(100));
+        return with(copy -> copy.hashInterval = interval);
+    }
+
+    /**
+     * Returns a copy that retains about {@code bytes} of the latest events for watches; the default is 4 MiB. A watch
+     * that falls further behind fails. The history is part of every snapshot, and of every commit of a
+     * {@link DiskMachine}.
+     *
+     * @throws IllegalArgumentException unless {@code bytes} is between 1 and 256 MiB
+     */
+    public ReplicaSpec<C, R, S> withEventHistory(int bytes) {
+        if (bytes < 1 || bytes > 1 << 28) {
+            throw new IllegalArgumentException("the event history must have 1 byte to 256 MiB, but was " + bytes);
+        }
+        return with(copy -> copy.eventHistoryBytes = bytes);
+    }
+
+    private static void requireWithin(String name, Duration value, Duration min) {
+        if (value.compareTo(min) < 0 || value.compareTo(MAX_DURATION) > 0) {
+            throw new IllegalArgumentException(name + " must be between " + min + " and ten years, but was " + value);
+        }
+    }
+
+    Codecs<C, R> codecs() {
+        return Codecs.of(type, commandCodec, replyCodec);
+    }
+
+    /** Creates the machine and the state around it. */
+    ReplicatedState<C, R, S> open(NodeContext<?, ?> node, Codecs<C, R> codecs) {
+        int supportedVersion = Math.max(version.orElse(1), codecs.highestVersion());
+        var machine = MachineHolder.of(type, factory.apply(node.storage().folder()), snapshotCodec, codecs);
+        return new ReplicatedState<>(machine, codecs, supportedVersion, eventHistoryBytes);
+    }
+
+    MemberSettings settings(Codecs<C, R> codecs) {
+        return new MemberSettings(raftSettings, version.orElse(codecs.highestVersion()), sessionTimeout, hashInterval);
+    }
+}

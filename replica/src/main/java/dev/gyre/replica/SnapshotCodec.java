@@ -1,0 +1,32 @@
+package dev.gyre.replica;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+
+/**
+ * The format of the snapshots of a machine in memory, for use instead of JSON. The methods run on a background thread,
+ * while no command is applied to the machine that they are given.
+ *
+ * @param <S> the class of the machine
+ * @see ReplicaSpec#withSnapshotCodec
+ */
+public interface SnapshotCodec<S> {
+    /** Writes the whole state, in less than 2 GiB. If this fails, the replica keeps its log and reports a problem. */
+    void write(S machine, OutputStream out) throws IOException;
+
+    /** Returns a new machine with the state that {@link #write} has written. If this fails, the replica stops. */
+    S read(InputStream in) throws IOException;
+
+    /**
+     * Returns a hash by which replicas are compared. The default is a checksum of what {@link #write} writes. Override
+     * it if equal states can be written differently, for example in the iteration order of a hash table.
+     */
+    default long hash(S machine) throws IOException {
+        var checksum = new CRC32C();
+        write(machine, new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+        return checksum.getValue();
+    }
+}

@@ -1,0 +1,45 @@
+package dev.gyre.replica.client;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.simulation.SimulatedClient;
+import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.replica.ReplicaProtocol;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** The transport of a client in a simulation. */
+public final class SimulatedTransport implements Transport {
+    private final SimulationRun<ReplicaProtocol> run;
+    private final SimulatedClient<ReplicaProtocol> client;
+    private String node;
+
+    public SimulatedTransport(SimulationRun<ReplicaProtocol> run) {
+        this.run = run;
+        client = run.client();
+        node = run.anyNode();
+    }
+
+    @Override
+    public Promise<ReplicaProtocol> call(ReplicaProtocol request, Duration timeout) {
+        var target = node;
+        var reply = client.call(target, request, timeout);
+        reply.whenDone(outcome -> {
+            if (!(outcome instanceof Outcome.Ok) && node.equals(target)) {
+                node = run.anyNode();
+            }
+        });
+        return reply;
+    }
+
+    @Override
+    public Runnable after(Duration delay, Runnable action) {
+        var isCancelled = new AtomicBoolean();
+        run.after(delay, () -> {
+            if (!isCancelled.get()) {
+                action.run();
+            }
+        });
+        return () -> isCancelled.set(true);
+    }
+}

@@ -1,0 +1,115 @@
+package dev.gyre.replica.thread;
+
+import dev.gyre.core.Promise;
+import dev.gyre.replica.Published;
+import dev.gyre.replica.Watch;
+import dev.gyre.replica.client.ClientCore;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A watch that fetches a page of events, passes them to its listener, and only then fetches the next. */
+public final class WatchThread<R> implements Watch {
+    private static final Logger log = LoggerFactory.getLogger(WatchThread.class);
+
+    private final FutureBridge bridge;
+    private final ClientCore<?, R> client;
+    private final String prefix;
+    private final Consumer<? super Published<R>> listener;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+    private volatile long index;
+    private volatile boolean isClosed;
+
+    /** Cancels the current request. It is confined to the client's thread. */
+    private Runnable cancelPoll = () -> {};
+
+    private WatchThread(
+            FutureBridge bridge,
+            ClientCore<?, R> client,
+            String prefix,
+            long after,
+            Consumer<? super Published<R>> listener) {
+        this.bridge = bridge;
+        this.client = client;
+        this.prefix = prefix;
+        this.index = after;
+        this.listener = listener;
+    }
+
+    public static <R> Watch start(
+            FutureBridge bridge,
+            ClientCore<?, R> client,
+            String prefix,
+            long after,
+            Consumer<? super Published<R>> listener) {
+        var watch = new WatchThread<>(bridge, client, prefix, after, listener);
+        Thread.ofVirtual()
+                .name("gyre-watch")
+                .uncaughtExceptionHandler((thread, failure) -> watch.fail(failure))
+                .start(watch::run);
+        return watch;
+    }
+
+    private void run() {
+        try {
+            while (!isClosed) {
+                deliver(bridge.call(this::poll).join());
+            }
+        } catch (CompletionException failure) {
+            if (!isClosed) {
+                fail(Objects.requireNonNullElse(failure.getCause(), failure));
+            }
+        }
+        ended.complete(null);
+    }
+
+    private Promise<ClientCore.Page<R>> poll() {
+        var poll = client.poll(prefix, index);
+        cancelPoll = poll.cancel();
+        if (isClosed) {
+            cancelPoll.run();
+        }
+        return poll.page();
+    }
+
+    private void deliver(ClientCore.Page<R> page) {
+        var events = page.events();
+        for (int i = 0; i < events.size(); i++) {
+            var event = events.get(i);
+            if (isClosed && (i == 0 || events.get(i - 1).index() != event.index())) {
+                return;
+            }
+            listener.accept(event);
+            if (i + 1 == events.size() || events.get(i + 1).index() != event.index()) {
+                index = event.index();
+            }
+        }
+        index = page.index();
+    }
+
+    private void fail(Throwable failure) {
+        if (!bridge.isEnded()) {
+            log.warn("a watch has ended after index {}", index, failure);
+        }
+        ended.completeExceptionally(failure);
+    }
+
+    @Override
+    public long index() {
+        return index;
+    }
+
+    @Override
+    public CompletableFuture<Void> ended() {
+        return ended.copy();
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        bridge.execute(() -> cancelPoll.run());
+    }
+}

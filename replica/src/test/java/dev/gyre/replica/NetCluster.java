@@ -1,0 +1,111 @@
+package dev.gyre.replica;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.gyre.net.Address;
+import dev.gyre.net.NetSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+
+/** Replicas in this JVM, with real sockets and files. */
+final class NetCluster<C, R, S extends Machine<C, R>> implements AutoCloseable {
+    private final Path folder;
+    private final NavigableMap<String, Address> addresses = new TreeMap<>();
+    private final NavigableMap<String, Replica<C, R, S>> running = new TreeMap<>();
+
+    NetCluster(Path folder, int size) {
+        this.folder = folder;
+        for (int i = 0; i < size; i++) {
+            addresses.put("n" + i, freeAddress());
+        }
+    }
+
+    static <C, R, S extends Machine<C, R>> NetCluster<C, R, S> start(Path folder, ReplicaSpec<C, R, S> spec) {
+        var cluster = new NetCluster<C, R, S>(folder, 3);
+        cluster.addresses.keySet().forEach(id -> cluster.start(id, spec));
+        return cluster;
+    }
+
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(20_000 + (int) (ProcessHandle.current().pid() % 100) * 100);
+
+    /** Returns a port below the ephemeral range, where no outgoing connection can take it before a node listens. */
+    static Address freeAddress() {
+        while (true) {
+            int port = NEXT_PORT.getAndIncrement();
+            try (var probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                return Address.parse("localhost:" + probe.getLocalPort());
+            } catch (BindException taken) {
+                // Another program has this port, so the next one is tried.
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    NetSettings settings(String id) {
+        return NetSettings.of(id)
+                .listeningAt(address(id).toString())
+                .withPeers(addresses)
+                .dataIn(folder.resolve(id));
+    }
+
+    Address address(String id) {
+        return Objects.requireNonNull(addresses.get(id));
+    }
+
+    String addresses() {
+        return addresses.values().stream().map(Address::toString).collect(Collectors.joining(","));
+    }
+
+    Replica<C, R, S> start(String id, ReplicaSpec<C, R, S> spec) {
+        var replica = Replica.start(settings(id), spec);
+        running.put(id, replica);
+        return replica;
+    }
+
+    Replica<C, R, S> get(String id) {
+        return Objects.requireNonNull(running.get(id));
+    }
+
+    List<String> ids() {
+        return List.copyOf(running.keySet());
+    }
+
+    /** Returns a running leader that has confirmed a read. */
+    String leader() {
+        return await().until(
+                        () -> {
+                            var any = running.firstEntry().getValue();
+                            any.index().join();
+                            return any.leader().join().orElse("");
+                        },
+                        running::containsKey);
+    }
+
+    String follower() {
+        var leader = leader();
+        return ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
+    }
+
+    void stop(String id) {
+        Objects.requireNonNull(running.remove(id)).close();
+    }
+
+    @Override
+    public void close() {
+        // In parallel, because a replica that has lost its majority waits in vain to close its session.
+        ids().parallelStream().map(this::get).forEach(Replica::close);
+        running.clear();
+    }
+}

@@ -1,0 +1,65 @@
+package dev.gyre.replica;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
+import dev.gyre.core.RpcError;
+import java.time.Duration;
+
+/** The machine of the sweep: a counter that publishes every value, and one lease. */
+class Office implements Machine<Office.Command, Office.Reply> {
+    static final Duration LEASE = Duration.ofSeconds(2);
+
+    sealed interface Command {}
+
+    /** Takes the next number. The id is unique, so that a second application would show. */
+    record Count(int id) implements Command {}
+
+    record GetCount() implements Command {}
+
+    record Acquire() implements Command {}
+
+    @Requires(Role.MEMBER)
+    record Expire() implements Command {}
+
+    sealed interface Reply {}
+
+    record Counted(int id, int number) implements Reply {}
+
+    record Granted(long token) implements Reply {}
+
+    int count;
+    boolean isLeased;
+    long noise;
+
+    @Override
+    public boolean isQuery(Command command) {
+        return command instanceof GetCount;
+    }
+
+    @Override
+    public Reply apply(Command command, Context<Command, Reply> context) {
+        return switch (command) {
+            case Count(int id) -> {
+                noise ^= context.random().nextLong() + context.time().toNanos();
+                var counted = new Counted(id, ++count);
+                context.publish("count", counted);
+                yield counted;
+            }
+            case GetCount() -> new Counted(0, count);
+            case Acquire() -> {
+                if (isLeased) {
+                    throw new RpcError(ErrorCode.PRECONDITION_FAILED, "the lease is taken");
+                }
+                isLeased = true;
+                context.schedule("lease", LEASE, new Expire());
+                context.publish("lease", new Granted(context.index()));
+                yield new Granted(context.index());
+            }
+            case Expire() -> {
+                isLeased = false;
+                yield new Granted(0);
+            }
+        };
+    }
+}
