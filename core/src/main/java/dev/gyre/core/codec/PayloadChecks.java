@@ -1,25 +1,20 @@
 package dev.gyre.core.codec;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ValueNode;
 import java.lang.reflect.AnnotatedElement;
-import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reflective checks on payload records: that no required component is null, and that a payload was not modified after
- * it was sent. An instance caches the accessors of one record class.
+ * Reflective checks that no required component of a payload record is null. An instance caches the accessors of one
+ * record class.
  */
 public final class PayloadChecks {
     private static final ClassValue<PayloadChecks> ALL = new ClassValue<>() {
@@ -36,7 +31,8 @@ public final class PayloadChecks {
 
     /** A record component. It is required if it is neither primitive nor {@code @Nullable}. */
     private record Part(String name, Method accessor, boolean isRequired, boolean isImmutable) {
-        @Nullable Object of(Object value) {
+        @Nullable
+        Object of(Object value) {
             try {
                 return accessor.invoke(value);
             } catch (ReflectiveOperationException e) {
@@ -73,8 +69,6 @@ public final class PayloadChecks {
                 .anyMatch(RequiredUnlessNullable::marksNullable);
     }
 
-    // Null checks.
-
     /**
      * Checks that no required component of a record is null, since the receiver could not read it.
      *
@@ -106,74 +100,5 @@ public final class PayloadChecks {
             case Object[] all -> Arrays.stream(all).forEach(PayloadChecks::requireAllComplete);
             case null, default -> {}
         }
-    }
-
-    // Mutation checks.
-
-    /** Captures the current content of a value for {@link #changed}. An immutable value is returned as it is. */
-    public static @Nullable Object frozen(@Nullable Object value) {
-        if (value instanceof String || value instanceof Number || value instanceof ValueNode) {
-            return value;
-        }
-        if (value instanceof Record record) {
-            var shape = ALL.get(record.getClass());
-            return shape.isImmutable ? record : shape.frozenParts(record);
-        }
-        return switch (value) {
-            case Collection<?> all -> frozenAll(all);
-            case Map<?, ?> map -> List.of(frozenAll(map.keySet()), frozenAll(map.values()));
-            case Optional<?> optional -> frozen(optional.orElse(null));
-            case byte[] bytes -> ByteBuffer.wrap(bytes.clone());
-            case JsonNode json when json.isContainerNode() -> json.deepCopy();
-            case Object array
-            when array.getClass().isArray() -> {
-                List<@Nullable Object> copy = new ArrayList<>(Array.getLength(array));
-                for (int i = 0; i < Array.getLength(array); i++) {
-                    copy.add(frozen(Array.get(array, i)));
-                }
-                yield copy;
-            }
-            case null, default -> value;
-        };
-    }
-
-    private List<@Nullable Object> frozenParts(Record record) {
-        List<@Nullable Object> copy = new ArrayList<>(parts.size());
-        for (var part : parts) {
-            copy.add(part.isImmutable ? null : frozen(part.of(record)));
-        }
-        return copy;
-    }
-
-    private static List<@Nullable Object> frozenAll(Collection<?> all) {
-        List<@Nullable Object> copy = new ArrayList<>(all.size());
-        for (var one : all) {
-            copy.add(frozen(one));
-        }
-        return copy;
-    }
-
-    /**
-     * Returns the name of the first component of {@code payload} that has been modified, if any.
-     *
-     * @param before the earlier result of {@link #frozen} for this payload
-     */
-    public static Optional<String> changed(Object payload, @Nullable Object before) {
-        if (before instanceof Record) { // frozen returns a record only if it is immutable
-            return Optional.empty();
-        }
-        var now = frozen(payload);
-        if (now == null || now.equals(before)) {
-            return Optional.empty();
-        }
-        if (payload instanceof Record && now instanceof List<?> values && before instanceof List<?> old) {
-            var parts = ALL.get(payload.getClass()).parts;
-            for (int i = 0; i < parts.size(); i++) {
-                if (!Objects.equals(values.get(i), old.get(i))) {
-                    return Optional.of(parts.get(i).name);
-                }
-            }
-        }
-        return Optional.of("body");
     }
 }

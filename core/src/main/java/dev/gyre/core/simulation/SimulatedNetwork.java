@@ -137,8 +137,7 @@ public final class SimulatedNetwork {
 
     /**
      * Schedules the delivery of a message. The receiver gets its own copy of the payload, unless that is immutable. The
-     * delivery throws {@link IllegalStateException} if the payload has been
-     * modified in the meantime.
+     * delivery throws {@link IllegalStateException} if the payload has been modified in the meantime.
      *
      * @throws IllegalArgumentException if the destination is unknown
      */

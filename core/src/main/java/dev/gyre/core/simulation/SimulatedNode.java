@@ -51,7 +51,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     public interface Watcher {
         /**
          * Called when the service throws an unexpected exception, or when its replica has diverged. After an
-         * {@link AssertionError}, a {@link LinkageError} or an {@link InvariantViolation}, the node has also crashed.
+         * {@link InvariantViolation} or an {@link Error}, such as a failed assertion, the node has also crashed.
          */
         void failed(String node, Throwable failure);
 
@@ -98,6 +98,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     private boolean isSwitchedOff;
     private int incarnations;
     private double workLoss;
+    private int signalBudget = StepBudget.DEFAULT_STEPS;
 
     private SimulatedNode(Builder<M, S> parts, Timeline timeline, Consumer<Letter> outlet) {
         this.identity = parts.identity;
@@ -184,6 +185,11 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         crash();
         disk.wipe();
         identity = next;
+    }
+
+    /** Sets how many signals the node may handle in one step before it fails as a livelock. */
+    void limitSignals(int signals) {
+        signalBudget = signals;
     }
 
     Identity identity() {
@@ -346,6 +352,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         private final Storage storage = disk.mount(this);
         private final Hooks hooks = new Hooks();
         private final Optional<String> name = Optional.of(identity.id);
+        private int signalsInStep;
         private boolean isOver;
         private @Nullable RandomGenerator workRandom;
         /** Set only on the threads that have run the node. */
@@ -363,6 +370,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         /** Runs {@code step} on the event loop, and then schedules a wake-up for the loop's next timer. */
         void advance(Runnable step) {
             isOwnThread.set(true);
+            signalsInStep = 0;
             execute(step);
             if (!isOver) {
                 wake.cancel();
@@ -382,7 +390,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             } catch (StorageException e) {
                 crash();
                 watcher.stopped(identity.id, e);
-            } catch (AssertionError | LinkageError | InvariantViolation e) {
+            } catch (Error | InvariantViolation e) {
                 crash();
                 watcher.failed(identity.id, e);
             } finally {
@@ -463,6 +471,14 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             }
             return new Outcome.Unknown<>(new RpcError(
                     ErrorCode.TIMEOUT, "background work of " + identity.id + " timed out (a simulated fault)"));
+        }
+
+        @Override
+        public void beforeSignal() {
+            if (signalsInStep++ == signalBudget) {
+                throw new Livelock("livelock: " + identity.id + " has handled " + signalBudget + " signals in a row at "
+                        + Wording.time(timeline.nowNanos()) + "; look for a signal whose handler sends it again");
+            }
         }
 
         @Override

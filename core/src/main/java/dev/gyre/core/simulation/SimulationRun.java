@@ -367,6 +367,7 @@ public final class SimulationRun<M> {
                         streams,
                         new NodeWatcher(machines.contains(part.id())))
                 .on(timeline, network::send);
+        node.limitSignals(simulation.stepBudget());
         network.attach(part.id(), node);
         nodes.put(part.id(), node);
     }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A record of the events of a run, as a rolling hash and optionally as lines of text. Comparing the hashes of two runs
  * shows whether they were identical.
  *
- * <p>The hash covers times, message ids and names, but not payloads; a {@link Transcript} covers those. It does not use {@code hashCode}, so it is the
- * same on every JDK.
+ * <p>The hash covers times, message ids and names, but not payloads; a {@link Transcript} covers those. It does
+ * not use {@code hashCode}, so it is the same on every JDK.
  */
 public final class Trace implements SimulatedNetwork.Observer {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
