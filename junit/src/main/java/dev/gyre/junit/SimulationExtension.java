@@ -3,8 +3,9 @@ package dev.gyre.junit;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
@@ -15,12 +16,21 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * The JUnit extension behind {@link SimulationTest}. It supplies the {@link Simulation} parameter with the test's
- * seeds, and saves a failing seed so that it runs first the next time. The annotation registers it, so tests need not
- * refer to this class.
+ * seeds, saves a failing seed so that it runs first the next time, and fails a test that has run no seed.
+ * The annotation registers it, so tests need not refer to this class.
  */
 public final class SimulationExtension implements ParameterResolver, AfterTestExecutionCallback {
     /** The folder for failing seeds, relative to the working directory. */
     static final String FOLDER = ".gyre/failing-seeds";
+
+    /** The configuration parameter or system property that selects a seed to replay. */
+    static final String SEED = "gyre.seed";
+
+    private static final ExtensionContext.Namespace NAMESPACE =
+            ExtensionContext.Namespace.create(SimulationExtension.class);
+
+    /** The key that is in the store of a test once it has run a seed. */
+    private static final String HAS_RUN = "has run";
 
     private static final String RUNNING = "simulation.running(Msg.class, MyNode::new)";
 
@@ -42,16 +52,36 @@ public final class SimulationExtension implements ParameterResolver, AfterTestEx
             throw new ExtensionConfigurationException(context.getRequiredTestMethod()
                     + " has a Simulation parameter, so it must be annotated @SimulationTest with at least 1 seed");
         }
-        var seeds = new ArrayList<Long>();
+        var seeds = new LinkedHashSet<Long>();
         savedSeed(context).ifPresent(seeds::add);
-        LongStream.range(test.firstSeed(), test.firstSeed() + test.seeds())
-                .filter(seed -> !seeds.contains(seed))
-                .forEach(seeds::add);
-        return Simulation.<Nothing, Void>of(Nothing.class, node -> {
+        LongStream.range(test.firstSeed(), test.firstSeed() + test.seeds()).forEach(seeds::add);
+        var store = context.getStore(NAMESPACE);
+        var simulation = Simulation.<Nothing, Void>of(Nothing.class, node -> {
                     throw new IllegalStateException("the simulation has no service to run; call " + RUNNING
                             + " and use the simulation that it returns");
                 })
-                .seeds(List.copyOf(seeds));
+                .seeds(List.copyOf(seeds))
+                .beforeEachRun(seed -> store.put(HAS_RUN, true))
+                .replayCommand(seed -> replayCommand(context, seed));
+        replayedSeed(context).ifPresent(simulation::replaying);
+        return simulation;
+    }
+
+    private static String replayCommand(ExtensionContext context, long seed) {
+        var type = context.getRequiredTestClass().getName();
+        return "mvn test -Dtest='" + type.substring(type.lastIndexOf('.') + 1) + "#"
+                + context.getRequiredTestMethod().getName() + "' -D" + SEED + "=" + seed;
+    }
+
+    private static Optional<Long> replayedSeed(ExtensionContext context) {
+        return context.getConfigurationParameter(SEED).map(text -> {
+            try {
+                return Long.valueOf(text.strip());
+            } catch (NumberFormatException e) {
+                throw new ExtensionConfigurationException(
+                        SEED + " must be the number of the seed to replay, but was \"" + text + "\"", e);
+            }
+        });
     }
 
     private static OptionalLong savedSeed(ExtensionContext context) {
@@ -70,10 +100,16 @@ public final class SimulationExtension implements ParameterResolver, AfterTestEx
     @Override
     public void afterTestExecution(ExtensionContext context) throws IOException {
         var failure = context.getExecutionException();
-        if (failure.isEmpty()) {
+        if (failure.isPresent()) {
+            if (failure.get() instanceof SimulationFailure found) {
+                seed(context).write(found.seed());
+            }
+        } else if (context.getStore(NAMESPACE).get(HAS_RUN) == null) {
+            throw new AssertionError(context.getRequiredTestMethod().getName()
+                    + " ran no seed, so it has tested nothing. A @SimulationTest must take a Simulation<?, ?> parameter"
+                    + " and call " + RUNNING + ".test(scenario)");
+        } else if (replayedSeed(context).isEmpty()) { // one passing seed says nothing about the saved one
             seed(context).delete();
-        } else if (failure.get() instanceof SimulationFailure found) {
-            seed(context).write(found.seed());
         }
     }
 }

@@ -41,7 +41,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>JUnit calls the method once and reports all seeds as one test. If a seed fails, the run is shrunk, and the failure
  * describes the smallest run found that fails the same check. The seed is saved in the folder
  * {@value SimulationExtension#FOLDER} under the working directory, and later executions run it first until the test
- * passes.
+ * passes. To replay one seed with the nodes' log on the console, set the system property or configuration parameter
+ * {@value SimulationExtension#SEED}.
+ *
+ * <p>The test also fails if it runs no seed of the simulation that it is given, if a seed is
+ * {@linkplain Simulation#repeatEvery not deterministic}, or if a
+ * {@linkplain dev.gyre.core.simulation.SimulationRun#sometimes sometimes assertion} holds in no seed.
  *
  * <p>For a replicated service, {@link Simulation#administration(java.util.Set)} adds an operator who adds, removes,
  * replaces and wipes members.

@@ -6,6 +6,7 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,22 @@ class SimulationExtensionTest {
         }
     }
 
+    /** A test that configures its simulation and never runs it. */
+    static class Idle {
+        @SimulationTest
+        void nothing(Simulation<?, ?> simulation) {
+            simulation.running(Counter.Msg.class, Counter::new).nodes(5);
+        }
+    }
+
+    /** A test with an assertion that no seed meets. */
+    static class Unlucky {
+        @SimulationTest(seeds = 3)
+        void nothing(Simulation<?, ?> simulation) {
+            simulation.running(Counter.Msg.class, Counter::new).test(run -> run.sometimes("luck", false));
+        }
+    }
+
     @AfterEach
     void forget() throws Exception {
         Counter.isWrong = false;
@@ -37,10 +54,15 @@ class SimulationExtensionTest {
 
     /** Runs the single test of a class and returns its failure, if any. */
     private static Optional<Throwable> run(Class<?> tests) {
+        return run(tests, Map.of());
+    }
+
+    private static Optional<Throwable> run(Class<?> tests, Map<String, String> parameters) {
         var ends = new ArrayList<Optional<Throwable>>();
         var request = LauncherDiscoveryRequestBuilder.request()
                 .selectors(DiscoverySelectors.selectClass(tests))
                 .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
+                .configurationParameters(parameters)
                 .build();
         LauncherFactory.create().execute(request, new TestExecutionListener() {
             @Override
@@ -70,7 +92,9 @@ class SimulationExtensionTest {
                     .contains("expected: ReadOk[total=")
                     .contains("to 1 node, 0 fault steps and 1 client action:")
                     .contains("│─ add ")
-                    .contains("{\"value\":");
+                    .contains("{\"value\":")
+                    .contains("(CounterSimulationTest.java:")
+                    .endsWith("Replay: mvn test -Dtest='CounterSimulationTest#totalIsTheSumOfAllAdds' -Dgyre.seed=1");
             assertThat(failure.getMessage().lines()).hasSizeLessThan(20);
         });
         assertThat(KEPT.read()).hasValue(1);
@@ -94,6 +118,30 @@ class SimulationExtensionTest {
                 .satisfies(failure ->
                         assertThat(failure).hasMessageContaining("call simulation.running(Msg.class, MyNode::new)"));
         FailedSeedFile.of(Forgetful.class.getName() + ".nothing").delete();
+    }
+
+    @Test
+    void methodThatRunsNoSeedFails() {
+        assertThat(run(Idle.class).orElseThrow()).hasMessageContainingAll("ran no seed", ".test(scenario)");
+    }
+
+    @Test
+    void sometimesAssertionIsEnforcedUnlessASeedIsReplayed() {
+        assertThat(run(Unlucky.class).orElseThrow()).hasMessageContaining("\"luck\") held in none of the 3 seeds");
+        assertThat(run(Unlucky.class, Map.of("gyre.seed", "2"))).isEmpty();
+    }
+
+    @Test
+    void replayRunsOnlyItsSeedAndKeepsTheSavedOne() throws Exception {
+        Counter.isWrong = true;
+        assertThat(run(CounterSimulationTest.class, Map.of("gyre.seed", "900")).orElseThrow())
+                .hasMessageStartingWith("seed 900 fails");
+
+        Counter.isWrong = false;
+        assertThat(run(CounterSimulationTest.class, Map.of("gyre.seed", "5"))).isEmpty();
+        assertThat(KEPT.read()).hasValue(900);
+        assertThat(run(CounterSimulationTest.class, Map.of("gyre.seed", "five")).orElseThrow())
+                .hasMessageContaining("gyre.seed must be the number");
     }
 
     @Test
