@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 /**
  * A dataflow program: a graph that leads from sources through operators to sinks. A job only describes the computation.
  * {@link LocalJob} runs it on the threads of one JVM, and {@link ClusterJob} runs it on the nodes of a cluster, whether
- * those are processes or nodes in the simulator.
+ * those are processes or nodes in the simulator. {@link dev.gyre.stream.testing.JobKit} tests it there under faults.
  *
  * <pre>{@code
  * Job job = Job.named(

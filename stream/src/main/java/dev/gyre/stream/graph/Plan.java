@@ -1,5 +1,6 @@
 package dev.gyre.stream.graph;
 
+import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.manifest.Manifest;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /**
  * The execution plan of a job: its graph divided into stages that are connected by edges. It is immutable, and the same
@@ -61,6 +63,19 @@ public final class Plan {
                 byRoot.put(vertex.id(), stage);
             }
         }
+    }
+
+    /** Returns the same plan with each source replaced by what {@code replacement} returns for its name and itself. */
+    public Plan withSources(BiFunction<String, Source<?>, Source<?>> replacement) {
+        var copies = new ArrayList<Vertex>();
+        for (var vertex : vertices) {
+            var part = vertex.part() instanceof Vertex.Part.Reads(var source)
+                    ? new Vertex.Part.Reads(replacement.apply(vertex.name(), source))
+                    : vertex.part();
+            var inputs = vertex.inputs().stream().map(input -> copies.get(input.id()));
+            copies.add(new Vertex(vertex.id(), vertex.name(), part, inputs.toList()));
+        }
+        return new Plan(copies, types, program);
     }
 
     /** Returns the context in which the operators of {@code worker} are created. */

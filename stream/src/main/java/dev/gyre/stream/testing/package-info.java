@@ -1,6 +1,7 @@
 /**
- * Test harnesses that run one part of a job in isolation, on the calling thread.
+ * Test harnesses that run a job, or one part of it in isolation, on the calling thread.
  * <ul>
+ *   <li>{@link JobKit} runs a whole job on a simulated cluster under faults, and checks that its output is exact.
  *   <li>{@link OperatorKit} runs functions, folds, timers and windows.
  *   <li>{@link SourceKit} reads a source, reopens it from its position before every poll, and checks how it handles
  *       outages and other trouble.
