@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.cli;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,15 @@ final class FlagParsers {
         } catch (IOException e) {
             throw new UsageError(flag + " " + given + " is a broken symbolic link: " + e.getMessage());
         }
+    }
+
+    /** Returns the executable that a shell would find under a name, if there is one. */
+    static Optional<Path> onPath(String name) {
+        return Optional.ofNullable(System.getenv("PATH")).stream()
+                .flatMap(path -> Arrays.stream(path.split(File.pathSeparator, -1)))
+                .map(folder -> Path.of(folder, name))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst();
     }
 
     /**

@@ -18,17 +18,15 @@ record ProgramToSimulate(String name, Program<?, ?> program) {
      * @throws UsageError if the flags select no program, two programs, or one that cannot be loaded
      */
     static ProgramToSimulate of(TestFlags flags, UserNodeClassFlags service, List<String> arguments) {
+        service.checkAgainst(flags.namesBinary());
         if (service.isGiven()) {
-            if (flags.namesBinary()) {
-                throw new UsageError("--bin and --service both select the node to run; specify only one of them");
-            }
             return new ProgramToSimulate(service.name(), service.program(arguments));
         }
-        service.rejectClassPathAlone();
         try {
             String name = flags.program();
             var program = Programs.named(name, arguments)
-                    .orElseThrow(() -> FlagParsers.unknown("node", name, Programs.names()));
+                    .orElseThrow(() -> new UsageError(FlagParsers.unknown("node", name, Programs.names()).getMessage()
+ + ". To simulate your own node, use --service CLASS --class-path PATH instead of --bin"));
             return new ProgramToSimulate(name, program);
         } catch (IllegalArgumentException e) {
             throw new UsageError(String.valueOf(e.getMessage()));

@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
 /** {@code maelstrom test}: runs a workload against node processes and checks the clients' history. */
 @Command(
         name = "test",
-        description = "Starts a cluster of node processes, runs a workload against it, and checks the results.",
+        description = "Starts a cluster of node processes, runs a workload against it, and checks the results. Select an"
+ + " executable or a jar with --bin, or a Gyre service class with --service.",
         footer = {
             "",
             "Results, history, messages, logs and charts are written to store/<workload>/<time>."
@@ -42,6 +43,9 @@ final class TestCommand extends Subcommand {
 
     @Mixin
     private final TestFlags flags = new TestFlags();
+
+    @Mixin
+    private final UserNodeClassFlags service = new UserNodeClassFlags();
 
     @Mixin
     private final TransportFlag transport = new TransportFlag();
@@ -98,7 +102,7 @@ final class TestCommand extends Subcommand {
     }
 
     private TestSettings settings(long seed) {
-        return flags.settings(nodeArguments(), seed, placement());
+        return flags.settings(service, nodeArguments(), seed, placement());
     }
 
     private NodeConnectionMode placement() {

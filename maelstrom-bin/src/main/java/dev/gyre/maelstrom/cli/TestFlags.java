@@ -7,7 +7,6 @@ import dev.gyre.maelstrom.result.Availability;
 import dev.gyre.maelstrom.workload.Topology;
 import dev.gyre.maelstrom.workload.Workloads;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -22,10 +21,10 @@ final class TestFlags {
 
     @Option(
             names = "--bin",
-            paramLabel = "FILE",
-            description = "The node to run. For test, the path of an executable, which runs in the system's"
-                    + " temporary folder. For simulate, the name of an example node. Arguments after -- are"
-                    + " passed to the node.")
+            paramLabel = "NODE",
+            description = "The node to run. For test, the path of an executable or of a jar with a Main-Class,"
+                    + " which runs in the system's temporary folder. For simulate, the name of an example node."
+                    + " Not needed with --service. Arguments after -- are passed to the node.")
     private @Nullable Path bin;
 
     @Option(
@@ -154,20 +153,23 @@ final class TestFlags {
      * @param binaryArguments the arguments for each node
      * @throws UsageError if the flags are invalid
      */
-    TestSettings settings(List<String> binaryArguments, long runSeed, NodeConnectionMode placement) {
+    TestSettings settings(UserNodeClassFlags service, List<String> binaryArguments, long runSeed, NodeConnectionMode placement) {
         if (placement instanceof NodeConnectionMode.OnSockets && nodes.leaveRunning()) {
             throw new UsageError("--leave-db-running cannot be used with --transport tcp, because the nodes reach each"
                     + " other through the workbench; remove it, or use --transport stdio");
         }
         if (placement instanceof NodeConnectionMode.External(var places)) {
-            if (bin != null) {
+            service.checkAgainst(bin != null);
+            if (bin != null || service.isGiven()) {
                 throw new UsageError(
-                        "--bin starts new nodes and --connect uses running ones; specify only one of them");
+                        (bin != null ? "--bin" : "--service") + " starts new nodes and --connect uses running ones; specify only one of them");
             }
             var all = places.entrySet().stream().map(String::valueOf).toList();
             return settingsOf(List.copyOf(places.keySet()), all, runSeed, faults.forNodes(placement));
         }
-        return settingsOf(nodes.names(), command(binaryArguments), runSeed, faults.forNodes(placement));
+        var names = nodes.names();
+var command = NodeCommand.of(Optional.ofNullable(bin), service, binaryArguments);
+        return settingsOf(names, command, runSeed, faults.forNodes(placement));
     }
 
     /**
@@ -213,16 +215,6 @@ final class TestFlags {
         FlagParsers.atLeastOne("--test-count", testCount);
         var plan = new RunPlan(names, load, latencies, breaks, new RandomStreams(runSeed));
         return new TestSettings(command, workload, options, plan, requiredAvailability(), nodes.leaveRunning(), logs);
-    }
-
-    private List<String> command(List<String> binaryArguments) {
-        if (bin == null) {
-            throw new UsageError("--bin is missing; specify the node executable, as in --bin ./my-node");
-        }
-        var command = new ArrayList<String>();
-        command.add(FlagParsers.executable("--bin", bin).toString());
-        command.addAll(binaryArguments);
-        return command;
     }
 
     private RunPlan.Load load(int count) {

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags that select a user's service class to simulate. */
+/** The flags that select a user's service class as the node. */
 final class UserNodeClassFlags {
     static final String CLASS_PATH = UserClassPath.FLAG;
 
@@ -23,8 +23,8 @@ final class UserNodeClassFlags {
             names = CLASS_PATH,
             paramLabel = "PATH",
             description =
-                    "Class path for --service: jars and class folders, separated as in java -cp. You need not list the"
-                            + " workbench's own classes.")
+                    "Class path for --service: jars and class folders, separated as in java -cp. Quote a wildcard, as in"
+ + " 'target/classes:target/lib/*'. You need not list Gyre's own jars.")
     private List<String> classPath = new ArrayList<>();
 
     /** Returns whether {@code --service} was given. */
@@ -38,13 +38,22 @@ final class UserNodeClassFlags {
     }
 
     /**
+     * Returns the class path, with its wildcards expanded.
+     *
+     * @throws UsageError if a jar or folder does not exist
+     */
+    UserClassPath classPath() {
+        return UserClassPath.of(classPath);
+    }
+
+    /**
      * Loads the service class.
      *
      * @param arguments the arguments for each node
      * @throws UsageError if the class cannot be found or used
      */
     Program<?, ?> program(List<String> arguments) {
-        var path = UserClassPath.of(classPath);
+        var path = classPath();
         var places = path.places();
         // The loader is never closed, because nodes may load classes at any time.
         var loader = path.loader();
@@ -63,11 +72,14 @@ final class UserNodeClassFlags {
         }
     }
 
-    /** Throws a {@link UsageError} if a class path was given. Called when there is no {@code --service}. */
-    void rejectClassPathAlone() {
-        if (!classPath.isEmpty()) {
+    /** Throws a {@link UsageError} if these flags conflict with {@code --bin}, or a class path has no class. */
+    void checkAgainst(boolean hasBin) {
+        if (isGiven() && hasBin) {
+            throw new UsageError("--bin and --service both select the node to run; specify only one of them");
+        }
+        if (!isGiven() && !classPath.isEmpty()) {
             throw new UsageError(CLASS_PATH
-                    + " requires --service, which names the class to run; the example nodes need no class path");
+                    + " requires --service, which names the class to run; --bin takes no class path");
         }
     }
 }

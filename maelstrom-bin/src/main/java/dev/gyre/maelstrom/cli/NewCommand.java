@@ -1,0 +1,107 @@
+package dev.gyre.maelstrom.cli;
+
+import dev.gyre.maelstrom.workload.Workloads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code maelstrom new}: writes a Maven project with a node for a workload. */
+@Command(
+        name = "new",
+        description = "Writes a Maven project with a node that passes a workload, a simulation test, and a script"
+                + " that starts the node under this workbench or under Maelstrom.",
+        footer = {"", "Example: maelstrom new my-node -w broadcast"})
+final class NewCommand extends Subcommand {
+    /** The names that Maven accepts as an artifact id, and that a shell does not mistake for a flag. */
+    private static final String NAME_PATTERN = "[A-Za-z0-9][A-Za-z0-9._-]*";
+
+    @Parameters(
+            paramLabel = "NAME",
+            description = "The folder to create. Its last element is the name of the project. It may also be an"
+                    + " existing folder that is empty.")
+    private Path folder = Path.of("");
+
+    @Option(
+            names = {"-w", "--workload"},
+            paramLabel = "WORKLOAD",
+            defaultValue = "echo",
+            completionCandidates = TestFlags.WorkloadNames.class,
+            description = "The workload that the node serves: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+    private String workload = "";
+
+    NewCommand(Console console, Path store) {
+        super(console, store);
+    }
+
+    @Override
+    public Integer call() {
+        var template =
+                NodeTemplate.of(workload).orElseThrow(() -> FlagParsers.unknown("workload", workload, Workloads.names()));
+        var project = new NewProject(name(), workload, template);
+        try {
+            checkUnused();
+            project.writeTo(folder);
+        } catch (IOException e) {
+            throw new UsageError("cannot write the project to " + folder + ": " + e + "; choose another folder");
+        }
+        console.print("Created " + folder + " with a node for " + workload + ": " + template.summary() + ".");
+        console.print("  " + project.nodeFile());
+        console.print("  " + project.testFile());
+        console.print("");
+        console.print("With Gyre installed (mvn -Pinstall in its clone), build and test it:");
+        console.print("  cd " + ReplayCommand.quoted(folder));
+        var jdk = Path.of(System.getProperty("java.home"));
+        if (!isUsedByMaven(jdk)) {
+            console.print("  export JAVA_HOME=" + ReplayCommand.quoted(jdk) + "  # or any other JDK from 21 on");
+        }
+        console.print("  mvn test");
+        console.print("  " + project.testCommand());
+        console.print("  " + project.simulateCommand());
+        return 0;
+    }
+
+    private String name() {
+        var absolute = folder.toAbsolutePath().normalize();
+        var last = absolute.getFileName();
+        var name = last == null || folder.toString().isEmpty() ? "" : last.toString();
+        if (!name.matches(NAME_PATTERN)) {
+            throw new UsageError("\"" + name + "\" cannot be the name of a Maven project; start with a letter or a digit,"
+                    + " and use only letters, digits, '.', '_' and '-', as in my-node");
+        }
+        if (absolute.toString().contains(":")) {
+            throw new UsageError(absolute + " contains ':', which separates the entries of a Java class path; choose"
+                    + " another folder");
+        }
+        return name;
+    }
+
+    private void checkUnused() throws IOException {
+        if (Files.isDirectory(folder)) {
+            try (var files = Files.list(folder)) {
+                if (files.findAny().isPresent()) {
+                    throw new UsageError(folder + " already exists and is not empty; choose another name");
+                }
+            }
+        } else if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
+            throw new UsageError(folder + " already exists and is not a folder; choose another name");
+        }
+    }
+
+    /** The workbench runs on the newest JDK that it finds, but Maven uses {@code JAVA_HOME} or the path. */
+    private static boolean isUsedByMaven(Path jdk) {
+        var home = System.getenv("JAVA_HOME");
+        var java = home == null || home.isEmpty()
+                ? FlagParsers.onPath("java")
+                : Optional.of(Path.of(home, "bin", "java"));
+        try {
+            return java.isPresent() && Files.isSameFile(java.get(), jdk.resolve("bin/java"));
+        } catch (IOException e) {
+            return false; // JAVA_HOME names no JDK
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package dev.gyre.maelstrom.cli;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The nodes that {@code maelstrom new} can write. Their sources are in {@code src/test/java/dev/gyre/templates}, which
+ * the build compiles and tests, and also packs as resources.
+ */
+// The list is unmodifiable, but Error Prone cannot see that from its type.
+@SuppressWarnings("ImmutableEnumChecker")
+enum NodeTemplate {
+    ECHO("echo", "EchoNode", State.NONE, "it returns each text", "echo"),
+    UNIQUE_IDS("uniqueids", "UniqueIdsNode", State.NONE, "it generates ids without coordination", "unique-ids"),
+    BROADCAST("broadcast", "BroadcastNode", State.IN_MEMORY, "it spreads elements by gossip", "broadcast"),
+    SET("gset", "SetNode", State.IN_MEMORY, "it replicates a set by gossip", "g-set"),
+    COUNTER("counter", "CounterNode", State.IN_MEMORY, "it replicates a counter by gossip", "g-counter", "pn-counter"),
+    KV("linkv", "KvNode", State.ON_RAFT, "it replicates a map with Raft", "lin-kv"),
+    LOCK("linmutex", "LockNode", State.ON_RAFT, "it replicates a lock with Raft", "lin-mutex"),
+    LOGS("kafka", "LogNode", State.ON_RAFT, "it replicates logs with Raft", "kafka"),
+    LISTS("listappend", "TxnNode", State.ON_RAFT, "it orders transactions with Raft", "txn-list-append"),
+    REGISTERS("rwregister", "TxnNode", State.ON_RAFT, "it orders transactions with Raft", "txn-rw-register"),
+    TOTALS("keyedtotals", "TotalsNode", State.ON_RAFT, "it replicates totals with Raft", "keyed-totals"),
+    WINDOWS(
+            "windowedtotals",
+            "WindowsNode",
+            State.ON_RAFT,
+            "it replicates totals with Raft, in windows that are closed by reads and not by a clock",
+            "windowed-totals");
+
+    /** Where a node keeps its state. */
+    private enum State {
+        NONE,
+        IN_MEMORY,
+        ON_RAFT
+    }
+
+    private final String folder;
+    private final String className;
+    private final State state;
+    private final String summary;
+    private final List<String> workloads;
+
+    NodeTemplate(String folder, String className, State state, String summary, String... workloads) {
+        this.folder = folder;
+        this.className = className;
+        this.state = state;
+        this.summary = summary;
+        this.workloads = List.of(workloads);
+    }
+
+    /** Returns the template for a workload, if there is one. */
+    static Optional<NodeTemplate> of(String workload) {
+        return Arrays.stream(values())
+                .filter(template -> template.workloads.contains(workload))
+                .findFirst();
+    }
+
+    /** Returns the resource folder of the sources. */
+    String resources() {
+        return "/templates/" + folder + "/";
+    }
+
+    /** Returns the package that the sources declare. */
+    String packageName() {
+        return "dev.gyre.templates." + folder;
+    }
+
+    /** Returns the simple name of the node's class. */
+    String className() {
+        return className;
+    }
+
+    /** Returns a clause that says how the node works and what it does not tolerate. */
+    String summary() {
+        return state == State.IN_MEMORY ? summary + ", in memory, so it tolerates partitions but not crashes" : summary;
+    }
+
+    /** Returns the artifact that the node needs. */
+    String library() {
+        return state == State.ON_RAFT ? "gyre-raft" : "gyre-core";
+    }
+
+    /** Returns a value of {@code --nemesis} with the faults that the node tolerates. */
+    String toleratedFaults() {
+        return state == State.IN_MEMORY ? "partition,loss,duplicate,pause" : "all";
+    }
+}

@@ -1,0 +1,24 @@
+package dev.gyre.maelstrom.cli;
+
+import dev.gyre.core.host.Node;
+import dev.gyre.maelstrom.simulate.Program;
+import dev.gyre.maelstrom.simulate.UserService;
+import java.util.Arrays;
+import java.util.List;
+
+/** The main class of the node processes that {@code maelstrom test --service} starts. */
+final class ServiceMain {
+    private ServiceMain() {}
+
+    /** Runs the service class that the first argument names, and passes it the other arguments. */
+    public static void main(String[] arguments) throws ClassNotFoundException {
+        System.setOut(System.err); // a static initializer may print before the node takes over stdout
+        run(
+                UserService.load(arguments[0], ClassLoader.getSystemClassLoader(), List.of()),
+                Arrays.copyOfRange(arguments, 1, arguments.length));
+    }
+
+    private static <M, S> void run(Program<M, S> program, String[] arguments) {
+        Node.run(program.payloads(), program.factory(), arguments);
+    }
+}
