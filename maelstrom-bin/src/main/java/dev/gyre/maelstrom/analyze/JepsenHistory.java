@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.analyze;
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.checker.elle.ListAppendChecker;
 import dev.gyre.core.checker.elle.RwRegisterChecker;
+import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.edn.EdnJson;
 import dev.gyre.maelstrom.edn.EdnValue;
 import dev.gyre.maelstrom.result.Results;
@@ -119,7 +120,16 @@ public final class JepsenHistory {
     }
 
     private <I, O> Results check(Workload<I, O> workload) throws UnreadableFile {
-        var history = InvocationPairing.operations(lines, new WorkloadOperationParser<>(workload, EdnJson::json));
+        var history = operations(workload);
         return Results.of(workload.check(history), history);
+    }
+
+    /**
+     * Returns the history as the operations of a workload.
+     *
+     * @throws UnreadableFile if an operation does not belong to the workload, or the lines do not pair up
+     */
+    public <I, O> List<Operation<I, O>> operations(Workload<I, O> workload) throws UnreadableFile {
+        return InvocationPairing.operations(lines, new WorkloadOperationParser<>(workload, EdnJson::json));
     }
 }

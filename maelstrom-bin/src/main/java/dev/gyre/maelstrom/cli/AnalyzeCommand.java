@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.maelstrom.analyze.JepsenHistory;
 import dev.gyre.maelstrom.analyze.JepsenModel;
+import dev.gyre.maelstrom.analyze.JepsenRun;
 import dev.gyre.maelstrom.analyze.StoredHistory;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.result.Results;
@@ -16,9 +17,13 @@ import dev.gyre.maelstrom.workload.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,8 +31,8 @@ import picocli.CommandLine.Parameters;
 /** {@code maelstrom analyze}: checks the history of a stored run, or a history file written by Jepsen. */
 @Command(
         name = "analyze",
-        description = "Checks the history of a stored run again, or a Jepsen or Maelstrom history file in EDN"
-                + " or JSON. Runs no nodes and writes no files.",
+        description = "Checks the history of a run that this workbench or Maelstrom has stored, or a Jepsen history"
+                + " file in EDN or JSON. Runs no nodes and writes no files.",
         footer = {
             "",
             "Exit codes are the same as for maelstrom test.",
@@ -40,7 +45,7 @@ final class AnalyzeCommand extends Subcommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FOLDER|FILE",
-            description = "The folder of a run, or a history file. Default: store/latest.")
+            description = "The folder of a run, a store (its latest run is checked), or a history file. Default: store/latest.")
     private @Nullable Path given;
 
     @Option(
@@ -71,7 +76,51 @@ final class AnalyzeCommand extends Subcommand {
     public Integer call() throws IOException, UnreadableFile {
         given = test == null ? given : named(test);
         var path = given == null ? store.resolve("latest") : given;
-        return conclude(Files.isDirectory(path) ? ofFolder(path) : ofFile(path));
+        if (!Files.isDirectory(path)) {
+            return conclude(ofFile(path));
+        }
+        var folder = latestIn(path);
+        var foreign = JepsenRun.in(folder);
+        return conclude(foreign.isPresent() ? ofJepsen(foreign.get()) : ofFolder(folder));
+    }
+
+    /** Returns the latest run if the folder is a store or holds the runs of a workload, and otherwise the folder. */
+    private Path latestIn(Path folder) throws IOException {
+        var latest = folder.resolve("latest");
+        if (!Files.isDirectory(latest)) {
+            return folder;
+        }
+        console.note("checking the latest run, " + latest.toRealPath());
+        return latest;
+    }
+
+    /** Checks a run of Maelstrom as {@code test} would have, and that of any other Jepsen test as a history file. */
+    private Results ofJepsen(JepsenRun run) throws UnreadableFile {
+        var workload = run.flag("-w", "--workload").orElse(run.name());
+        var models = Optional.ofNullable(consistencyModels)
+                .or(() -> run.flag("--consistency-models"))
+                .orElse(STRICTEST);
+        if (model != null || !Workloads.names().contains(workload)) {
+            return ofHistory(run.history(), models);
+        }
+        var flags = new ArrayList<>(List.of("--workload=" + workload, "--consistency-models=" + models));
+        // The faults matter because without crashes, some workloads require an answer to every request.
+        for (var flag : List.of("--availability", "--nemesis")) {
+            run.flag(flag).ifPresent(value -> flags.add(flag + "=" + value));
+        }
+        console.note("checking a run of Maelstrom with " + String.join(" ", flags));
+        var test = new TestCommand(console, store, List.of());
+        new CommandLine(test).parseArgs(flags.toArray(String[]::new));
+        var settings = test.settingsForAnalysis();
+        return check(
+                JepsenHistory.read(run.history()),
+                settings,
+                Workloads.create(workload, settings.options()).orElseThrow());
+    }
+
+    private static <I, O> Results check(JepsenHistory history, TestSettings settings, Workload<I, O> workload)
+            throws UnreadableFile {
+        return Results.again(workload, history.operations(workload), settings.availability(), new LinkedHashMap<>());
     }
 
     private Path named(String run) throws IOException {
@@ -93,15 +142,19 @@ final class AnalyzeCommand extends Subcommand {
     }
 
     private Results ofFile(Path file) throws UnreadableFile {
-        var named = JepsenModel.named(String.valueOf(model));
-        if (model != null && named.isEmpty()) {
-            throw FlagParsers.unknown("model", model, JepsenModel.labels());
-        }
-        var models = KeyWorkloadFlags.models(consistencyModels == null ? STRICTEST : consistencyModels);
         if (given == null) {
             throw new UsageError(
                     file + ": no such folder; run a test first, or specify a run folder or a history file");
         }
+        return ofHistory(file, consistencyModels == null ? STRICTEST : consistencyModels);
+    }
+
+    private Results ofHistory(Path file, String modelNames) throws UnreadableFile {
+        var named = JepsenModel.named(String.valueOf(model));
+        if (model != null && named.isEmpty()) {
+            throw FlagParsers.unknown("model", model, JepsenModel.labels());
+        }
+        var models = KeyWorkloadFlags.models(modelNames);
         var history = JepsenHistory.read(file);
         return history.check(named.isPresent() ? named.get() : history.inferred(), models);
     }

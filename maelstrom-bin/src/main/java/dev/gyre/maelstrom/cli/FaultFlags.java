@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.core.host.Node;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.nemesis.Faults;
@@ -23,9 +24,10 @@ final class FaultFlags {
                     + " services such as lin-kv), kill (kills and restarts a node, which keeps its disk),"
                     + " pause. Only with simulate: clock, slow-disk, full-disk, failed-sync. \"all\""
                     + " selects all of the above; simulate then picks about half of them for each seed. Not"
-                    + " included in all: rescale (changes the number of workers of a dataflow job) and wipe"
-                    + " (simulate only: restarts a node of a replicated service on an empty disk). Default:"
-                    + " none.")
+                    + " included in all: kill-wipe (kills nodes and restarts them on empty disks), wipe (the same for"
+                    + " one node of a Raft service, once all have caught up), membership (removes a node from its"
+                    + " Raft group and adds it again) and rescale (changes the number of workers of a dataflow"
+                    + " job). Default: none.")
     private String nemesis = "";
 
     @Option(
@@ -39,6 +41,15 @@ final class FaultFlags {
     /** Returns whether only partitions are selected. As in Maelstrom, nodes then stay up and reachable by clients. */
     boolean leaveNodesUp() {
         return parts().stream().allMatch(name -> name.isEmpty() || name.equals("partition"));
+    }
+
+    /** Throws a {@link UsageError} if a selected fault would miss the files of nodes that get these arguments. */
+    void checkDataFolder(List<String> nodeArguments) {
+        boolean wipes = parts().contains(Faults.WIPE) || parts().contains(Faults.KILL_WIPE);
+        if (wipes && nodeArguments.stream().anyMatch(word -> word.split("=", 2)[0].equals(Node.DATA_DIR))) {
+            throw new UsageError("--nemesis " + nemesis + " deletes files only in the folder that the workbench passes in "
+                    + Node.DATA_VARIABLE + "; remove " + Node.DATA_DIR + " from the nodes' arguments");
+        }
     }
 
     /** Returns the fault plan for a run with real processes. */
@@ -61,9 +72,6 @@ final class FaultFlags {
     RunPlan.FaultPlan forSimulation(long seed) {
         var known = new ArrayList<>(Faults.names());
         known.addAll(Faults.simulatedNames());
-        if (parts().contains(Faults.WIPE)) {
-            known.add(Faults.WIPE); // only by name, never as part of "all"
-        }
         var chosen = new ArrayList<>(names(known));
         if (parts().contains(ALL)) {
             // Swarm testing: a subset per seed keeps a disruptive fault from masking the effects of the others.
@@ -81,7 +89,7 @@ final class FaultFlags {
         for (var name : parts()) {
             if (name.equals(ALL)) {
                 names.addAll(known);
-            } else if (known.contains(name)) {
+            } else if (known.contains(name) || Faults.optionalNames().contains(name)) {
                 names.add(name);
             } else if (!name.equals(Rescaler.NAME)) {
                 throw unknown(name, known);
@@ -95,7 +103,7 @@ final class FaultFlags {
     }
 
     private static UsageError unknown(String name, List<String> known) {
-        if (Faults.simulatedNames().contains(name) || name.equals(Faults.WIPE)) {
+        if (Faults.simulatedNames().contains(name)) {
             return new UsageError(
                     "--nemesis " + name + " needs simulated clocks and disks; remove it, or use maelstrom simulate");
         }
@@ -104,6 +112,7 @@ final class FaultFlags {
                     + " affects individual messages, which TCP would repair; remove it, or use --transport" + " stdio");
         }
         var all = new ArrayList<>(known);
+        all.addAll(Faults.optionalNames());
         all.addAll(List.of(Rescaler.NAME, ALL));
         return FlagParsers.unknown("fault in --nemesis", name, all);
     }

@@ -167,7 +167,8 @@ final class TestFlags {
             var all = places.entrySet().stream().map(String::valueOf).toList();
             return settingsOf(List.copyOf(places.keySet()), all, runSeed, faults.forNodes(placement));
         }
-        var names = nodes.names();
+        faults.checkDataFolder(binaryArguments);
+var names = nodes.names();
 var command = NodeCommand.of(Optional.ofNullable(bin), service, binaryArguments);
         return settingsOf(names, command, runSeed, faults.forNodes(placement));
     }

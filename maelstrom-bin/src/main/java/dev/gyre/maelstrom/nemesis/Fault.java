@@ -4,12 +4,17 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A kind of fault. It is stateless, and can be started and healed any number of times. Choosing the targets is separate
+ * A kind of fault. It can be started and healed any number of times. Choosing the targets is separate
  * from injecting the fault, so that a run can be repeated with the same targets or with fewer.
  */
 public interface Fault {
     /** Returns the name used on the command line, such as {@code partition}. */
     String name();
+
+    /** Returns the instance that one run injects and heals. Only a fault that sends requests to nodes needs its own. */
+    default Fault forRun(Operator operator) {
+        return this;
+    }
 
     /**
      * Chooses random targets.

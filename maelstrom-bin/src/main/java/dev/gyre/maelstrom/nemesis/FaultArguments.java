@@ -27,6 +27,15 @@ final class FaultArguments {
         }
     }
 
+    /** Returns the target of a fault that affects exactly one node. */
+    static String oneNode(String fault, List<String> named, List<String> nodes) {
+        if (named.size() != 1) {
+            throw new IllegalArgumentException("the fault " + fault + " needs one node, such as n0, not " + named);
+        }
+        checkNodes(fault, named, nodes);
+        return named.getFirst();
+    }
+
     static double number(String fault, String text) {
         try {
             return Double.parseDouble(text);

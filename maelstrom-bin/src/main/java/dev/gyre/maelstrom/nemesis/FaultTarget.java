@@ -2,19 +2,18 @@ package dev.gyre.maelstrom.nemesis;
 
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.SimulatedNode;
-import java.util.List;
 import java.util.Optional;
 
 /** The target of faults: the cluster and its network. */
-public interface FaultTarget {
-    /** Returns the node ids. */
-    List<String> nodes();
-
+public interface FaultTarget extends Rescaler.Target {
     /** Returns the network between the nodes. */
     SimulatedNetwork network();
 
     /** Kills a node. */
     void kill(String node);
+
+    /** Deletes the files of a node that was killed. */
+    void wipe(String node);
 
     /** Starts a node that is down, with the contents of its disk. */
     void restart(String node);

@@ -10,8 +10,20 @@ import java.util.stream.Stream;
 
 /** The faults that the command line knows, by name. */
 public final class Faults {
-    /** The fault that empties the disk of a simulated node. Only replicated services survive it, so {@code all} omits it. */
+    /** The fault that empties the disk of one node while the others have the data. */
     public static final String WIPE = "wipe";
+
+    /** The fault that kills nodes and empties their disks, whatever is lost by that. */
+    public static final String KILL_WIPE = "kill-wipe";
+
+    /** The fault that removes a node from its Raft group, and later adds it again. */
+    public static final String MEMBERSHIP = "membership";
+
+    /** The name in histories of a request that {@link #MEMBERSHIP} sends to remove a node. */
+    public static final String REMOVE_MEMBER = "remove-member";
+
+    /** The name in histories of a request that {@link #MEMBERSHIP} sends to add a node. */
+    public static final String ADD_MEMBER = "add-member";
 
     /** Makes every second fsync take longer than most timeouts. */
     private static final double SLOW_DISK_FACTOR = 2_000;
@@ -46,7 +58,15 @@ public final class Faults {
             disk("full-disk", node -> node.fillDisk(true)),
             disk("failed-sync", node -> node.failSyncs(true)));
 
+    private static final List<Fault> ON_REQUEST = List.of(
+            new NodeFault(KILL_WIPE, Faults::killAndWipe, FaultTarget::restart), new MembershipFault(), new WipeFault());
+
     private Faults() {}
+
+    private static void killAndWipe(FaultTarget target, String node) {
+        target.kill(node);
+        target.wipe(node);
+    }
 
     /** Acts on both directions between a node and each service. If they are clogged, the outcome of a request is unknown. */
     private static BiConsumer<FaultTarget, String> onServiceLinks(LinkFault.OnLink action) {
@@ -87,9 +107,14 @@ public final class Faults {
         return IN_SIMULATION.stream().map(Fault::name).sorted().toList();
     }
 
+    /** Returns the names of the faults that {@code all} omits, because many correct nodes do not tolerate them. */
+    public static List<String> optionalNames() {
+        return ON_REQUEST.stream().map(Fault::name).toList();
+    }
+
     /** Returns the fault with the given name, if there is one. */
     public static Optional<Fault> named(String name) {
-        return Stream.of(ANYWHERE, IN_SIMULATION, List.<Fault>of(new WipeFault()))
+        return Stream.of(ANYWHERE, IN_SIMULATION, ON_REQUEST)
                 .flatMap(List::stream)
                 .filter(fault -> fault.name().equals(name))
                 .findFirst();

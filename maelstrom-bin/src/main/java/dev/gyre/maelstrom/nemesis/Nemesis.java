@@ -111,7 +111,7 @@ public final class Nemesis {
     private Injector newInjector(String name) {
         var fault = Faults.named(name)
                 .orElseThrow(() -> new IllegalArgumentException("unknown fault \"" + name + "\"; valid names are "
-                        + String.join(", ", Faults.names()) + ", " + String.join(", ", Faults.simulatedNames())));
+                        + String.join(", ", Faults.names()) + ", " + String.join(", ", Faults.simulatedNames()) + ", " + String.join(", ", Faults.optionalNames())));
         var injector = new Injector(fault);
         injectors.add(injector);
         return injector;
@@ -189,8 +189,8 @@ public final class Nemesis {
         /** The index of the active occurrence in {@code strikes}, or -1. */
         private int strike = -1;
 
-        Injector(Fault fault) {
-            this.fault = fault;
+        Injector(Fault kind) {
+            fault = kind.forRun(new Operator(kind.name(), timeline, target, observer));
         }
 
         void begin(List<String> what) {

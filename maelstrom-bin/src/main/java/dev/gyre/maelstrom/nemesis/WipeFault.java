@@ -1,14 +1,31 @@
 package dev.gyre.maelstrom.nemesis;
 
-import dev.gyre.core.simulation.SimulatedNode;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Restarts a simulated node on an empty disk. A replicated service can survive this only if the other nodes have the
+ * Restarts a node on an empty disk. A replicated service can survive this only if the other nodes have the
  * data, so the fault is skipped unless every node reports that it has caught up.
+ *
+ * @param processes polls the nodes if they are processes; simulated nodes are inspected directly
  */
-final class WipeFault implements Fault {
+record WipeFault(Optional<CatchUpPoller> processes) implements Fault {
+    WipeFault() {
+        this(Optional.empty());
+    }
+
+    @Override
+    public Fault forRun(Operator operator) {
+        var target = operator.target();
+        if (target.simulated(target.nodes().getFirst()).isPresent()) {
+            return this;
+        }
+        var poller = new CatchUpPoller(operator);
+        target.nodes().forEach(poller::watch);
+        return new WipeFault(Optional.of(poller));
+    }
+
     @Override
     public String name() {
         return Faults.WIPE;
@@ -21,23 +38,26 @@ final class WipeFault implements Fault {
 
     @Override
     public String inject(FaultTarget target, List<String> what) {
-        if (what.size() != 1) {
-            throw new IllegalArgumentException("the fault wipe needs one node, such as n0, not " + what);
-        }
-        FaultArguments.checkNodes(name(), what, target.nodes());
+        var victim = FaultArguments.oneNode(name(), what, target.nodes());
         if (target.nodes().size() == 1) {
             return "skipped: there is only one node";
         }
         for (var node : target.nodes()) {
-            if (target.simulated(node).filter(it -> it.progress().orElse(0) > 0).isEmpty()) {
+            if (!hasCaughtUp(target, node)) {
                 return "skipped: " + node + " does not report that it has replicated data";
             }
         }
-        var victim = what.getFirst();
         target.kill(victim);
-        target.simulated(victim).ifPresent(SimulatedNode::wipe);
+        target.wipe(victim);
         target.restart(victim);
+        processes.ifPresent(poller -> poller.watch(victim));
         return FaultArguments.group(what);
+    }
+
+    private boolean hasCaughtUp(FaultTarget target, String node) {
+        return processes.isPresent()
+                ? processes.get().hasCaughtUp(node)
+                : target.simulated(node).filter(it -> it.progress().orElse(0) > 0).isPresent();
     }
 
     @Override

@@ -6,13 +6,20 @@ import dev.gyre.maelstrom.engine.ClusterHost;
 import dev.gyre.maelstrom.engine.NodeEvent;
 import dev.gyre.maelstrom.json.Json;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
@@ -32,6 +39,9 @@ public final class ProcessClusterHost implements ClusterHost, AutoCloseable {
     private final Optional<ServerNetwork> network;
     private final BlockingQueue<NodeEvent> events = new ArrayBlockingQueue<>(EVENTS_MAX);
     private final Map<String, NodeProcess> processes = new TreeMap<>();
+    /** The killed nodes whose files are to be deleted before they start again. */
+    private final Set<String> wiped = new TreeSet<>();
+
     private final Thread hook = new Thread(this::killAll, "end nodes");
 
     /** Creates a host whose nodes communicate over their standard streams. */
@@ -69,6 +79,12 @@ public final class ProcessClusterHost implements ClusterHost, AutoCloseable {
                 return Optional.of("its previous process " + earlier.pid() + " was killed but has not exited within "
                         + exitTimeout.toMillis() + " ms; its disk may be hanging");
             }
+            if (wiped.remove(node)) {
+                var problem = delete(spec.dataDirectory().resolve(node));
+                if (problem.isPresent()) {
+                    return problem;
+                }
+            }
             processes.put(node, NodeProcess.start(node, spec, network, events));
             return Optional.empty();
         } catch (IOException e) {
@@ -81,6 +97,27 @@ public final class ProcessClusterHost implements ClusterHost, AutoCloseable {
     public void kill(String node) {
         process(node).kill();
         network.ifPresent(it -> it.ends(node));
+    }
+
+    /** Defers the deletion to the node's next start, because a killed process may still be writing. */
+    @Override
+    public synchronized void wipe(String node) {
+        wiped.add(node);
+    }
+
+    /** Deletes a folder, without following links. Returns the problem if that fails. */
+    private static Optional<String> delete(Path folder) {
+        if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
+            return Optional.empty();
+        }
+        try (var files = Files.walk(folder)) {
+            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+            return Optional.empty();
+        } catch (IOException | UncheckedIOException e) {
+            return Optional.of("its folder " + folder + " could not be wiped: " + e);
+        }
     }
 
     @Override

@@ -2,6 +2,8 @@ package dev.gyre.maelstrom.nemesis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.function.Consumer;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.RandomStreams;
@@ -60,6 +62,26 @@ class FaultsTest implements FaultTarget, SimulatedNetwork.Observer {
     @Override
     public void restart(String node) {
         down.remove(node);
+    }
+
+    @Override
+    public void wipe(String node) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public List<String> live() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void ask(String node, ObjectNode request, long timeoutNanos, Consumer<Optional<ObjectNode>> over) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void breakOff(String node, String sentence) {
+        throw new UnsupportedOperationException();
     }
 
     @Override
