@@ -37,7 +37,7 @@ run.whenSettled(() -> run.nodeIds().forEach(node -> {
             node + " counts " + total + " adds, but " + acknowledged + " of " + attempted + " were acknowledged");
     });
 }));
-
+run.check(() -> run.sometimes("an add is acknowledged", acknowledged.get() > 0));
         });
     }
 }

@@ -37,7 +37,7 @@ run.whenSettled(() -> run.nodeIds().forEach(node -> {
         assertTrue(missing.isEmpty(), node + " lacks the acknowledged elements " + missing);
     });
 }));
-
+run.check(() -> run.sometimes("an element is acknowledged", !acknowledged.isEmpty()));
         });
     }
 }

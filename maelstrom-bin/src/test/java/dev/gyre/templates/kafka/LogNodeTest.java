@@ -38,7 +38,7 @@ run.whenSettled(() -> run.nodeIds().forEach(node -> {
         assertTrue(missing.isEmpty(), node + " lacks the acknowledged messages " + missing);
     });
 }));
-
+run.check(() -> run.sometimes("a message is acknowledged", !acknowledged.isEmpty()));
         });
     }
 }

@@ -34,7 +34,7 @@ run.check(() -> {
     var result = Linearizability.check(new MutexModel(), history);
     assertEquals(Validity.VALID, result.validity(), result.sentence());
 });
-
+run.check(() -> run.sometimes("a release succeeds", history.stream().anyMatch(it -> it.isOk() && it.input() instanceof MutexModel.Release)));
         });
     }
 

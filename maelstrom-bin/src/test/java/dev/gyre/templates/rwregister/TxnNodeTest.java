@@ -45,7 +45,7 @@ run.whenSettled(() -> run.nodeIds().forEach(node -> {
         assertTrue(acknowledged.get() == 0 || first.isNumber(), node + " has lost acknowledged transactions");
     });
 }));
-
+run.check(() -> run.sometimes("a transaction is acknowledged", acknowledged.get() > 0));
         });
     }
 }

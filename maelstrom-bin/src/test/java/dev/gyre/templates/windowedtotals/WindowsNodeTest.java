@@ -37,7 +37,7 @@ long total = windows.stream().mapToLong(WindowsNode.Window::total).sum();
             node + " counts " + total + " adds, but " + acknowledged + " of " + attempted + " were acknowledged");
     });
 }));
-
+run.check(() -> run.sometimes("an add is acknowledged", acknowledged.get() > 0));
         });
     }
 }

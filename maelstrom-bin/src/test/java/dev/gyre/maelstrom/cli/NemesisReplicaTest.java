@@ -1,0 +1,53 @@
+package dev.gyre.maelstrom.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+/** Tests the faults that wipe disks and change the membership. */
+class NemesisReplicaTest extends CommandLineTest {
+    private static final String TOTALS =
+            "simulate -w keyed-totals --bin totals-raft --node-count 3 --time-limit 15 --nemesis-interval 2 ";
+
+    @Test
+    void killWipeLosesWhatKillKeeps() {
+        var broadcast = "simulate -w broadcast --bin broadcast --node-count 1 --time-limit 10 --nemesis-interval 1 --seeds 2";
+
+        assertThat(command(broadcast + " --nemesis kill")).as(out()).isZero();
+        assertThat(command(broadcast + " --nemesis kill-wipe")).isOne();
+        assertThat(out()).contains("is lost", "fault: kill-wipe [n0]");
+    }
+
+    @Test
+    void membersLeaveAndReturnTheSameWayInAReplay() {
+        // Requiring total availability makes the run fail, so that it is stored.
+        assertThat(command(TOTALS + "--nemesis membership --availability total --seeds 1 --no-shrink"))
+                .isOne();
+
+        assertThat(out()).contains("is not a member of the group");
+        assertThat(store().resolve("latest/history.jsonl"))
+                .content()
+                .contains("\"stop-remove-member\",\"value\":\"committed\"", "\"stop-add-member\",\"value\":\"committed\"");
+        command("replay");
+        assertThat(out()).startsWith("The history is the same, line by line.");
+    }
+
+    @Test
+    void raftSurvivesChangesOfMembershipAmongOtherFaults() {
+        int seeds = Integer.getInteger("membership.seeds", 4);
+
+        assertThat(command(TOTALS + "--nemesis membership,wipe,partition,kill --latency 5 --seeds " + seeds))
+                .as(out())
+                .isZero();
+    }
+
+    @Test
+    void nodeWithoutTheAdminProtocolIsNamed() {
+        assertThat(command("simulate -w echo --bin echo --nemesis membership --seeds 1 --no-shrink"))
+                .isOne();
+
+        assertThat(out())
+                .containsPattern("Node n. does not support the fault membership")
+                .contains("remove membership from --nemesis");
+    }
+}

@@ -1,0 +1,114 @@
+package dev.gyre.maelstrom.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.maelstrom.workload.Workloads;
+import java.io.File;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Tests {@code maelstrom new}. The script {@code .ci/outside/workbench} builds its projects with Maven. */
+class NewCommandTest extends CommandLineTest {
+    static Collection<String> workloads() {
+        return Workloads.names();
+    }
+
+    @ParameterizedTest
+    @MethodSource("workloads")
+    void everyWorkloadHasANodeThatPassesIt(String workload) {
+        assertThat(command("new FOLDER/my-node -w " + workload)).as(err()).isZero();
+        var template = NodeTemplate.of(workload).orElseThrow();
+        var project = new NewProject("my-node", workload, template);
+        for (var file : new String[] {project.nodeFile(), project.testFile()}) {
+            assertThat(folder().resolve("my-node").resolve(file))
+                    .content()
+                    .startsWith("package app;")
+                    .doesNotContain("dev.gyre.templates", "dev.gyre.maelstrom", "dev.gyre.examples", "assertj");
+        }
+        for (var file : new String[] {"pom.xml", "run", "README.md"}) {
+            assertThat(folder().resolve("my-node").resolve(file)).content().doesNotContainPattern("@[A-Z]+@");
+        }
+
+        int code = command("simulate -w " + workload + " --service " + template.packageName() + "."
+                + template.className() + " --node-count 3 --time-limit 10 --rate 30 --nemesis-interval 2 --nemesis "
+                + template.toleratedFaults() + " --seeds " + Integer.getInteger("templates.seeds", 3));
+        assertThat(code).as(out() + err()).isZero();
+    }
+
+    @Test
+    void projectUsesTheVersionsOfThisBuild() throws Exception {
+        command("new FOLDER/my-node");
+        var ours = Files.readString(Path.of("../pom.xml"));
+
+        assertThat(ours).contains("<version>" + Maelstrom.VERSION + "</version>");
+        for (var library : new String[] {"slf4j", "junit"}) {
+            var version = Pattern.compile("<" + library + "\\.version>(.*)<")
+                    .matcher(ours)
+                    .results()
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(folder().resolve("my-node/pom.xml")).content().contains("<version>" + version.group(1) + "<");
+        }
+    }
+
+    @Test
+    void launcherStartsJavaFromAnyFolderAndKeepsStdoutForTheNode() throws Exception {
+        var project = folder().resolve("with space/my-node");
+        assertThat(run("new", project.toString())).isZero();
+        assertThat(out()).contains("cd '" + project + "'");
+        var link = Files.createSymbolicLink(folder().resolve("link"), project.resolve("run"));
+        var java = Files.createDirectories(folder().resolve("a jdk/bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+        assertThat(java.toFile().setExecutable(true)).isTrue();
+        var launcher = new ProcessBuilder(link.toString(), "an argument").directory(new File("/"));
+        launcher.environment().put("JAVA_HOME", folder().resolve("a jdk").toString());
+
+        var unbuilt = launcher.start();
+        assertThat(unbuilt.getInputStream().readAllBytes()).isEmpty();
+        assertThat(unbuilt.getErrorStream()).asString(StandardCharsets.UTF_8).contains("run \"mvn compile\"");
+        assertThat(unbuilt.waitFor()).isOne();
+
+        var classes = Files.createDirectories(project.resolve("target/classes")).toRealPath();
+        var lib = Files.createDirectories(project.resolve("target/lib")).toRealPath();
+        assertThat(launcher.start().getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .startsWith("-XX:")
+                .endsWith("-cp\n" + classes + ":" + lib + "/*\napp.EchoNode\nan argument\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FOLDER/a&b                | "a&b" cannot be the name of a Maven project
+            FOLDER/.hidden            | start with a letter or a digit
+            FOLDER/a:b/node           | contains ':'
+            FOLDER/node -w brodcast   | unknown workload "brodcast"
+            FOLDER/used               | already exists and is not empty
+            FOLDER/used/notes         | already exists and is not a folder
+            FOLDER/used/notes/node    | cannot write the project to
+            -w echo                   | Missing required parameter: 'NAME'
+            """)
+    void mistakeIsOneLineAndWritesNothing(String arguments, String problem) throws Exception {
+        var notes = Files.writeString(Files.createDirectory(folder().resolve("used")).resolve("notes"), "mine");
+
+        assertThat(command("new " + arguments)).isEqualTo(ExitCode.USAGE);
+        assertThat(err().strip()).contains(problem).hasLineCount(1);
+        try (var files = Files.walk(folder())) {
+            assertThat(files).containsExactly(folder(), notes.getParent(), notes);
+        }
+    }
+
+    @Test
+    void emptyFolderIsUsed() throws Exception {
+        var project = Files.createDirectory(folder().resolve("my-node"));
+
+        assertThat(command("new FOLDER/my-node/.")).as(err()).isZero();
+        assertThat(project.resolve("pom.xml")).content().contains("<artifactId>my-node</artifactId>");
+    }
+}
