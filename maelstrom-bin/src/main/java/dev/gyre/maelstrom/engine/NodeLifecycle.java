@@ -234,7 +234,7 @@ public final class NodeLifecycle implements FaultTarget, Rescaler.Target {
         host.kill(node);
     }
 
-    /** Deletes the files of a node that was killed. */
+    @Override
     public void wipe(String node) {
         host.wipe(node);
     }

@@ -11,7 +11,7 @@ class NemesisReplicaTest extends CommandLineTest {
 
     @Test
     void killWipeLosesWhatKillKeeps() {
-        var broadcast = "simulate -w broadcast --bin broadcast --node-count 1 --time-limit 10 --nemesis-interval 1 --seeds 2";
+        var broadcast = "simulate -w broadcast --bin broadcast --node-count 1 --time-limit 20 --rate 20 --nemesis-interval 2 --seeds 2";
 
         assertThat(command(broadcast + " --nemesis kill")).as(out()).isZero();
         assertThat(command(broadcast + " --nemesis kill-wipe")).isOne();

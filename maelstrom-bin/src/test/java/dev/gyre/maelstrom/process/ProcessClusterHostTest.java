@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,26 @@ class ProcessClusterHostTest {
             assertThat(host.start("n0")).isEmpty();
             assertThat(ProcessHandle.of(before)).isEmpty();
             assertThat(host.pid("n0")).isNotEqualTo(before);
+        }
+    }
+
+    @Test
+    void wipeDeletesOnlyTheFilesOfThatNodeAndOnlyOnce() throws Exception {
+        var other = Files.writeString(Files.createDirectory(folder.resolve("n1")).resolve("log"), "kept");
+        var own = Files.createDirectories(folder.resolve("n0/raft"));
+        Files.createSymbolicLink(own.resolve("link"), folder.resolve("n1"));
+        try (var host = host(Duration.ofSeconds(30))) {
+            assertThat(host.start("n0")).isEmpty();
+            host.kill("n0");
+            host.wipe("n0");
+            assertThat(host.start("n0")).isEmpty();
+            assertThat(folder.resolve("n0")).doesNotExist();
+            assertThat(other).hasContent("kept");
+
+            Files.createDirectories(own);
+            host.kill("n0");
+            assertThat(host.start("n0")).isEmpty();
+            assertThat(own).exists();
         }
     }
 
