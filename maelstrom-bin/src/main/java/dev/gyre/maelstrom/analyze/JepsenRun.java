@@ -48,7 +48,8 @@ public record JepsenRun(Path history, String name, List<String> commandLine) {
         if (Files.exists(history)) {
             var parent = folder.toRealPath().getParent();
             var name = parent == null ? null : parent.getFileName();
-            return Optional.of(new JepsenRun(history, name == null ? "" : name.toString(), commandLine(folder.resolve(LOG))));
+            return Optional.of(
+                    new JepsenRun(history, name == null ? "" : name.toString(), commandLine(folder.resolve(LOG))));
         }
         if (Files.exists(folder.resolve("test.jepsen"))) {
             throw new UnreadableFile(folder + " is a run of Maelstrom without " + HISTORY + ", so it probably did not"

@@ -45,7 +45,8 @@ final class AnalyzeCommand extends Subcommand {
     @Parameters(
             arity = "0..1",
             paramLabel = "FOLDER|FILE",
-            description = "The folder of a run, a store (its latest run is checked), or a history file. Default: store/latest.")
+            description =
+                    "The folder of a run, a store (its latest run is checked), or a history file. Default: store/latest.")
     private @Nullable Path given;
 
     @Option(

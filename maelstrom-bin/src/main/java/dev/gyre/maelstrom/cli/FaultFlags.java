@@ -47,8 +47,9 @@ final class FaultFlags {
     void checkDataFolder(List<String> nodeArguments) {
         boolean wipes = parts().contains(Faults.WIPE) || parts().contains(Faults.KILL_WIPE);
         if (wipes && nodeArguments.stream().anyMatch(word -> word.split("=", 2)[0].equals(Node.DATA_DIR))) {
-            throw new UsageError("--nemesis " + nemesis + " deletes files only in the folder that the workbench passes in "
-                    + Node.DATA_VARIABLE + "; remove " + Node.DATA_DIR + " from the nodes' arguments");
+            throw new UsageError(
+                    "--nemesis " + nemesis + " deletes files only in the folder that the workbench passes in "
+                            + Node.DATA_VARIABLE + "; remove " + Node.DATA_DIR + " from the nodes' arguments");
         }
     }
 

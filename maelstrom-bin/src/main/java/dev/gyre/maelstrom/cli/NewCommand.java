@@ -40,8 +40,8 @@ final class NewCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        var template =
-                NodeTemplate.of(workload).orElseThrow(() -> FlagParsers.unknown("workload", workload, Workloads.names()));
+        var template = NodeTemplate.of(workload)
+                .orElseThrow(() -> FlagParsers.unknown("workload", workload, Workloads.names()));
         var project = new NewProject(name(), workload, template);
         try {
             checkUnused();
@@ -70,8 +70,9 @@ final class NewCommand extends Subcommand {
         var last = absolute.getFileName();
         var name = last == null || folder.toString().isEmpty() ? "" : last.toString();
         if (!name.matches(NAME_PATTERN)) {
-            throw new UsageError("\"" + name + "\" cannot be the name of a Maven project; start with a letter or a digit,"
-                    + " and use only letters, digits, '.', '_' and '-', as in my-node");
+            throw new UsageError(
+                    "\"" + name + "\" cannot be the name of a Maven project; start with a letter or a digit,"
+                            + " and use only letters, digits, '.', '_' and '-', as in my-node");
         }
         if (absolute.toString().contains(":")) {
             throw new UsageError(absolute + " contains ':', which separates the entries of a Java class path; choose"
@@ -95,9 +96,8 @@ final class NewCommand extends Subcommand {
     /** The workbench runs on the newest JDK that it finds, but Maven uses {@code JAVA_HOME} or the path. */
     private static boolean isUsedByMaven(Path jdk) {
         var home = System.getenv("JAVA_HOME");
-        var java = home == null || home.isEmpty()
-                ? FlagParsers.onPath("java")
-                : Optional.of(Path.of(home, "bin", "java"));
+        var java =
+                home == null || home.isEmpty() ? FlagParsers.onPath("java") : Optional.of(Path.of(home, "bin", "java"));
         try {
             return java.isPresent() && Files.isSameFile(java.get(), jdk.resolve("bin/java"));
         } catch (IOException e) {

@@ -29,7 +29,8 @@ final class NodeCommand {
     private static final List<String> PATH_FLAGS =
             List.of("-cp", "-classpath", "--class-path", "-p", "--module-path", "-jar");
 
-    private static final String ALTERNATIVES = "--service CLASS --class-path 'target/classes:target/lib/*', or a jar as --bin";
+    private static final String ALTERNATIVES =
+            "--service CLASS --class-path 'target/classes:target/lib/*', or a jar as --bin";
 
     private NodeCommand() {}
 

@@ -25,8 +25,11 @@ record ProgramToSimulate(String name, Program<?, ?> program) {
         try {
             String name = flags.program();
             var program = Programs.named(name, arguments)
-                    .orElseThrow(() -> new UsageError(FlagParsers.unknown("node", name, Programs.names()).getMessage()
- + ". To simulate your own node, use --service CLASS --class-path PATH instead of --bin"));
+                    .orElseThrow(
+                            () -> new UsageError(
+                                    FlagParsers.unknown("node", name, Programs.names())
+                                                    .getMessage()
+                                            + ". To simulate your own node, use --service CLASS --class-path PATH instead of --bin"));
             return new ProgramToSimulate(name, program);
         } catch (IllegalArgumentException e) {
             throw new UsageError(String.valueOf(e.getMessage()));

@@ -21,8 +21,9 @@ import picocli.CommandLine.Spec;
 /** {@code maelstrom test}: runs a workload against node processes and checks the clients' history. */
 @Command(
         name = "test",
-        description = "Starts a cluster of node processes, runs a workload against it, and checks the results. Select an"
- + " executable or a jar with --bin, or a Gyre service class with --service.",
+        description =
+                "Starts a cluster of node processes, runs a workload against it, and checks the results. Select an"
+                        + " executable or a jar with --bin, or a Gyre service class with --service.",
         footer = {
             "",
             "Results, history, messages, logs and charts are written to store/<workload>/<time>."

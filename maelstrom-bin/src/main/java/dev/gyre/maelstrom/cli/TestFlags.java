@@ -153,7 +153,8 @@ final class TestFlags {
      * @param binaryArguments the arguments for each node
      * @throws UsageError if the flags are invalid
      */
-    TestSettings settings(UserNodeClassFlags service, List<String> binaryArguments, long runSeed, NodeConnectionMode placement) {
+    TestSettings settings(
+            UserNodeClassFlags service, List<String> binaryArguments, long runSeed, NodeConnectionMode placement) {
         if (placement instanceof NodeConnectionMode.OnSockets && nodes.leaveRunning()) {
             throw new UsageError("--leave-db-running cannot be used with --transport tcp, because the nodes reach each"
                     + " other through the workbench; remove it, or use --transport stdio");
@@ -161,15 +162,15 @@ final class TestFlags {
         if (placement instanceof NodeConnectionMode.External(var places)) {
             service.checkAgainst(bin != null);
             if (bin != null || service.isGiven()) {
-                throw new UsageError(
-                        (bin != null ? "--bin" : "--service") + " starts new nodes and --connect uses running ones; specify only one of them");
+                throw new UsageError((bin != null ? "--bin" : "--service")
+                        + " starts new nodes and --connect uses running ones; specify only one of them");
             }
             var all = places.entrySet().stream().map(String::valueOf).toList();
             return settingsOf(List.copyOf(places.keySet()), all, runSeed, faults.forNodes(placement));
         }
         faults.checkDataFolder(binaryArguments);
-var names = nodes.names();
-var command = NodeCommand.of(Optional.ofNullable(bin), service, binaryArguments);
+        var names = nodes.names();
+        var command = NodeCommand.of(Optional.ofNullable(bin), service, binaryArguments);
         return settingsOf(names, command, runSeed, faults.forNodes(placement));
     }
 

@@ -24,7 +24,7 @@ final class UserNodeClassFlags {
             paramLabel = "PATH",
             description =
                     "Class path for --service: jars and class folders, separated as in java -cp. Quote a wildcard, as in"
- + " 'target/classes:target/lib/*'. You need not list Gyre's own jars.")
+                            + " 'target/classes:target/lib/*'. You need not list Gyre's own jars.")
     private List<String> classPath = new ArrayList<>();
 
     /** Returns whether {@code --service} was given. */
@@ -78,8 +78,8 @@ final class UserNodeClassFlags {
             throw new UsageError("--bin and --service both select the node to run; specify only one of them");
         }
         if (!isGiven() && !classPath.isEmpty()) {
-            throw new UsageError(CLASS_PATH
-                    + " requires --service, which names the class to run; --bin takes no class path");
+            throw new UsageError(
+                    CLASS_PATH + " requires --service, which names the class to run; --bin takes no class path");
         }
     }
 }

@@ -59,7 +59,9 @@ public final class Faults {
             disk("failed-sync", node -> node.failSyncs(true)));
 
     private static final List<Fault> ON_REQUEST = List.of(
-            new NodeFault(KILL_WIPE, Faults::killAndWipe, FaultTarget::restart), new MembershipFault(), new WipeFault());
+            new NodeFault(KILL_WIPE, Faults::killAndWipe, FaultTarget::restart),
+            new MembershipFault(),
+            new WipeFault());
 
     private Faults() {}
 

@@ -11,7 +11,8 @@ import java.util.TreeSet;
  */
 final class MajorityCheck {
     /** The faults that stop a node from working. */
-    private static final List<String> OF_NODES = List.of("kill", Faults.KILL_WIPE, Faults.MEMBERSHIP, "pause", "slow-disk", "full-disk", "failed-sync");
+    private static final List<String> OF_NODES =
+            List.of("kill", Faults.KILL_WIPE, Faults.MEMBERSHIP, "pause", "slow-disk", "full-disk", "failed-sync");
 
     private MajorityCheck() {}
 

@@ -111,7 +111,8 @@ public final class Nemesis {
     private Injector newInjector(String name) {
         var fault = Faults.named(name)
                 .orElseThrow(() -> new IllegalArgumentException("unknown fault \"" + name + "\"; valid names are "
-                        + String.join(", ", Faults.names()) + ", " + String.join(", ", Faults.simulatedNames()) + ", " + String.join(", ", Faults.optionalNames())));
+                        + String.join(", ", Faults.names()) + ", " + String.join(", ", Faults.simulatedNames()) + ", "
+                        + String.join(", ", Faults.optionalNames())));
         var injector = new Injector(fault);
         injectors.add(injector);
         return injector;

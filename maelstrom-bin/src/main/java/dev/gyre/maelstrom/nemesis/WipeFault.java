@@ -57,7 +57,9 @@ record WipeFault(Optional<CatchUpPoller> processes) implements Fault {
     private boolean hasCaughtUp(FaultTarget target, String node) {
         return processes.isPresent()
                 ? processes.get().hasCaughtUp(node)
-                : target.simulated(node).filter(it -> it.progress().orElse(0) > 0).isPresent();
+                : target.simulated(node)
+                        .filter(it -> it.progress().orElse(0) > 0)
+                        .isPresent();
     }
 
     @Override

@@ -11,7 +11,8 @@ class NemesisReplicaTest extends CommandLineTest {
 
     @Test
     void killWipeLosesWhatKillKeeps() {
-        var broadcast = "simulate -w broadcast --bin broadcast --node-count 1 --time-limit 20 --rate 20 --nemesis-interval 2 --seeds 2";
+        var broadcast =
+                "simulate -w broadcast --bin broadcast --node-count 1 --time-limit 20 --rate 20 --nemesis-interval 2 --seeds 2";
 
         assertThat(command(broadcast + " --nemesis kill")).as(out()).isZero();
         assertThat(command(broadcast + " --nemesis kill-wipe")).isOne();
@@ -27,7 +28,9 @@ class NemesisReplicaTest extends CommandLineTest {
         assertThat(out()).contains("is not a member of the group");
         assertThat(store().resolve("latest/history.jsonl"))
                 .content()
-                .contains("\"stop-remove-member\",\"value\":\"committed\"", "\"stop-add-member\",\"value\":\"committed\"");
+                .contains(
+                        "\"stop-remove-member\",\"value\":\"committed\"",
+                        "\"stop-add-member\",\"value\":\"committed\"");
         command("replay");
         assertThat(out()).startsWith("The history is the same, line by line.");
     }

@@ -95,7 +95,8 @@ class NewCommandTest extends CommandLineTest {
             -w echo                   | Missing required parameter: 'NAME'
             """)
     void mistakeIsOneLineAndWritesNothing(String arguments, String problem) throws Exception {
-        var notes = Files.writeString(Files.createDirectory(folder().resolve("used")).resolve("notes"), "mine");
+        var notes = Files.writeString(
+                Files.createDirectory(folder().resolve("used")).resolve("notes"), "mine");
 
         assertThat(command("new " + arguments)).isEqualTo(ExitCode.USAGE);
         assertThat(err().strip()).contains(problem).hasLineCount(1);

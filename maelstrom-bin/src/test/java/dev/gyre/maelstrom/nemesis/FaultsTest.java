@@ -3,7 +3,6 @@ package dev.gyre.maelstrom.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.function.Consumer;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.RandomStreams;
@@ -18,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -3,7 +3,6 @@ package dev.gyre.maelstrom.nemesis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.function.Consumer;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.SimulatedNode;
@@ -11,6 +10,7 @@ import dev.gyre.core.simulation.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
@@ -63,25 +63,25 @@ class NemesisTest {
         @Override
         public void restart(String node) {}
 
-    @Override
-    public void wipe(String node) {
-        throw new UnsupportedOperationException();
-    }
+        @Override
+        public void wipe(String node) {
+            throw new UnsupportedOperationException();
+        }
 
-    @Override
-    public List<String> live() {
-        throw new UnsupportedOperationException();
-    }
+        @Override
+        public List<String> live() {
+            throw new UnsupportedOperationException();
+        }
 
-    @Override
-    public void ask(String node, ObjectNode request, long timeoutNanos, Consumer<Optional<ObjectNode>> over) {
-        throw new UnsupportedOperationException();
-    }
+        @Override
+        public void ask(String node, ObjectNode request, long timeoutNanos, Consumer<Optional<ObjectNode>> over) {
+            throw new UnsupportedOperationException();
+        }
 
-    @Override
-    public void breakOff(String node, String sentence) {
-        throw new UnsupportedOperationException();
-    }
+        @Override
+        public void breakOff(String node, String sentence) {
+            throw new UnsupportedOperationException();
+        }
 
         @Override
         public void pause(String node) {}

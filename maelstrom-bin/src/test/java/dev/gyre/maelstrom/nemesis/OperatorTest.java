@@ -37,7 +37,8 @@ class OperatorTest {
         when(target.live()).thenReturn(NODES);
         doAnswer(call -> {
                     ObjectNode body = call.getArgument(1);
-                    var summary = call.getArgument(0) + ": " + body.path("type").asText() + " " + body.path("node").asText();
+                    var summary = call.getArgument(0) + ": " + body.path("type").asText() + " "
+                            + body.path("node").asText();
                     return requests.add(new Request(summary.strip(), call.getArgument(3)));
                 })
                 .when(target)
@@ -49,7 +50,7 @@ class OperatorTest {
     }
 
     private void passTime() {
-        while (timeline.runNext()) {}
+        while (timeline.runNext(Long.MAX_VALUE)) {}
     }
 
     /** Expects a request, and answers it. */
@@ -58,9 +59,10 @@ class OperatorTest {
         var request = requests.remove();
         assertThat(request.summary()).isEqualTo(expected);
         request.over()
-                .accept(reply.equals(TIMEOUT)
-                        ? Optional.empty()
-                        : Optional.of((ObjectNode) Json.parse(reply.replace('\'', '"'))));
+                .accept(
+                        reply.equals(TIMEOUT)
+                                ? Optional.empty()
+                                : Optional.of((ObjectNode) Json.parse(reply.replace('\'', '"'))));
     }
 
     @Test

@@ -34,7 +34,8 @@ class ProcessClusterHostTest {
 
     @Test
     void wipeDeletesOnlyTheFilesOfThatNodeAndOnlyOnce() throws Exception {
-        var other = Files.writeString(Files.createDirectory(folder.resolve("n1")).resolve("log"), "kept");
+        var other =
+                Files.writeString(Files.createDirectory(folder.resolve("n1")).resolve("log"), "kept");
         var own = Files.createDirectories(folder.resolve("n0/raft"));
         Files.createSymbolicLink(own.resolve("link"), folder.resolve("n1"));
         try (var host = host(Duration.ofSeconds(30))) {

@@ -61,13 +61,13 @@ public final class BroadcastNode implements Service<BroadcastNode.Msg, Broadcast
 
     private void receive(Message<Msg> message, Network<Msg> network) {
         switch (message.payload()) {
-case Msg.Topology suggestion -> network.reply(message, new Msg.TopologyOk());
-case Msg.Broadcast(long element) -> {
-    elements.add(element);
-    network.reply(message, new Msg.BroadcastOk());
-}
-case Msg.Read() -> network.reply(message, new Msg.ReadOk(List.copyOf(elements)));
-case Msg.Gossip(var theirs) -> elements.addAll(theirs);
+            case Msg.Topology suggestion -> network.reply(message, new Msg.TopologyOk());
+            case Msg.Broadcast(long element) -> {
+                elements.add(element);
+                network.reply(message, new Msg.BroadcastOk());
+            }
+            case Msg.Read() -> network.reply(message, new Msg.ReadOk(List.copyOf(elements)));
+            case Msg.Gossip(var theirs) -> elements.addAll(theirs);
             default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
         }
     }

@@ -17,27 +17,31 @@ class BroadcastNodeTest {
     /** Runs three nodes in virtual time, with other faults for each seed. More seeds find rarer bugs. */
     @SimulationTest(seeds = 10)
     void everyNodeGetsEveryAcknowledgedElement(Simulation<?, ?> simulation) {
-        simulation.running(Msg.class, BroadcastNode::new).faults(FaultKind.WITHOUT_CRASHES).test(run -> {
-            var client = run.client();
-var elements = new AtomicLong();
-var acknowledged = new TreeSet<Long>();
-run.every(Duration.ofMillis(500), () -> {
-    long element = elements.incrementAndGet();
-    client.call(run.anyNode(), new Msg.Broadcast(element), TIMEOUT).whenDone(outcome -> {
-        if (outcome instanceof Outcome.Ok) {
-            acknowledged.add(element);
-        }
-    });
-});
-run.whenSettled(() -> run.nodeIds().forEach(node -> {
-    var reply = client.call(node, new Msg.Read(), TIMEOUT);
-    run.check(() -> {
-        var missing = new TreeSet<>(acknowledged);
-        ((Msg.ReadOk) reply.outcome().orThrow()).messages().forEach(missing::remove);
-        assertTrue(missing.isEmpty(), node + " lacks the acknowledged elements " + missing);
-    });
-}));
-run.check(() -> run.sometimes("an element is acknowledged", !acknowledged.isEmpty()));
-        });
+        simulation
+                .running(Msg.class, BroadcastNode::new)
+                .faults(FaultKind.WITHOUT_CRASHES)
+                .test(run -> {
+                    var client = run.client();
+                    var elements = new AtomicLong();
+                    var acknowledged = new TreeSet<Long>();
+                    run.every(Duration.ofMillis(500), () -> {
+                        long element = elements.incrementAndGet();
+                        client.call(run.anyNode(), new Msg.Broadcast(element), TIMEOUT)
+                                .whenDone(outcome -> {
+                                    if (outcome instanceof Outcome.Ok) {
+                                        acknowledged.add(element);
+                                    }
+                                });
+                    });
+                    run.whenSettled(() -> run.nodeIds().forEach(node -> {
+                        var reply = client.call(node, new Msg.Read(), TIMEOUT);
+                        run.check(() -> {
+                            var missing = new TreeSet<>(acknowledged);
+                            ((Msg.ReadOk) reply.outcome().orThrow()).messages().forEach(missing::remove);
+                            assertTrue(missing.isEmpty(), node + " lacks the acknowledged elements " + missing);
+                        });
+                    }));
+                    run.check(() -> run.sometimes("an element is acknowledged", !acknowledged.isEmpty()));
+                });
     }
 }

@@ -67,15 +67,15 @@ public final class CounterNode implements Service<CounterNode.Msg, CounterNode.T
 
     private void receive(Message<Msg> message, Network<Msg> network) {
         switch (message.payload()) {
-case Msg.Add(long delta) -> {
-    shares.merge(nodeId, new Share(1, delta), Share::plus);
-    network.reply(message, new Msg.AddOk());
-}
-case Msg.Read() -> {
-    long value = shares.values().stream().mapToLong(Share::sum).sum();
-    network.reply(message, new Msg.ReadOk(value));
-}
-case Msg.Gossip(var theirs) -> theirs.forEach((node, share) -> shares.merge(node, share, Share::later));
+            case Msg.Add(long delta) -> {
+                shares.merge(nodeId, new Share(1, delta), Share::plus);
+                network.reply(message, new Msg.AddOk());
+            }
+            case Msg.Read() -> {
+                long value = shares.values().stream().mapToLong(Share::sum).sum();
+                network.reply(message, new Msg.ReadOk(value));
+            }
+            case Msg.Gossip(var theirs) -> theirs.forEach((node, share) -> shares.merge(node, share, Share::later));
             default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
         }
     }

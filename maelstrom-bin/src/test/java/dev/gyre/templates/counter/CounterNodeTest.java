@@ -16,28 +16,33 @@ class CounterNodeTest {
     /** Runs three nodes in virtual time, with other faults for each seed. More seeds find rarer bugs. */
     @SimulationTest(seeds = 10)
     void everyAcknowledgedAddCountsOnce(Simulation<?, ?> simulation) {
-        simulation.running(Msg.class, CounterNode::new).faults(FaultKind.WITHOUT_CRASHES).test(run -> {
-            var client = run.client();
-var attempted = new AtomicLong();
-var acknowledged = new AtomicLong();
-run.every(Duration.ofMillis(500), () -> {
-    attempted.incrementAndGet();
-    client.call(run.anyNode(), new Msg.Add(1), TIMEOUT).whenDone(outcome -> {
-        if (outcome instanceof Outcome.Ok) {
-            acknowledged.incrementAndGet();
-        }
-    });
-});
-run.whenSettled(() -> run.nodeIds().forEach(node -> {
-    var reply = client.call(node, new Msg.Read(), TIMEOUT);
-    run.check(() -> {
-        // An add without a reply may or may not have taken effect.
-        long total = ((Msg.ReadOk) reply.outcome().orThrow()).value();
-        assertTrue(acknowledged.get() <= total && total <= attempted.get(),
-            node + " counts " + total + " adds, but " + acknowledged + " of " + attempted + " were acknowledged");
-    });
-}));
-run.check(() -> run.sometimes("an add is acknowledged", acknowledged.get() > 0));
-        });
+        simulation
+                .running(Msg.class, CounterNode::new)
+                .faults(FaultKind.WITHOUT_CRASHES)
+                .test(run -> {
+                    var client = run.client();
+                    var attempted = new AtomicLong();
+                    var acknowledged = new AtomicLong();
+                    run.every(Duration.ofMillis(500), () -> {
+                        attempted.incrementAndGet();
+                        client.call(run.anyNode(), new Msg.Add(1), TIMEOUT).whenDone(outcome -> {
+                            if (outcome instanceof Outcome.Ok) {
+                                acknowledged.incrementAndGet();
+                            }
+                        });
+                    });
+                    run.whenSettled(() -> run.nodeIds().forEach(node -> {
+                        var reply = client.call(node, new Msg.Read(), TIMEOUT);
+                        run.check(() -> {
+                            // An add without a reply may or may not have taken effect.
+                            long total = ((Msg.ReadOk) reply.outcome().orThrow()).value();
+                            assertTrue(
+                                    acknowledged.get() <= total && total <= attempted.get(),
+                                    node + " counts " + total + " adds, but " + acknowledged + " of " + attempted
+                                            + " were acknowledged");
+                        });
+                    }));
+                    run.check(() -> run.sometimes("an add is acknowledged", acknowledged.get() > 0));
+                });
     }
 }

@@ -15,10 +15,11 @@ class EchoNodeTest {
     void everyNodeEchoes(Simulation<?, ?> simulation) {
         simulation.<Msg, Void>running(Msg.class, node -> new EchoNode()).test(run -> {
             var client = run.client();
-run.whenSettled(() -> run.nodeIds().forEach(node -> {
-    var reply = client.call(node, new Msg.Echo("Hello, " + node), TIMEOUT);
-    run.check(() -> assertEquals(new Msg.EchoOk("Hello, " + node), reply.outcome().orThrow()));
-}));
+            run.whenSettled(() -> run.nodeIds().forEach(node -> {
+                var reply = client.call(node, new Msg.Echo("Hello, " + node), TIMEOUT);
+                run.check(() -> assertEquals(
+                        new Msg.EchoOk("Hello, " + node), reply.outcome().orThrow()));
+            }));
         });
     }
 }

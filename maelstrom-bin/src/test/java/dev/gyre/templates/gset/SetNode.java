@@ -55,12 +55,12 @@ public final class SetNode implements Service<SetNode.Msg, SetNode.Tick> {
 
     private void receive(Message<Msg> message, Network<Msg> network) {
         switch (message.payload()) {
-case Msg.Add(long element) -> {
-    elements.add(element);
-    network.reply(message, new Msg.AddOk());
-}
-case Msg.Read() -> network.reply(message, new Msg.ReadOk(List.copyOf(elements)));
-case Msg.Gossip(var theirs) -> elements.addAll(theirs);
+            case Msg.Add(long element) -> {
+                elements.add(element);
+                network.reply(message, new Msg.AddOk());
+            }
+            case Msg.Read() -> network.reply(message, new Msg.ReadOk(List.copyOf(elements)));
+            case Msg.Gossip(var theirs) -> elements.addAll(theirs);
             default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
         }
     }

@@ -50,7 +50,8 @@ public final class LogNode extends ReplicatedNode<LogNode.Msg, LogNode.Logs> {
     private static final int POLLED_PER_KEY_MAX = 100;
 
     /** The state machine: the log and the committed offset of each key. It must be deterministic, because every replica runs it. */
-    public record Logs(SortedMap<String, List<Long>> logs, SortedMap<String, Long> committed) implements StateMachine<Msg> {
+    public record Logs(SortedMap<String, List<Long>> logs, SortedMap<String, Long> committed)
+            implements StateMachine<Msg> {
         @Override
         public boolean isRead(Msg request) {
             return request instanceof Msg.Poll || request instanceof Msg.ListCommittedOffsets;
@@ -59,25 +60,25 @@ public final class LogNode extends ReplicatedNode<LogNode.Msg, LogNode.Logs> {
         @Override
         public Msg serve(Msg request) {
             return switch (request) {
-case Msg.Send(var key, long message) -> {
-    var log = logs.computeIfAbsent(key, absent -> new ArrayList<>());
-    log.add(message);
-    yield new Msg.SendOk(log.size() - 1);
-}
-case Msg.Poll(var offsets) -> {
-    var polled = new TreeMap<String, List<Entry>>();
-    offsets.forEach((key, offset) -> polled.put(key, entries(key, offset)));
-    yield new Msg.PollOk(polled);
-}
-case Msg.CommitOffsets(var offsets) -> {
-    offsets.forEach((key, offset) -> committed.merge(key, offset, Math::max));
-    yield new Msg.CommitOffsetsOk();
-}
-case Msg.ListCommittedOffsets(var keys) -> {
-    var offsets = new TreeMap<>(committed);
-    offsets.keySet().retainAll(keys);
-    yield new Msg.ListCommittedOffsetsOk(offsets);
-}
+                case Msg.Send(var key, long message) -> {
+                    var log = logs.computeIfAbsent(key, absent -> new ArrayList<>());
+                    log.add(message);
+                    yield new Msg.SendOk(log.size() - 1);
+                }
+                case Msg.Poll(var offsets) -> {
+                    var polled = new TreeMap<String, List<Entry>>();
+                    offsets.forEach((key, offset) -> polled.put(key, entries(key, offset)));
+                    yield new Msg.PollOk(polled);
+                }
+                case Msg.CommitOffsets(var offsets) -> {
+                    offsets.forEach((key, offset) -> committed.merge(key, offset, Math::max));
+                    yield new Msg.CommitOffsetsOk();
+                }
+                case Msg.ListCommittedOffsets(var keys) -> {
+                    var offsets = new TreeMap<>(committed);
+                    offsets.keySet().retainAll(keys);
+                    yield new Msg.ListCommittedOffsetsOk(offsets);
+                }
                 default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
             };
         }

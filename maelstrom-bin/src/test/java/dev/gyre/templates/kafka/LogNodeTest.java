@@ -20,25 +20,26 @@ class LogNodeTest {
     void acknowledgedMessagesStayAtTheirOffsets(Simulation<?, ?> simulation) {
         simulation.running(Msg.class, LogNode::new).test(run -> {
             var client = run.client();
-var messages = new AtomicLong();
-var acknowledged = new ArrayList<LogNode.Entry>();
-run.every(Duration.ofMillis(500), () -> {
-    long message = messages.incrementAndGet();
-    client.call(run.anyNode(), new Msg.Send("key", message), TIMEOUT).whenDone(outcome -> {
-        if (outcome instanceof Outcome.Ok<Msg>(Msg.SendOk(long offset))) {
-            acknowledged.add(new LogNode.Entry(offset, message));
-        }
-    });
-});
-run.whenSettled(() -> run.nodeIds().forEach(node -> {
-    var reply = client.call(node, new Msg.Poll(new TreeMap<>(Map.of("key", 0L))), TIMEOUT);
-    run.check(() -> {
-        var missing = new ArrayList<>(acknowledged);
-        ((Msg.PollOk) reply.outcome().orThrow()).msgs().values().forEach(missing::removeAll);
-        assertTrue(missing.isEmpty(), node + " lacks the acknowledged messages " + missing);
-    });
-}));
-run.check(() -> run.sometimes("a message is acknowledged", !acknowledged.isEmpty()));
+            var messages = new AtomicLong();
+            var acknowledged = new ArrayList<LogNode.Entry>();
+            run.every(Duration.ofMillis(500), () -> {
+                long message = messages.incrementAndGet();
+                client.call(run.anyNode(), new Msg.Send("key", message), TIMEOUT)
+                        .whenDone(outcome -> {
+                            if (outcome instanceof Outcome.Ok<Msg>(Msg.SendOk(long offset))) {
+                                acknowledged.add(new LogNode.Entry(offset, message));
+                            }
+                        });
+            });
+            run.whenSettled(() -> run.nodeIds().forEach(node -> {
+                var reply = client.call(node, new Msg.Poll(new TreeMap<>(Map.of("key", 0L))), TIMEOUT);
+                run.check(() -> {
+                    var missing = new ArrayList<>(acknowledged);
+                    ((Msg.PollOk) reply.outcome().orThrow()).msgs().values().forEach(missing::removeAll);
+                    assertTrue(missing.isEmpty(), node + " lacks the acknowledged messages " + missing);
+                });
+            }));
+            run.check(() -> run.sometimes("a message is acknowledged", !acknowledged.isEmpty()));
         });
     }
 }

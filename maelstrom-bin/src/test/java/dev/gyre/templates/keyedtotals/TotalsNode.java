@@ -39,11 +39,11 @@ public final class TotalsNode extends ReplicatedNode<TotalsNode.Msg, TotalsNode.
         @Override
         public Msg serve(Msg request) {
             return switch (request) {
-case Msg.Add(var key, long value) -> {
-    totals.merge(key, value, Long::sum);
-    yield new Msg.AddOk();
-}
-case Msg.Total(var key) -> new Msg.TotalOk(totals.getOrDefault(key, 0L));
+                case Msg.Add(var key, long value) -> {
+                    totals.merge(key, value, Long::sum);
+                    yield new Msg.AddOk();
+                }
+                case Msg.Total(var key) -> new Msg.TotalOk(totals.getOrDefault(key, 0L));
                 default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
             };
         }

@@ -44,18 +44,19 @@ public final class KvNode extends ReplicatedNode<KvNode.Msg, KvNode.Store> {
         @Override
         public Msg serve(Msg request) {
             return switch (request) {
-case Msg.Read(long key) -> new Msg.ReadOk(valueOf(key));
-case Msg.Write(long key, long value) -> {
-    values.put(key, value);
-    yield new Msg.WriteOk();
-}
-case Msg.Cas(long key, long from, long to) -> {
-    if (valueOf(key) != from) {
-        throw new RpcError(ErrorCode.PRECONDITION_FAILED, "the value is " + valueOf(key) + ", not " + from);
-    }
-    values.put(key, to);
-    yield new Msg.CasOk();
-}
+                case Msg.Read(long key) -> new Msg.ReadOk(valueOf(key));
+                case Msg.Write(long key, long value) -> {
+                    values.put(key, value);
+                    yield new Msg.WriteOk();
+                }
+                case Msg.Cas(long key, long from, long to) -> {
+                    if (valueOf(key) != from) {
+                        throw new RpcError(
+                                ErrorCode.PRECONDITION_FAILED, "the value is " + valueOf(key) + ", not " + from);
+                    }
+                    values.put(key, to);
+                    yield new Msg.CasOk();
+                }
                 default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
             };
         }

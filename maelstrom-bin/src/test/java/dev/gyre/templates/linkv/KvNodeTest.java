@@ -21,20 +21,23 @@ class KvNodeTest {
     void keyIsLinearizable(Simulation<?, ?> simulation) {
         simulation.running(Msg.class, KvNode::new).test(run -> {
             var client = run.client();
-var history = new ArrayList<Operation<RegisterModel.Input<Long>, RegisterModel.Output<Long>>>();
-run.every(Duration.ofMillis(500), () -> {
-    var input = randomInput(run.random());
-    long invoked = run.nowNanos();
-    client.call(run.anyNode(), request(input), TIMEOUT).whenDone(outcome -> {
-        int index = history.size(); // each operation counts as a client of its own
-        history.add(new Operation<>(index, index, input, invoked, outcome.map(KvNodeTest::output), run.nowNanos()));
-    });
-});
-run.check(() -> {
-    var result = Linearizability.check(new RegisterModel<>(), history);
-    assertEquals(Validity.VALID, result.validity(), result.sentence());
-});
-run.check(() -> run.sometimes("a read succeeds", history.stream().anyMatch(it -> it.isOk() && it.input() instanceof RegisterModel.Read)));
+            var history = new ArrayList<Operation<RegisterModel.Input<Long>, RegisterModel.Output<Long>>>();
+            run.every(Duration.ofMillis(500), () -> {
+                var input = randomInput(run.random());
+                long invoked = run.nowNanos();
+                client.call(run.anyNode(), request(input), TIMEOUT).whenDone(outcome -> {
+                    int index = history.size(); // each operation counts as a client of its own
+                    history.add(new Operation<>(
+                            index, index, input, invoked, outcome.map(KvNodeTest::output), run.nowNanos()));
+                });
+            });
+            run.check(() -> {
+                var result = Linearizability.check(new RegisterModel<>(), history);
+                assertEquals(Validity.VALID, result.validity(), result.sentence());
+            });
+            run.check(() -> run.sometimes(
+                    "a read succeeds",
+                    history.stream().anyMatch(it -> it.isOk() && it.input() instanceof RegisterModel.Read)));
         });
     }
 

@@ -39,19 +39,19 @@ public final class LockNode extends ReplicatedNode<LockNode.Msg, LockNode.Lock> 
         @Override
         public Msg serve(Msg request) {
             return switch (request) {
-case Msg.Acquire(long holder) -> {
-    if (!holders.isEmpty()) {
-        throw new RpcError(ErrorCode.PRECONDITION_FAILED, holders.first() + " holds the lock");
-    }
-    holders.add(holder);
-    yield new Msg.AcquireOk();
-}
-case Msg.Release(long holder) -> {
-    if (!holders.remove(holder)) {
-        throw new RpcError(ErrorCode.PRECONDITION_FAILED, holder + " does not hold the lock");
-    }
-    yield new Msg.ReleaseOk();
-}
+                case Msg.Acquire(long holder) -> {
+                    if (!holders.isEmpty()) {
+                        throw new RpcError(ErrorCode.PRECONDITION_FAILED, holders.first() + " holds the lock");
+                    }
+                    holders.add(holder);
+                    yield new Msg.AcquireOk();
+                }
+                case Msg.Release(long holder) -> {
+                    if (!holders.remove(holder)) {
+                        throw new RpcError(ErrorCode.PRECONDITION_FAILED, holder + " does not hold the lock");
+                    }
+                    yield new Msg.ReleaseOk();
+                }
                 default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
             };
         }

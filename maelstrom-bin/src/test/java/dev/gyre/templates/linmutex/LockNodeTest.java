@@ -21,20 +21,23 @@ class LockNodeTest {
     void lockHasOneHolderAtATime(Simulation<?, ?> simulation) {
         simulation.running(Msg.class, LockNode::new).test(run -> {
             var client = run.client();
-var history = new ArrayList<Operation<MutexModel.Input, MutexModel.Done>>();
-run.every(Duration.ofMillis(500), () -> {
-    var input = randomInput(run.random());
-    long invoked = run.nowNanos();
-    client.call(run.anyNode(), request(input), TIMEOUT).whenDone(outcome -> {
-        int index = history.size(); // each operation counts as a client of its own
-        history.add(new Operation<>(index, index, input, invoked, outcome.map(reply -> new MutexModel.Done()), run.nowNanos()));
-    });
-});
-run.check(() -> {
-    var result = Linearizability.check(new MutexModel(), history);
-    assertEquals(Validity.VALID, result.validity(), result.sentence());
-});
-run.check(() -> run.sometimes("a release succeeds", history.stream().anyMatch(it -> it.isOk() && it.input() instanceof MutexModel.Release)));
+            var history = new ArrayList<Operation<MutexModel.Input, MutexModel.Done>>();
+            run.every(Duration.ofMillis(500), () -> {
+                var input = randomInput(run.random());
+                long invoked = run.nowNanos();
+                client.call(run.anyNode(), request(input), TIMEOUT).whenDone(outcome -> {
+                    int index = history.size(); // each operation counts as a client of its own
+                    history.add(new Operation<>(
+                            index, index, input, invoked, outcome.map(reply -> new MutexModel.Done()), run.nowNanos()));
+                });
+            });
+            run.check(() -> {
+                var result = Linearizability.check(new MutexModel(), history);
+                assertEquals(Validity.VALID, result.validity(), result.sentence());
+            });
+            run.check(() -> run.sometimes(
+                    "a release succeeds",
+                    history.stream().anyMatch(it -> it.isOk() && it.input() instanceof MutexModel.Release)));
         });
     }
 

@@ -59,7 +59,8 @@ public final class TxnNode extends ReplicatedNode<TxnNode.Msg, TxnNode.Lists> {
         @Override
         public Msg serve(Msg request) {
             return switch (request) {
-case Msg.Txn(var ops) -> new Msg.TxnOk(ops.stream().map(this::run).toList());
+                case Msg.Txn(var ops) ->
+                    new Msg.TxnOk(ops.stream().map(this::run).toList());
                 default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
             };
         }
@@ -67,7 +68,7 @@ case Msg.Txn(var ops) -> new Msg.TxnOk(ops.stream().map(this::run).toList());
         private Op run(Op op) {
             if (op.kind() == Kind.READ) {
                 var list = JsonNodeFactory.instance.arrayNode().addAll(lists.getOrDefault(op.key(), List.of()));
-return new Op(Kind.READ, op.key(), list);
+                return new Op(Kind.READ, op.key(), list);
             }
             lists.computeIfAbsent(op.key(), absent -> new ArrayList<>()).add(op.value());
             return op;

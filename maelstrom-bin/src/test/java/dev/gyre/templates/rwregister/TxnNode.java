@@ -58,7 +58,8 @@ public final class TxnNode extends ReplicatedNode<TxnNode.Msg, TxnNode.Registers
         @Override
         public Msg serve(Msg request) {
             return switch (request) {
-case Msg.Txn(var ops) -> new Msg.TxnOk(ops.stream().map(this::run).toList());
+                case Msg.Txn(var ops) ->
+                    new Msg.TxnOk(ops.stream().map(this::run).toList());
                 default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
             };
         }

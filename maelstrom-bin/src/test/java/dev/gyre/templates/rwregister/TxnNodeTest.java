@@ -23,29 +23,30 @@ class TxnNodeTest {
     void transactionsAreAtomicAndDurable(Simulation<?, ?> simulation) {
         simulation.running(Msg.class, TxnNode::new).test(run -> {
             var client = run.client();
-var values = new AtomicLong();
-var acknowledged = new AtomicLong();
-run.every(Duration.ofMillis(500), () -> {
-    var value = LongNode.valueOf(values.incrementAndGet());
-    var both = new Msg.Txn(List.of(new Op(Kind.WRITE, 1, value), new Op(Kind.WRITE, 2, value)));
-    client.call(run.anyNode(), both, TIMEOUT).whenDone(outcome -> {
-        if (outcome instanceof Outcome.Ok) {
-            acknowledged.incrementAndGet();
-        }
-    });
-});
-run.whenSettled(() -> run.nodeIds().forEach(node -> {
-    var none = NullNode.getInstance();
-    var both = new Msg.Txn(List.of(new Op(Kind.READ, 1, none), new Op(Kind.READ, 2, none)));
-    var reply = client.call(node, both, TIMEOUT);
-    run.check(() -> {
-        var reads = ((Msg.TxnOk) reply.outcome().orThrow()).txn();
-        var first = reads.getFirst().value();
-        assertEquals(first, reads.getLast().value(), node + " shows a part of a transaction");
-        assertTrue(acknowledged.get() == 0 || first.isNumber(), node + " has lost acknowledged transactions");
-    });
-}));
-run.check(() -> run.sometimes("a transaction is acknowledged", acknowledged.get() > 0));
+            var values = new AtomicLong();
+            var acknowledged = new AtomicLong();
+            run.every(Duration.ofMillis(500), () -> {
+                var value = LongNode.valueOf(values.incrementAndGet());
+                var both = new Msg.Txn(List.of(new Op(Kind.WRITE, 1, value), new Op(Kind.WRITE, 2, value)));
+                client.call(run.anyNode(), both, TIMEOUT).whenDone(outcome -> {
+                    if (outcome instanceof Outcome.Ok) {
+                        acknowledged.incrementAndGet();
+                    }
+                });
+            });
+            run.whenSettled(() -> run.nodeIds().forEach(node -> {
+                var none = NullNode.getInstance();
+                var both = new Msg.Txn(List.of(new Op(Kind.READ, 1, none), new Op(Kind.READ, 2, none)));
+                var reply = client.call(node, both, TIMEOUT);
+                run.check(() -> {
+                    var reads = ((Msg.TxnOk) reply.outcome().orThrow()).txn();
+                    var first = reads.getFirst().value();
+                    assertEquals(first, reads.getLast().value(), node + " shows a part of a transaction");
+                    assertTrue(
+                            acknowledged.get() == 0 || first.isNumber(), node + " has lost acknowledged transactions");
+                });
+            }));
+            run.check(() -> run.sometimes("a transaction is acknowledged", acknowledged.get() > 0));
         });
     }
 }

@@ -17,16 +17,20 @@ class UniqueIdsNodeTest {
     void noIdIsReturnedTwice(Simulation<?, ?> simulation) {
         simulation.running(Msg.class, UniqueIdsNode::new).test(run -> {
             var client = run.client();
-var ids = new TreeSet<String>();
-run.every(Duration.ofMillis(200), () -> client.call(run.anyNode(), new Msg.Generate(), TIMEOUT).whenDone(outcome -> {
-    if (outcome instanceof Outcome.Ok<Msg>(Msg.GenerateOk(var id))) {
-        assertTrue(ids.add(id), id + " was returned twice");
-    }
-}));
-run.whenSettled(() -> run.nodeIds().forEach(node -> {
-    var reply = client.call(node, new Msg.Generate(), TIMEOUT);
-    run.check(() -> assertTrue(ids.add(((Msg.GenerateOk) reply.outcome().orThrow()).id()), node + " repeats an id"));
-}));
+            var ids = new TreeSet<String>();
+            run.every(
+                    Duration.ofMillis(200),
+                    () -> client.call(run.anyNode(), new Msg.Generate(), TIMEOUT)
+                            .whenDone(outcome -> {
+                                if (outcome instanceof Outcome.Ok<Msg>(Msg.GenerateOk(var id))) {
+                                    assertTrue(ids.add(id), id + " was returned twice");
+                                }
+                            }));
+            run.whenSettled(() -> run.nodeIds().forEach(node -> {
+                var reply = client.call(node, new Msg.Generate(), TIMEOUT);
+                run.check(() -> assertTrue(
+                        ids.add(((Msg.GenerateOk) reply.outcome().orThrow()).id()), node + " repeats an id"));
+            }));
         });
     }
 }

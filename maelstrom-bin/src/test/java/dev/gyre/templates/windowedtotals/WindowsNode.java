@@ -42,7 +42,8 @@ public final class WindowsNode extends ReplicatedNode<WindowsNode.Msg, WindowsNo
     private static final long WINDOW_MILLIS = 1_000;
 
     /** The state machine: the start of the current window, and the totals by key and window. It must be deterministic, because every replica runs it. */
-    public record Totals(AtomicLong current, SortedMap<String, SortedMap<Long, Long>> totals) implements StateMachine<Msg> {
+    public record Totals(AtomicLong current, SortedMap<String, SortedMap<Long, Long>> totals)
+            implements StateMachine<Msg> {
         @Override
         public boolean isRead(Msg request) {
             return false;
@@ -51,16 +52,17 @@ public final class WindowsNode extends ReplicatedNode<WindowsNode.Msg, WindowsNo
         @Override
         public Msg serve(Msg request) {
             return switch (request) {
-case Msg.AddTimed(var key, long value) -> {
-    totals.computeIfAbsent(key, absent -> new TreeMap<>()).merge(current.get(), value, Long::sum);
-    yield new Msg.AddTimedOk(current.get());
-}
-case Msg.Windows(var key) -> {
-    current.addAndGet(WINDOW_MILLIS);
-    var windows = new ArrayList<Window>();
-    totals.getOrDefault(key, new TreeMap<>()).forEach((start, total) -> windows.add(new Window(start, total)));
-    yield new Msg.WindowsOk(windows);
-}
+                case Msg.AddTimed(var key, long value) -> {
+                    totals.computeIfAbsent(key, absent -> new TreeMap<>()).merge(current.get(), value, Long::sum);
+                    yield new Msg.AddTimedOk(current.get());
+                }
+                case Msg.Windows(var key) -> {
+                    current.addAndGet(WINDOW_MILLIS);
+                    var windows = new ArrayList<Window>();
+                    totals.getOrDefault(key, new TreeMap<>())
+                            .forEach((start, total) -> windows.add(new Window(start, total)));
+                    yield new Msg.WindowsOk(windows);
+                }
                 default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
             };
         }

@@ -17,27 +17,31 @@ class WindowsNodeTest {
     void everyAcknowledgedAddCountsOnce(Simulation<?, ?> simulation) {
         simulation.running(Msg.class, WindowsNode::new).test(run -> {
             var client = run.client();
-var attempted = new AtomicLong();
-var acknowledged = new AtomicLong();
-run.every(Duration.ofMillis(500), () -> {
-    attempted.incrementAndGet();
-    client.call(run.anyNode(), new Msg.AddTimed("key", 1), TIMEOUT).whenDone(outcome -> {
-        if (outcome instanceof Outcome.Ok) {
-            acknowledged.incrementAndGet();
-        }
-    });
-});
-run.whenSettled(() -> run.nodeIds().forEach(node -> {
-    var reply = client.call(node, new Msg.Windows("key"), TIMEOUT);
-    run.check(() -> {
-        // An add without a reply may or may not have taken effect.
-        var windows = ((Msg.WindowsOk) reply.outcome().orThrow()).windows();
-long total = windows.stream().mapToLong(WindowsNode.Window::total).sum();
-        assertTrue(acknowledged.get() <= total && total <= attempted.get(),
-            node + " counts " + total + " adds, but " + acknowledged + " of " + attempted + " were acknowledged");
-    });
-}));
-run.check(() -> run.sometimes("an add is acknowledged", acknowledged.get() > 0));
+            var attempted = new AtomicLong();
+            var acknowledged = new AtomicLong();
+            run.every(Duration.ofMillis(500), () -> {
+                attempted.incrementAndGet();
+                client.call(run.anyNode(), new Msg.AddTimed("key", 1), TIMEOUT).whenDone(outcome -> {
+                    if (outcome instanceof Outcome.Ok) {
+                        acknowledged.incrementAndGet();
+                    }
+                });
+            });
+            run.whenSettled(() -> run.nodeIds().forEach(node -> {
+                var reply = client.call(node, new Msg.Windows("key"), TIMEOUT);
+                run.check(() -> {
+                    // An add without a reply may or may not have taken effect.
+                    var windows = ((Msg.WindowsOk) reply.outcome().orThrow()).windows();
+                    long total = windows.stream()
+                            .mapToLong(WindowsNode.Window::total)
+                            .sum();
+                    assertTrue(
+                            acknowledged.get() <= total && total <= attempted.get(),
+                            node + " counts " + total + " adds, but " + acknowledged + " of " + attempted
+                                    + " were acknowledged");
+                });
+            }));
+            run.check(() -> run.sometimes("an add is acknowledged", acknowledged.get() > 0));
         });
     }
 }
