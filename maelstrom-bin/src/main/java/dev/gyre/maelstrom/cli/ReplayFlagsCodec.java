@@ -21,6 +21,7 @@ final class ReplayFlagsCodec {
             "--seeds",
             "--test-count",
             "--no-shrink",
+            "--repeat-every",
             "--log-stderr",
             "--log-net-send",
             "--log-net-recv",

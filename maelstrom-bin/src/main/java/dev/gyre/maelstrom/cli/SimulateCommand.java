@@ -1,26 +1,23 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.maelstrom.result.FaultFreeOutcomeCounts;
-import dev.gyre.maelstrom.result.Results;
+import dev.gyre.core.simulation.StepBudget;
+import dev.gyre.maelstrom.report.RunReport;
+import dev.gyre.maelstrom.result.SweepSummary;
 import dev.gyre.maelstrom.shrink.RunNarrative;
 import dev.gyre.maelstrom.shrink.Script;
 import dev.gyre.maelstrom.shrink.ScriptFile;
+import dev.gyre.maelstrom.shrink.ScriptRunner;
 import dev.gyre.maelstrom.shrink.Shrinker;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.StoreFolder;
+import dev.gyre.maelstrom.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +33,9 @@ import picocli.CommandLine.Spec;
                 + " or your own class with --service. The other flags are the same as for maelstrom test.",
         footer = {
             "",
+            "A sweep is valid only if each kind of operation succeeded in some seed, and each of the nodes'"
+                    + " sometimes assertions held in some seed.",
+            "",
             "The first failing seed is run again to store its results, history, messages and charts"
                     + " in store/latest, where maelstrom replay finds them. The run is then shrunk, as by"
                     + " maelstrom shrink. Exit codes are the same as for maelstrom test.",
@@ -44,11 +44,6 @@ import picocli.CommandLine.Spec;
                     + " --seeds 200"
         })
 final class SimulateCommand extends Subcommand {
-    private static final double NANOS_PER_SECOND = 1e9;
-
-    /** The subfolder of a run that holds its shrunk version. */
-    private static final String SHRUNK = "shrunk";
-
     private final List<String> nodeArguments;
     private long nextProgressNanos;
 
@@ -71,116 +66,113 @@ final class SimulateCommand extends Subcommand {
     @Option(names = "--no-shrink", description = "Do not shrink a failing run.")
     private boolean skipsShrinking;
 
+    @Option(
+            names = "--repeat-every",
+            paramLabel = "N",
+            defaultValue = "20",
+            description = "Run one in N seeds twice, starting with the first, to check that the nodes are"
+                    + " deterministic. 0 turns the check off. Default: ${DEFAULT-VALUE}.")
+    private int repeatEvery;
+
+    @Option(
+            names = "--step-budget",
+            paramLabel = "N",
+            defaultValue = "" + StepBudget.DEFAULT_STEPS,
+            description = "A run is a livelock, and invalid, if it takes more than N steps without virtual time"
+                    + " passing, or has more than N messages in flight. Default: ${DEFAULT-VALUE}.")
+    private int stepBudget;
+
     SimulateCommand(Console console, Path store, List<String> nodeArguments) {
         super(console, store);
         this.nodeArguments = nodeArguments;
     }
 
-    /** The checked result of one seed. */
-    private record CheckedRun(long seed, Results results, FaultFreeOutcomeCounts calm, double simulatedSeconds) {}
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         FlagParsers.atLeastOne("--seeds", seeds);
-        long first = flags.seed().orElse(1L);
-        silenceNodeLogs(flags.logsNodes());
-        var nodes = ProgramToSimulate.of(flags, service, nodeArguments);
-        flags.simulated(nodes.name(), first);
-        int cores = Runtime.getRuntime().availableProcessors();
-        long from = System.nanoTime();
-        try (ExecutorService pool = Executors.newFixedThreadPool(cores)) {
-            var runs = new ArrayList<Future<CheckedRun>>();
-            for (long seed = first; seed < first + seeds; seed++) {
-                long one = seed;
-                runs.add(pool.submit(() -> runSeed(nodes, one)));
-            }
-            return report(nodes, runs, from, pool);
+        if (repeatEvery < 0) {
+            throw new UsageError("--repeat-every must be 0 or more, but was " + repeatEvery);
         }
-    }
-
-    private CheckedRun runSeed(ProgramToSimulate nodes, long seed) {
-        var settings = flags.simulated(nodes.name(), seed);
-        var outcome = settings.subject(nodes.program()).run(Optional.empty());
-        return new CheckedRun(
-                seed, outcome.results(), FaultFreeOutcomeCounts.of(outcome.run()), outcome.nanos() / NANOS_PER_SECOND);
+        long first = flags.seed().orElse(1L);
+        var nodes = load();
+        flags.simulated(nodes.name(), first);
+        var sweep = new Sweep(console, seed -> subject(flags.simulated(nodes.name(), seed), nodes), repeatEvery);
+        var invalid = sweep.run(first, seeds);
+        return invalid.isPresent() ? failed(nodes, invalid.get(), sweep.finished()) : sumUp(nodes, sweep);
     }
 
     /**
-     * Turns off the nodes' logging. Call it before loading the program: loading creates a node, and the first logger
-     * fixes the level.
+     * Loads the nodes' program. Their logs get virtual times, so the logger's own time and thread are turned off. That
+     * must come first: loading creates a node, and the first logger fixes the format.
      */
-    private static void silenceNodeLogs(boolean logsNodes) {
-        if (!logsNodes) {
-            System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off");
-        }
+    private ProgramToSimulate load() {
+        var properties = System.getProperties();
+        properties.putIfAbsent("org.slf4j.simpleLogger.showDateTime", "false");
+        properties.putIfAbsent("org.slf4j.simpleLogger.showThreadName", "false");
+        properties.putIfAbsent("org.slf4j.simpleLogger.showShortLogName", "true");
+        FlagParsers.atLeastOne("--step-budget", stepBudget);
+        var nodes = ProgramToSimulate.of(flags, service, nodeArguments);
+        return new ProgramToSimulate(nodes.name(), nodes.program().withStepBudget(stepBudget));
     }
 
-    private int report(ProgramToSimulate nodes, List<Future<CheckedRun>> runs, long fromNanos, ExecutorService pool)
-            throws IOException, InterruptedException {
-        double simulated = 0;
-        var calm = FaultFreeOutcomeCounts.NONE;
-        int inconclusive = 0;
-        nextProgressNanos = fromNanos + console.progressEveryNanos();
-        for (int i = 0; i < runs.size(); i++) {
-            var judged = await(runs.get(i));
-            simulated += judged.simulatedSeconds;
-            calm = calm.plus(judged.calm);
-            if (judged.results.validity() == Validity.INVALID) {
-                pool.shutdownNow();
-                return failed(nodes, judged, i);
-            }
-            inconclusive += judged.results.validity() == Validity.UNKNOWN ? 1 : 0;
-            if (isProgressDue()) {
-                console.note(i + 1 + " of " + runs.size() + " seeds passed");
-            }
+    private ScriptRunner subject(TestSettings settings, ProgramToSimulate nodes) {
+        var runner = new TestRunner(store, console);
+        return settings.subject(nodes.program())
+                .onExit(aborted -> runner.exited(settings, arguments(settings), nodes.program(), aborted));
+    }
+
+    /** Reports a sweep in which no single seed was invalid, and returns the exit code. */
+    private int sumUp(ProgramToSimulate nodes, Sweep sweep) throws IOException {
+        var summary = sweep.summary();
+        if (summary.validity() != Validity.VALID) {
+            summary.sentences().forEach(console::print);
+            console.print("");
         }
-        int cores = Runtime.getRuntime().availableProcessors();
-        double wall = (System.nanoTime() - fromNanos) / NANOS_PER_SECOND;
-        console.print(String.format(
-                Locale.ROOT,
-                "%d seeds passed%s: %.0f simulated seconds in %.1f s on %d cores, %.1f seeds per second,"
-                        + " %.0f simulated seconds per second and core",
-                runs.size() - inconclusive,
-                inconclusive == 0 ? "" : ", " + inconclusive + " were inconclusive",
-                simulated,
-                wall,
-                cores,
-                runs.size() / wall,
-                simulated / wall / cores));
-        console.print(String.format(
-                Locale.ROOT,
-                "Of the %d operations made while no fault was active, %.1f %% succeeded (%.1f %%"
-                        + " including those rejected because of the stored value, such as a failed cas)",
-                calm.count(),
-                100 * calm.okFraction(),
-                100 * calm.answeredFraction()));
-        // With some seeds, faults leave no node able to serve. If that is true of most seeds, nothing was tested.
-        var validity = 2 * inconclusive > runs.size() ? Validity.UNKNOWN : Validity.VALID;
-        return conclude(validity);
+        console.print(sweep.speed());
+        console.print("");
+        summary.lines().forEach(console::print);
+        var example = summary.failingSeed();
+        if (example.isPresent()) {
+            var report = record(flags.simulated(nodes.name(), example.getAsLong()), nodes, Optional.empty());
+            console.print("");
+            console.print("In seed " + example.getAsLong() + ":");
+            report.results().sentences().forEach(console::print);
+            console.print("See " + report.folder().resolve(RunReport.INDEX));
+            printReplay("Run it again:", report.folder());
+            console.print("");
+        }
+        return conclude(summary.validity());
     }
 
     /** Runs a failing seed again with full recording, reports it, shrinks it, and returns the exit code. */
-    private int failed(ProgramToSimulate nodes, CheckedRun judged, int before) throws IOException {
-        var settings = flags.simulated(nodes.name(), judged.seed);
+    private int failed(ProgramToSimulate nodes, Sweep.Seed seed, int before) throws IOException {
+        var settings = flags.simulated(nodes.name(), seed.number());
         var report = record(settings, nodes, Optional.empty());
-        judged.results.sentences().forEach(console::print);
+        seed.results().sentences().forEach(console::print);
         console.print("");
-        console.print("Seed " + judged.seed + " failed; the " + before + " seeds before it passed. See "
-                + report.folder().resolve("index.html"));
-        boolean isSame = report.results().map().equals(judged.results.map());
+        console.print("Seed " + seed.number() + " failed"
+                + (before == 0 ? "" : "; the " + Phrases.count(before, "seed") + " before it passed") + ". See "
+                + report.folder().resolve(RunReport.INDEX));
+        boolean isSame = report.results().map().equals(seed.results().map());
         if (!isSame) {
-            console.print(
-                    "The second run of this seed differs, so the service is not deterministic. Look for clocks, random"
-                            + " numbers without a seed, and static fields.");
+            console.print(SweepSummary.notDeterministic(seed.number()));
+            subject(settings, nodes)
+                    .runTwice()
+                    .difference()
+                    .ifPresent(text -> console.print("The first difference: " + text));
         }
-        console.print("Run it again:");
-        console.print("maelstrom replay " + ReplayCommand.quoted(report.folder().path()));
+        printReplay("Run it again:", report.folder());
         console.print("");
         if (isSame && !skipsShrinking) {
             shrink(report.folder().path(), settings, nodes, Optional.empty());
             console.print("");
         }
-        return conclude(judged.results.validity());
+        return conclude(seed.results().validity());
+    }
+
+    private void printReplay(String heading, StoreFolder folder) {
+        console.print(heading);
+        console.print("maelstrom replay " + ReplayCommand.quoted(folder.path()));
     }
 
     private TestRunner.Report record(TestSettings settings, ProgramToSimulate nodes, Optional<Script> script)
@@ -203,7 +195,7 @@ final class SimulateCommand extends Subcommand {
     private Optional<TestRunner.Report> shrink(
             Path folder, TestSettings settings, ProgramToSimulate nodes, Optional<Script> script) throws IOException {
         nextProgressNanos = System.nanoTime() + console.progressEveryNanos();
-        var shrunk = Shrinker.shrink(settings.subject(nodes.program()), script, (smallest, runs) -> {
+        var shrunk = Shrinker.shrink(subject(settings, nodes), script, (smallest, runs) -> {
             if (isProgressDue()) {
                 console.progress("shrinking: " + RunNarrative.size(smallest) + " are left after " + runs + " runs");
             }
@@ -211,22 +203,28 @@ final class SimulateCommand extends Subcommand {
         if (shrunk.isEmpty()) {
             return Optional.empty();
         }
-        var inner = new StoreFolder(Files.createDirectories(folder.resolve(SHRUNK)));
+        var inner = new StoreFolder(Files.createDirectories(folder.resolve(RunReport.SHRUNK)));
         Files.createDirectories(inner.resolve(StoreFolder.LOGS));
         var smallest = Optional.of(shrunk.get().after().script());
-        var report = new TestRunner(store, console)
-                .simulate(settings, arguments(settings), nodes.program(), smallest, inner);
+        var runner = new TestRunner(store, console);
+        var report = runner.simulate(settings, arguments(settings), nodes.program(), smallest, inner);
+        if (report.failure().isPresent()) {
+            runner.explain(
+                    new StoreFolder(folder),
+                    script.map(given -> settings.following(given, nodes.program()))
+                            .orElse(settings),
+                    shrunk.get().before(),
+                    report.failure().get().shrunk(RunNarrative.heading(shrunk.get())));
+        }
         RunNarrative.of(shrunk.get()).forEach(console::print);
         console.print("");
-        console.print("Run the shrunk version again:");
-        console.print("maelstrom replay " + ReplayCommand.quoted(inner.path()));
+        printReplay("Run the shrunk version again:", inner);
         return Optional.of(report);
     }
 
     /** Shrinks the stored run in {@code folder} and returns the exit code. */
     int shrink(Path folder) throws IOException {
-        silenceNodeLogs(flags.logsNodes());
-        var nodes = ProgramToSimulate.of(flags, service, nodeArguments);
+        var nodes = load();
         var settings = flags.simulated(nodes.name(), flags.seed().orElse(0L));
         var report = shrink(folder, settings, nodes, script(folder));
         if (report.isEmpty()) {
@@ -246,8 +244,7 @@ final class SimulateCommand extends Subcommand {
     TestRunner.Report replay(LogFlags logging, Path folder) throws IOException {
         var script = script(folder);
         long seed = flags.seed().orElse(0L);
-        silenceNodeLogs(logging.logStderr);
-        var nodes = ProgramToSimulate.of(flags, service, nodeArguments);
+        var nodes = load();
         try {
             return record(flags.simulated(nodes.name(), seed).with(logging), nodes, script);
         } catch (IllegalArgumentException e) {
@@ -278,13 +275,5 @@ final class SimulateCommand extends Subcommand {
         }
         nextProgressNanos = System.nanoTime() + console.progressEveryNanos();
         return true;
-    }
-
-    private static CheckedRun await(Future<CheckedRun> run) throws InterruptedException {
-        try {
-            return run.get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("a simulated run failed", e.getCause());
-        }
     }
 }

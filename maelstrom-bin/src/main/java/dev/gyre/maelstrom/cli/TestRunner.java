@@ -15,9 +15,12 @@ import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessDriver;
 import dev.gyre.maelstrom.process.ProcessSpec;
 import dev.gyre.maelstrom.process.ServerNetwork;
+import dev.gyre.maelstrom.report.FailureView;
+import dev.gyre.maelstrom.report.RunReport;
 import dev.gyre.maelstrom.result.Results;
 import dev.gyre.maelstrom.shrink.Script;
 import dev.gyre.maelstrom.shrink.ScriptFile;
+import dev.gyre.maelstrom.shrink.ScriptRunner;
 import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.RunFiles;
@@ -39,8 +42,8 @@ import java.util.function.Consumer;
 
 /** Runs one test, real or simulated, checks its history, and writes its files. */
 record TestRunner(Path store, Console console) {
-    /** The results of a test and the folder that holds its files. */
-    record Report(Results results, StoreFolder folder) {}
+    /** The results of a test, the folder that holds its files, and the explanation of its verdict unless it is valid. */
+    record Report(Results results, StoreFolder folder, Optional<FailureView> failure) {}
 
     StoreFolder newFolder(TestSettings settings) throws IOException {
         return StoreFolder.create(store, settings.workload(), ZonedDateTime.now(ZoneId.systemDefault()));
@@ -57,12 +60,13 @@ record TestRunner(Path store, Console console) {
         var workload = Workloads.create(settings.workload(), settings.options()).orElseThrow();
         try (var files = open(folder, settings, arguments)) {
             var run = execute(settings, placement, workload, folder, new Observer(console, files, settings.logging()));
-            return new Report(write(files, settings, run, Results.of(run, settings.availability())), folder);
+            return write(files, folder, settings, run, Results.of(run, settings.availability()));
         }
     }
 
     /**
-     * Runs a simulation.
+     * Runs a simulation. The run of a seed is judged like one with processes. A script may be too short to contain a
+     * success of each kind of operation, so that is not required of it.
      *
      * @param script the steps to run, or empty to derive them from the seed
      */
@@ -78,9 +82,67 @@ record TestRunner(Path store, Console console) {
             if (script.isPresent()) {
                 Files.writeString(folder.resolve(ScriptFile.NAME), ScriptFile.write(script.get()));
             }
-            var outcome = whole.subject(program).run(script, new Observer(console, files, settings.logging()));
-            return new Report(write(files, settings, outcome.run(), outcome.results()), folder);
+            var outcome = whole.subject(program)
+                    .onExit(aborted -> exited(
+                            () -> {
+                                try (files) {
+                                    return write(files, folder, settings, aborted.run(), aborted.results());
+                                }
+                            },
+                            settings,
+                            aborted))
+                    .run(script, new Observer(console, files, settings.logging()));
+            var results = script.isPresent() ? outcome.results() : Results.of(outcome.run(), settings.availability());
+            return write(files, folder, settings, outcome.run(), results);
         }
+    }
+
+    /**
+     * Stores and reports a run that was not being recorded when one of its nodes called {@code System.exit}, and
+     * returns the exit code. The run cannot be repeated in this JVM, so it is stored with its script but without its
+     * messages and logs.
+     */
+    int exited(TestSettings whole, RunArguments arguments, Program<?, ?> program, ScriptRunner.Outcome aborted) {
+        var settings = whole.following(aborted.script(), program);
+        return exited(
+                () -> {
+                    var folder = newFolder(settings);
+                    Files.writeString(folder.resolve(ScriptFile.NAME), ScriptFile.write(aborted.script()));
+                    try (var files = open(folder, settings, arguments)) {
+                        return write(files, folder, settings, aborted.run(), aborted.results());
+                    }
+                },
+                settings,
+                aborted);
+    }
+
+    /** Writes the files of a run. */
+    private interface Storing {
+        Report store() throws IOException;
+    }
+
+    private int exited(Storing storing, TestSettings settings, ScriptRunner.Outcome aborted) {
+        aborted.results().sentences().forEach(console::print);
+        console.print("");
+        console.print("Seed " + settings.plan().random().seed() + " failed. The nodes share the workbench's JVM, so"
+                + " the exit ends this command, and the run is not shrunk.");
+        try {
+            var folder = storing.store().folder();
+            console.print("See " + folder.resolve(RunReport.INDEX));
+            console.print("Run it again, with its messages and logs:");
+            console.print("maelstrom replay " + ReplayCommand.quoted(folder.path()));
+        } catch (IOException e) {
+            console.note("maelstrom: the run could not be stored: " + e);
+        }
+        console.print("");
+        console.print(ResultsFormatter.BAD);
+        return ExitCode.INVALID;
+    }
+
+    /** Makes the main page of a stored run open with the explanation of its shrunk version. */
+    void explain(StoreFolder folder, TestSettings settings, ScriptRunner.Outcome original, FailureView shrunk)
+            throws IOException {
+        RunFiles.explainAnew(folder, original.run(), original.results(), title(settings), describe(settings), shrunk);
     }
 
     private static RunFiles open(StoreFolder folder, TestSettings settings, RunArguments arguments) throws IOException {
@@ -88,13 +150,18 @@ record TestRunner(Path store, Console console) {
         return new RunFiles(folder, ZonedDateTime.now(ZoneId.systemDefault()), settings.logging().loggingJson);
     }
 
-    private static Results write(RunFiles files, TestSettings settings, RunResult<?, ?> run, Results results)
+    private static Report write(
+            RunFiles files, StoreFolder folder, TestSettings settings, RunResult<?, ?> run, Results results)
             throws IOException {
-        var title = settings.workload() + ", "
-                + Phrases.count(settings.plan().nodes().size(), "node");
-        files.write(run, results, title, describe(settings));
+        var failure = files.write(run, results, title(settings), describe(settings));
         files.note(ResultsFormatter.text(results));
-        return results;
+        return new Report(results, folder, failure);
+    }
+
+    private static String title(TestSettings settings) {
+        var plan = settings.plan();
+        return settings.workload() + ", " + Phrases.count(plan.nodes().size(), "node") + ", seed "
+                + plan.random().seed();
     }
 
     /** Returns the specification of the node processes. As under Maelstrom, they run in the temporary folder. */
@@ -201,6 +268,14 @@ record TestRunner(Path store, Console console) {
         @Override
         public void event(HistoryEvent event) {
             files.event(event);
+        }
+
+        @Override
+        public void log(long atNanos, String node, String line) {
+            files.log(atNanos, node, line);
+            if (logging.logStderr) {
+                console.note(node + " " + Phrases.seconds(atNanos, 6) + " " + line);
+            }
         }
 
         @Override

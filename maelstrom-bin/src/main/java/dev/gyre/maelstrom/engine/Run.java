@@ -83,6 +83,11 @@ public final class Run<I, O> {
         schedule = Optional.of(given);
     }
 
+    /** Adds a listener for the messages of the run. Call before {@link #start}. */
+    public void addListener(SimulatedNetwork.Observer listener) {
+        traffic.addListener(listener);
+    }
+
     /** Returns the faults and requests that occurred. Call after the run is done. */
     public FaultAndRequestSchedule schedule() {
         var load = plan.load();

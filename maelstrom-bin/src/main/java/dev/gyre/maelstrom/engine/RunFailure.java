@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * Why a run was aborted: a node exited or threw an exception, wrote an invalid line, did not answer a request of its start, or kept a simulation from advancing.
  *
- * @param node the node
+ * @param node the node, or an empty string if no single node is to blame
  * @param sentence a description that names the node
  * @param line the invalid line, if that is the reason
  * @param logTail the last lines of the node's log
@@ -20,5 +20,10 @@ public record RunFailure(
     /** Creates a failure without evidence. */
     public RunFailure(String node, String sentence, Optional<NodeEvent.Line> line, List<String> logTail) {
         this(node, sentence, line, logTail, List.of());
+    }
+
+    /** Returns a failure for which no single node is to blame. */
+    public static RunFailure ofCluster(String sentence, List<String> evidence) {
+        return new RunFailure("", sentence, Optional.empty(), List.of(), evidence);
     }
 }

@@ -247,7 +247,9 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
     private static SequencedMap<String, Object> failure(RunFailure failure) {
         var map = figures();
         map.put("valid?", false);
-        map.put("node", failure.node());
+        if (!failure.node().isEmpty()) {
+            map.put("node", failure.node());
+        }
         map.put("sentence", failure.sentence());
         failure.line().ifPresent(line -> {
             map.put("line-number", line.number());

@@ -78,11 +78,14 @@ public record Story(List<Step> steps, int omittedAtEnd, long failedNanos) {
 
     /**
      * Returns the operations that a verdict concerns: those that it names, the first of a kind that was never served,
-     * or those that a failed node was serving.
+     * those that a failed node was serving, or the last one before a livelock.
      */
     private static <I, O> SortedSet<Integer> blamed(RunResult<I, O> run, String verdict) {
         if (run.failure().isPresent()) {
             var node = run.failure().get().node();
+            if (node.isEmpty() && !run.history().isEmpty()) {
+                return new TreeSet<>(List.of(run.history().getLast().index()));
+            }
             return new TreeSet<>(run.history().stream()
                     .filter(FailureContext::isAbandoned)
                     .filter(operation ->

@@ -1,6 +1,7 @@
 package dev.gyre.maelstrom.result;
 
 import dev.gyre.core.checker.Validity;
+import dev.gyre.core.simulation.Sometimes;
 import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.engine.RunResult;
@@ -18,7 +19,7 @@ import java.util.TreeSet;
 /**
  * The sum of the seeds of a sweep in which none was invalid, and the verdict on the whole. One seed may test little,
  * because its faults leave no node able to serve. A sweep must test something: each kind of operation must succeed in
- * some seed, and most seeds must be conclusive. Not thread-safe.
+ * some seed, each {@code sometimes} assertion must hold in some seed, and most seeds must be conclusive. Not thread-safe.
  */
 public final class SweepSummary {
     private final Map<String, OperationStats.Tally> operations = new TreeMap<>();
@@ -26,9 +27,12 @@ public final class SweepSummary {
     /** For each function, the first seed that never served it although its faults left a majority working. */
     private final Map<String, Long> unservedIn = new TreeMap<>();
 
+    private final Sometimes sometimes = new Sometimes();
     private FaultFreeOutcomeCounts faultFree = FaultFreeOutcomeCounts.NONE;
     private Optional<String> firstDoubt = Optional.empty();
+    private Optional<String> firstDifference = Optional.empty();
     private int seeds;
+    private int repeated;
     private int inconclusive;
 
     /** How often a kind of fault was injected and in how many seeds, and how often it was committed if it is a request. */
@@ -55,7 +59,7 @@ public final class SweepSummary {
     public SweepSummary() {}
 
     /** Returns the summary of one seed. */
-    public static <I, O> SweepSummary of(RunPlan plan, RunResult<I, O> run, Results results) {
+    public static <I, O> SweepSummary of(RunPlan plan, RunResult<I, O> run, Results results, Sometimes sometimes) {
         long seed = plan.random().seed();
         var summary = new SweepSummary();
         var stats = OperationStats.of(run.workload(), run.history());
@@ -67,6 +71,7 @@ public final class SweepSummary {
         run.events().stream().filter(HistoryEvent::isNemesis).forEach(step -> kinds.add(step.fault()));
         kinds.forEach(fault -> summary.faults.put(fault, Injections.of(fault, run.events())));
         summary.faultFree = FaultFreeOutcomeCounts.of(run);
+        summary.sometimes.addAll(sometimes);
         summary.seeds = 1;
         if (results.validity() == Validity.UNKNOWN) {
             summary.inconclusive = 1;
@@ -76,6 +81,23 @@ public final class SweepSummary {
         return summary;
     }
 
+    /**
+     * Records that a seed was run twice.
+     *
+     * @param difference the first difference between the two runs, if there is one
+     */
+    public void addRepetition(long seed, Optional<String> difference) {
+        repeated++;
+        firstDifference = firstDifference.or(
+                () -> difference.map(text -> notDeterministic(seed) + "\nThe first difference: " + text));
+    }
+
+    /** Returns the sentence that reports a seed whose runs differ. */
+    public static String notDeterministic(long seed) {
+        return "The second run of seed " + seed + " differs, so the service is not deterministic. Look for clocks,"
+                + " random numbers without a seed, static fields, and iteration in the order of identity hash codes.";
+    }
+
     /** Adds the summary of later seeds. */
     public void add(SweepSummary later) {
         later.operations.forEach((function, tally) -> operations.merge(function, tally, OperationStats.Tally::plus));
@@ -83,7 +105,10 @@ public final class SweepSummary {
         later.unservedIn.forEach(unservedIn::putIfAbsent);
         faultFree = faultFree.plus(later.faultFree);
         firstDoubt = firstDoubt.or(() -> later.firstDoubt);
+        firstDifference = firstDifference.or(() -> later.firstDifference);
+        sometimes.addAll(later.sometimes);
         seeds += later.seeds;
+        repeated += later.repeated;
         inconclusive += later.inconclusive;
     }
 
@@ -102,7 +127,7 @@ public final class SweepSummary {
         return findings().sentences();
     }
 
-    /** Returns a seed that shows why the sweep is invalid, or empty if it is not. */
+    /** Returns a seed that shows a kind of operation that was never served, if there is one. */
     public OptionalLong failingSeed() {
         return neverServed().stream()
                 .filter(unservedIn::containsKey)
@@ -130,6 +155,14 @@ public final class SweepSummary {
                                 + " --seeds or a longer --time-limit."));
             }
         }
+        for (var name : sometimes.unmet()) {
+            findings.add(
+                    Validity.INVALID,
+                    List.of("The assertion sometimes(\"" + name + "\") did not hold in any of "
+                            + Phrases.count(seeds, "seed") + ". Either the node never does this, or the test needs"
+                            + " more --seeds, a longer --time-limit or other faults."));
+        }
+        firstDifference.ifPresent(difference -> findings.add(Validity.UNKNOWN, List.of(difference)));
         if (operations.isEmpty()) {
             findings.add(Validity.UNKNOWN, List.of("No operation was made. Raise --rate or --time-limit."));
         }
@@ -149,7 +182,7 @@ public final class SweepSummary {
         return findings;
     }
 
-    /** Returns tables of the operations and faults by kind. */
+    /** Returns tables of the operations, faults and assertions by kind. */
     public List<String> lines() {
         var lines = new ArrayList<String>();
         lines.add(row("operation", "made", "ok", "failed", "unknown"));
@@ -162,7 +195,14 @@ public final class SweepSummary {
             faults.forEach((fault, injections) ->
                     lines.add(row(fault, injections.count, injections.seeds) + injections.remark(fault)));
         }
+        if (!sometimes.lines().isEmpty()) {
+            lines.add("");
+            sometimes.lines().forEach(line -> lines.add("  sometimes " + line));
+        }
         lines.add("");
+        if (repeated > 0 && firstDifference.isEmpty()) {
+            lines.add(Phrases.count(repeated, "seed") + " ran twice, with the same messages both times");
+        }
         lines.add(String.format(
                 Locale.ROOT,
                 "Of the %d operations made while no fault was active, %.1f %% succeeded (%.1f %%"

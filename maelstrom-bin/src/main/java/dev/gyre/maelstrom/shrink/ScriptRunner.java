@@ -1,5 +1,7 @@
 package dev.gyre.maelstrom.shrink;
 
+import dev.gyre.core.checker.Validity;
+import dev.gyre.core.simulation.Sometimes;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.engine.RunResult;
@@ -9,6 +11,7 @@ import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.simulate.Simulator;
 import dev.gyre.maelstrom.workload.Workloads;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 
 /**
  * Simulates one test, defined by its program, workload and seed, with any {@link Script}.
@@ -18,13 +21,31 @@ import java.util.Optional;
  * @param options the settings of the workload
  * @param program the code that the nodes run
  * @param availability the fraction of operations that must succeed, or empty if it is not checked
+ * @param onExit called during the shutdown of the JVM with the aborted run in which a node called {@code System.exit};
+ *     returns the exit code
  */
 public record ScriptRunner(
         RunPlan plan,
         String workload,
         Workloads.Settings options,
         Program<?, ?> program,
-        Optional<Availability> availability) {
+        Optional<Availability> availability,
+        ToIntFunction<Outcome> onExit) {
+    /** Creates a runner that ends the JVM with exit code 1, and without a report, if a node calls {@code System.exit}. */
+    public ScriptRunner(
+            RunPlan plan,
+            String workload,
+            Workloads.Settings options,
+            Program<?, ?> program,
+            Optional<Availability> availability) {
+        this(plan, workload, options, program, availability, outcome -> 1);
+    }
+
+    /** Returns this runner with another handler for a node's call of {@code System.exit}. */
+    public ScriptRunner onExit(ToIntFunction<Outcome> handler) {
+        return new ScriptRunner(plan, workload, options, program, availability, handler);
+    }
+
     /**
      * A finished and checked run.
      *
@@ -32,8 +53,17 @@ public record ScriptRunner(
      * @param results its verdict
      * @param script the script that repeats it
      * @param nanos the virtual time that it took
+     * @param sometimes the {@code sometimes} assertions of its nodes
      */
-    public record Outcome(RunResult<?, ?> run, Results results, Script script, long nanos) {}
+    public record Outcome(RunResult<?, ?> run, Results results, Script script, long nanos, Sometimes sometimes) {}
+
+    /**
+     * A seed that was run twice.
+     *
+     * @param outcome the first run, or the second if only that is invalid
+     * @param difference the first event or payload in which the runs differ, if there is one
+     */
+    public record Repetition(Outcome outcome, Optional<String> difference) {}
 
     /**
      * Runs a script or, without one, the run that the seed determines.
@@ -47,13 +77,39 @@ public record ScriptRunner(
     /** Like {@link #run(Optional)}, with an observer. */
     public Outcome run(Optional<Script> script, RunObserver observer) {
         var subject = script.map(this::following).orElse(this);
-        var judged = Workloads.create(workload, subject.options).orElseThrow();
-        var run = Simulator.run(subject.plan, script.map(Script::schedule), judged, program, observer);
+        return subject.check(subject.simulate(script, observer, false));
+    }
+
+    /** Runs the seed twice, and compares the messages of the two runs and the states of their replicas. */
+    public Repetition runTwice() {
+        var first = simulate(Optional.empty(), new RunObserver() {}, true);
+        var outcome = check(first);
+        if (outcome.run.failure().isPresent()) { // an aborted run is not worth the time of another
+            return new Repetition(outcome, Optional.empty());
+        }
+        var second = simulate(Optional.empty(), new RunObserver() {}, true);
+        var difference =
+                first.transcript().orElseThrow().difference(second.transcript().orElseThrow());
+        if (difference.isPresent() && outcome.results.validity() != Validity.INVALID) {
+            var other = check(second);
+            return new Repetition(other.results.validity() == Validity.INVALID ? other : outcome, difference);
+        }
+        return new Repetition(outcome, difference);
+    }
+
+    private Simulator.Simulated<?, ?> simulate(Optional<Script> script, RunObserver observer, boolean transcribes) {
+        var controls = new Simulator.Controls(
+                script.map(Script::schedule), transcribes, aborted -> onExit.applyAsInt(check(aborted)));
+        return Simulator.run(plan, controls, Workloads.create(workload, options).orElseThrow(), program, observer);
+    }
+
+    private Outcome check(Simulator.Simulated<?, ?> run) {
         return new Outcome(
                 run.result(),
                 Results.ofSweep(run.result(), availability),
-                Script.of(subject.plan, run.schedule()),
-                run.nanos());
+                Script.of(plan, run.schedule()),
+                run.nanos(),
+                run.sometimes());
     }
 
     /** Returns this runner with the nodes, workers and duration of a script. */
@@ -73,6 +129,7 @@ public record ScriptRunner(
                 workload,
                 new Workloads.Settings(script.nodes(), options.topology(), clients, options.keys(), options.models()),
                 program,
-                availability);
+                availability,
+                onExit);
     }
 }

@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.shrink;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.MessageStory;
+import dev.gyre.core.simulation.NodeOutput;
 import dev.gyre.core.simulation.Reduction;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.journal.JournalEntry;
@@ -71,6 +72,11 @@ public final class Shrinker {
         var smallest = shrinker.smallest(before.script());
         var messages = new MessageStory();
         var after = subject.run(Optional.of(smallest), new Listener(messages));
+        after.run()
+                .failure()
+                .filter(failure -> !failure.node().isEmpty())
+                .ifPresent(failure -> messages.failed(
+                        after.nanos(), failure.node(), failure.sentence().replaceFirst("^Node \\S+ ", "")));
         return Optional.of(new Shrunk(before, after, messages, shrinker.runs));
     }
 
@@ -78,6 +84,13 @@ public final class Shrinker {
         @Override
         public boolean wantsMessages() {
             return true;
+        }
+
+        @Override
+        public void log(long atNanos, String node, String line) {
+            if (!line.startsWith("\t")) { // the frames of a stack trace would crowd out the other lines
+                story.logged(new NodeOutput.Line(atNanos, node, line));
+            }
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.gyre.maelstrom.simulate;
 
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.StepBudget;
 import java.util.List;
 
 /**
@@ -9,15 +10,26 @@ import java.util.List;
  * @param payloads the type of its messages
  * @param factory creates the service of each node; may be called from several threads concurrently
  * @param arguments the arguments in each node's context
+ * @param stepBudget the number of steps at one instant, or of waiting steps, beyond which a run counts as a livelock
  */
-public record Program<M, S>(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
+public record Program<M, S>(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments, int stepBudget) {
     /** Copies the arguments. */
     public Program {
         arguments = List.copyOf(arguments);
     }
 
+    /** Creates a program with the default step budget. */
+    public Program(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
+        this(payloads, factory, arguments, StepBudget.DEFAULT_STEPS);
+    }
+
     /** Creates a program without arguments. */
     public Program(Class<M> payloads, ServiceFactory<M, S> factory) {
         this(payloads, factory, List.of());
+    }
+
+    /** Returns this program with another step budget. */
+    public Program<M, S> withStepBudget(int steps) {
+        return new Program<>(payloads, factory, arguments, steps);
     }
 }

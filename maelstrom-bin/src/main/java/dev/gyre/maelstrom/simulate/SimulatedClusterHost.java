@@ -4,6 +4,7 @@ import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.ReplicaComparison;
 import dev.gyre.core.simulation.SimulatedNode;
+import dev.gyre.core.simulation.Sometimes;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.engine.ClusterHost;
 import dev.gyre.maelstrom.engine.NodeEvent;
@@ -23,14 +24,26 @@ final class SimulatedClusterHost implements ClusterHost {
     private final Timeline timeline;
     private final RandomStreams streams;
     private final Map<String, SimulatedNode<?, ?>> nodes = new LinkedHashMap<>();
-    private final ReplicaComparison replicas = new ReplicaComparison();
+    private final ReplicaComparison replicas;
+    private final Sometimes sometimes = new Sometimes();
     private Consumer<NodeEvent> events = event -> {};
 
-    SimulatedClusterHost(Program<?, ?> program, List<String> nodeIds, Timeline timeline, RandomStreams streams) {
+    SimulatedClusterHost(
+            Program<?, ?> program,
+            List<String> nodeIds,
+            Timeline timeline,
+            RandomStreams streams,
+            ReplicaComparison replicas) {
         this.program = program;
         this.nodeIds = nodeIds;
         this.timeline = timeline;
         this.streams = streams;
+        this.replicas = replicas;
+    }
+
+    /** Returns the {@code sometimes} assertions that the nodes have made. */
+    Sometimes sometimes() {
+        return sometimes;
     }
 
     /** Sets the receiver of node events. */
@@ -58,13 +71,18 @@ final class SimulatedClusterHost implements ClusterHost {
     }
 
     private void failed(String node, Throwable failure) {
-        events.accept(new NodeEvent.Ended(node, "threw " + failure));
+        events.accept(StackTraces.threw(node, failure));
     }
 
     private final class NodeWatcher implements SimulatedNode.Watcher {
         @Override
         public void failed(String node, Throwable failure) {
             SimulatedClusterHost.this.failed(node, failure);
+        }
+
+        @Override
+        public void sometimes(String name, boolean condition) {
+            sometimes.record(name, condition);
         }
 
         @Override

@@ -1,13 +1,25 @@
 package dev.gyre.maelstrom.simulate;
 
+import dev.gyre.core.simulation.ExitGuard;
+import dev.gyre.core.simulation.NodeOutput;
+import dev.gyre.core.simulation.ReplicaComparison;
+import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.core.simulation.Sometimes;
+import dev.gyre.core.simulation.StepBudget;
 import dev.gyre.core.simulation.Timeline;
+import dev.gyre.core.simulation.Transcript;
 import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
 import dev.gyre.maelstrom.engine.Run;
+import dev.gyre.maelstrom.engine.RunFailure;
 import dev.gyre.maelstrom.engine.RunObserver;
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.maelstrom.engine.RunResult;
 import dev.gyre.maelstrom.workload.Workload;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /** Drives runs in virtual time, jumping from one scheduled action to the next. */
 public final class Simulator {
@@ -20,9 +32,27 @@ public final class Simulator {
      * @param nanos the virtual time that it took
      * @param traceHash a hash of all its events, which depends only on the seed
      * @param schedule the faults and requests that occurred
+     * @param sometimes the {@code sometimes} assertions of its nodes
+     * @param transcript its messages with their payloads, if they were asked for
      */
     public record Simulated<I, O>(
-            RunResult<I, O> result, long nanos, long traceHash, FaultAndRequestSchedule schedule) {}
+            RunResult<I, O> result,
+            long nanos,
+            long traceHash,
+            FaultAndRequestSchedule schedule,
+            Sometimes sometimes,
+            Optional<Transcript> transcript) {}
+
+    /**
+     * The options of a run.
+     *
+     * @param schedule the faults and operations, or empty to draw them from the plan's seed
+     * @param transcribes whether to keep a transcript, for comparison with another run
+     * @param onExit called during the shutdown of the JVM with the aborted run in which a node called
+     *     {@link System#exit}; returns the exit code
+     */
+    public record Controls(
+            Optional<FaultAndRequestSchedule> schedule, boolean transcribes, ToIntFunction<Simulated<?, ?>> onExit) {}
 
     /** Runs a plan to its end. */
     public static <I, O> Simulated<I, O> run(
@@ -42,15 +72,66 @@ public final class Simulator {
             Workload<I, O> workload,
             Program<?, ?> program,
             RunObserver observer) {
+        return run(plan, new Controls(schedule, false, aborted -> 1), workload, program, observer);
+    }
+
+    /**
+     * Runs a plan to its end. What the nodes log or print goes to the observer.
+     *
+     * @throws IllegalArgumentException if the schedule does not fit the plan or the workload; the message says where
+     */
+    public static <I, O> Simulated<I, O> run(
+            RunPlan plan, Controls controls, Workload<I, O> workload, Program<?, ?> program, RunObserver observer) {
         var timeline = new Timeline();
-        var host = new SimulatedClusterHost(program, plan.nodes(), timeline, plan.random());
+        var transcript = controls.transcribes ? Optional.of(new Transcript(timeline)) : Optional.<Transcript>empty();
+        var replicas = transcript.map(ReplicaComparison::new).orElseGet(ReplicaComparison::new);
+        var host = new SimulatedClusterHost(program, plan.nodes(), timeline, plan.random(), replicas);
+        var budget = new StepBudget(timeline, program.stepBudget());
         var run = new Run<>(plan, workload, timeline, host, observer);
-        schedule.ifPresent(run::follow);
+        controls.schedule.ifPresent(run::follow);
+        run.addListener(budget);
+        transcript.ifPresent(run::addListener);
         host.connect(run::accept);
-        run.start();
-        while (!run.isDone() && timeline.runNext(Long.MAX_VALUE)) {
-            // each step moves time to where it was due
+        Supplier<Simulated<I, O>> result = () -> new Simulated<>(
+                run.result(), timeline.nowNanos(), run.traceHash(), run.schedule(), host.sometimes(), transcript);
+
+        var output = NodeOutput.capture(timeline, line -> observer.log(line.atNanos(), line.node(), line.text()));
+        var guard = ExitGuard.watch(timeline, exit -> {
+            run.accept(StackTraces.exited(exit));
+            return controls.onExit.applyAsInt(result.get());
+        });
+        try (output;
+                guard) {
+            drive(run, timeline, budget);
         }
-        return new Simulated<>(run.result(), timeline.nowNanos(), run.traceHash(), run.schedule());
+        return result.get();
+    }
+
+    private static void drive(Run<?, ?> run, Timeline timeline, StepBudget budget) {
+        run.start();
+        try {
+            while (!run.isDone() && timeline.runNext(Long.MAX_VALUE)) {
+                budget.exceeded().ifPresent(description -> run.abort(livelock(description)));
+            }
+        } catch (IllegalStateException e) {
+            if (!isFromNetwork(e)) {
+                throw e;
+            }
+            run.abort(RunFailure.ofCluster("A node modified a message: " + e.getMessage(), List.of()));
+        }
+    }
+
+    /** Returns whether the network has refused a delivery, which it does if the payload was changed in flight. */
+    private static boolean isFromNetwork(IllegalStateException e) {
+        var stack = e.getStackTrace();
+        return stack.length > 0 && stack[0].getClassName().equals(SimulatedNetwork.class.getName());
+    }
+
+    /** Splits the description of a livelock into its first sentence and the evidence. */
+    private static RunFailure livelock(String description) {
+        var parts = description.split("\\. ", 2);
+        var evidence = new ArrayList<>(parts[1].lines().toList());
+        evidence.add("If the nodes do need this many steps, raise --step-budget");
+        return RunFailure.ofCluster("The nodes are in a " + parts[0], evidence);
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.NodeOutput;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Timeline;
@@ -56,7 +57,11 @@ public final class UserService {
      */
     static Program<?, ?> of(Class<?> type, List<String> arguments) {
         var program = new UserService(type.getName(), arguments).program(type);
-        node(program).start();
+        var timeline = new Timeline();
+        var output = NodeOutput.capture(timeline, line -> {});
+        try (output) {
+            node(program, timeline).start();
+        }
         return program;
     }
 
@@ -115,19 +120,19 @@ public final class UserService {
     private <M> Program<M, ?> program(Class<M> payloads, Constructor<?> constructor) {
         var program = new Program<M, Object>(payloads, factory(constructor), arguments);
         try {
-            node(program); // validates the message types
+            node(program, new Timeline()); // validates the message types
         } catch (IllegalArgumentException e) {
             throw wrong("has message types that cannot be encoded: " + e.getMessage());
         }
         return program;
     }
 
-    /** Creates a node without starting it. */
-    private static <M, S> SimulatedNode<M, S> node(Program<M, S> program) {
+    /** Creates a node without starting it. Its failures are ignored, because the first run reports them. */
+    private static <M, S> SimulatedNode<M, S> node(Program<M, S> program, Timeline timeline) {
         var identity = new SimulatedNode.Identity("n0", List.of("n0"), program.arguments());
         return new SimulatedNode.Builder<>(
                         identity, program.payloads(), program.factory(), new RandomStreams(0), (node, failure) -> {})
-                .on(new Timeline(), letter -> {});
+                .on(timeline, letter -> {});
     }
 
     @SuppressWarnings("unchecked") // the class implements Service, and M was read from its declaration
@@ -141,6 +146,9 @@ public final class UserService {
             return constructor.newInstance(node.stream().toArray());
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof RuntimeException failure) {
+                throw failure;
+            }
+            if (e.getCause() instanceof AssertionError failure) {
                 throw failure;
             }
             throw new IllegalStateException(

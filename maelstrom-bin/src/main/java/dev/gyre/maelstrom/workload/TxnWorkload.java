@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.checker.CheckResult;
+import dev.gyre.core.checker.Validity;
 import dev.gyre.core.history.Operation;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.workload.Session.Step;
@@ -142,6 +143,16 @@ final class TxnWorkload<M> implements Workload<List<M>, List<M>> {
 
     @Override
     public CheckResult check(List<Operation<List<M>, List<M>>> history) {
-        return dialect.check(history);
+        var result = dialect.check(history);
+        // The weak models allow every read to be stale, so a node that stores nothing violates none of them.
+        boolean sawNoWrite = result.details().get("wr-count") instanceof Number count && count.longValue() == 0;
+        if (result.validity() == Validity.VALID && sawNoWrite) {
+            return new CheckResult(
+                    Validity.UNKNOWN,
+                    "No transaction read a value that another one wrote, so it is unknown whether the nodes store"
+                            + " anything.",
+                    result.details());
+        }
+        return result;
     }
 }

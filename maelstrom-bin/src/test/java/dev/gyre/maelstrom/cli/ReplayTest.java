@@ -33,7 +33,7 @@ class ReplayTest extends CommandLineTest {
                 .isDirectoryContaining("glob:**timeline.html")
                 .isDirectoryContaining("glob:**run.json");
         assertThat(out())
-                .contains("Seed 7 failed; the 0 seeds before it passed.")
+                .contains("Seed 7 failed. See ")
                 .contains("\nmaelstrom replay " + store().resolve("echo").resolve(latest().getFileName()) + "\n")
                 .endsWith(ResultsFormatter.BAD + "\n")
                 .doesNotContain("not deterministic");
@@ -82,7 +82,7 @@ class ReplayTest extends CommandLineTest {
     @Test
     void serviceThatIsNotDeterministicIsCalledSo() {
         assertThat(command(DRIFTING)).isOne();
-        assertThat(out()).contains("The second run of this seed differs, so the service is not deterministic");
+        assertThat(out()).contains("differs, so the service is not deterministic", "The first difference: ");
 
         command("replay");
         assertThat(out()).startsWith("The history is not the same: line ");
