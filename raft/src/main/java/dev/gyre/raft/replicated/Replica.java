@@ -1,22 +1,32 @@
 package dev.gyre.raft.replicated;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.json.StateCodec;
 import dev.gyre.core.json.UnrestorableStateException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /** The service's state at one node, together with its encoding and its quota. */
 final class Replica<M, S extends StateMachine<M>> {
     /** A state that is not in use yet, and its size as the quota counts it. */
     record Decoded<S>(S state, long sizeBytes) {}
 
+    /** A state as JSON that is known to be restorable, and its size as the quota counts it. */
+    @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
+    record Encoded(byte[] json, long sizeBytes) {}
+
     private final StateCodec<S> codec;
     private final StateQuota quota;
     private S state;
+
+    /** Whether another thread may be reading the state. */
+    private boolean isLent;
 
     /** Why the last attempt to encode the state has failed. */
     private Optional<String> defect = Optional.empty();
@@ -41,13 +51,20 @@ final class Replica<M, S extends StateMachine<M>> {
      * @throws RpcError if the quota does not allow it
      */
     void admit(M request) {
-        if (quota.isExceeded()) {
-            quota.admit(request, state.growthOf(request));
+        if (!quota.isExceeded()) {
+            return;
         }
+        if (isLent) {
+            throw new RpcError(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    "the state exceeded its quota, and is being measured again: retry");
+        }
+        quota.admit(request, state.growthOf(request));
     }
 
     /** Applies a committed request of about {@code bytes} bytes, and returns the reply or throws the refusal. */
     M apply(M request, long bytes) {
+        requireNotLent();
         boolean isTrial = quota.isExceeded() && quota.beginTrial(request, state.growthOf(request));
         try {
             return state.serve(request);
@@ -61,20 +78,39 @@ final class Replica<M, S extends StateMachine<M>> {
     }
 
     /**
-     * Returns the current state as JSON that is known to be restorable.
-     *
-     * @throws RpcError if the state could not be restored from its JSON
+     * Returns a task that encodes the current state on any thread. Until {@link #takeBack} is called, the caller must
+     * keep writes and reads away from the state, and this class does not examine it either.
      */
-    byte[] encode() {
+    Callable<Encoded> lend() {
+        isLent = true;
+        var lent = state;
+        return () -> {
+            try {
+                var json = codec.encode(lent);
+                return new Encoded(json, StateSize.of(json));
+            } catch (UnrestorableStateException e) {
+                throw new RpcError(ErrorCode.ABORT, String.valueOf(e.getMessage()));
+            }
+        };
+    }
+
+    /** Ends the loan of the state, given the outcome of its task, and returns the JSON or the reason why there is none. */
+    Outcome<byte[]> takeBack(Outcome<Encoded> outcome) {
+        isLent = false;
         try {
-            var json = codec.encode(state);
-            quota.measured(StateSize.of(json));
+            var encoded = outcome.orThrow();
+            quota.measured(encoded.sizeBytes());
             defect = Optional.empty();
-            return json;
-        } catch (UnrestorableStateException e) {
-            defect = Optional.of("no snapshot or backup can be taken, so the log keeps growing: " + e.getMessage());
-            throw new RpcError(ErrorCode.ABORT, defect.get());
+            return new Outcome.Ok<>(encoded.json());
+        } catch (RpcError e) {
+            defect = Optional.of("no snapshot or backup can be taken, so the log keeps growing: " + e.text());
+            return Outcome.of(new RpcError(ErrorCode.ABORT, defect.get()));
         }
+    }
+
+    /** Returns the size of the state for an operator. */
+    long sizeBytes() {
+        return isLent ? quota.lastSizeBytes() : quota.sizeBytes();
     }
 
     /** Returns what needs an operator's attention. */
@@ -97,9 +133,16 @@ final class Replica<M, S extends StateMachine<M>> {
     }
 
     void replace(Decoded<S> other) {
+        requireNotLent();
         state = other.state();
         defect = Optional.empty();
         quota.measured(other.sizeBytes());
+    }
+
+    private void requireNotLent() {
+        if (isLent) {
+            throw new InvariantViolation("the state is about to change while another thread is encoding it");
+        }
     }
 
     private long measure() {

@@ -9,6 +9,7 @@ import java.util.Optional;
 /** Backs up, restores and measures the state of a {@link ReplicatedNode}. */
 final class ReplicaStateAdmin<M, S extends StateMachine<M>> implements StateAdmin {
     private final Replica<M, S> replica;
+    private final StateEncoder encoder;
     private final Backups backups;
     private final Restores<M, S> restores;
 
@@ -18,10 +19,15 @@ final class ReplicaStateAdmin<M, S extends StateMachine<M>> implements StateAdmi
             RaftOptions<Command<M>> options,
             Replica<M, S> replica) {
         this.replica = replica;
-        backups = new Backups(node, () -> raft.read().map(index -> replica.encode()));
+        encoder = new StateEncoder(node, raft, replica);
+        backups = new Backups(node, encoder::linearizableCopy);
         int maxEntryBytes =
                 Math.min(options.codec().maxBytes(), options.settings().limits().maxEntryBytes());
         restores = new Restores<>(node, raft, replica, maxEntryBytes);
+    }
+
+    StateEncoder encoder() {
+        return encoder;
     }
 
     Restores<M, S> restores() {
@@ -42,7 +48,7 @@ final class ReplicaStateAdmin<M, S extends StateMachine<M>> implements StateAdmi
 
     @Override
     public long sizeBytes() {
-        return replica.quota().sizeBytes();
+        return replica.sizeBytes();
     }
 
     @Override

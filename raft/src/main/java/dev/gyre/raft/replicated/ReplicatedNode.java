@@ -2,6 +2,7 @@ package dev.gyre.raft.replicated;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
@@ -78,7 +79,9 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p><b>Snapshots.</b> The node stores the state as JSON when the log has grown, and restores it after a restart. If
- * the state could not be restored exactly, the node logs an error, keeps its log and continues to serve.
+ * the state could not be restored exactly, the node logs an error, keeps its log and continues to serve. The state is
+ * encoded and decoded on a background thread. Meanwhile the node applies no writes and answers no reads, but it keeps
+ * its leadership, votes and replicates.
  *
  * <p><b>Access control.</b> A request without a {@link dev.gyre.core.Requires} annotation requires the read role if it
  * is a read, and otherwise the write role.
@@ -100,6 +103,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
     private final Replica<M, S> replica;
     private final RaftService<Command<M>> raft;
     private final GroupAdmin admin;
+    private final StateEncoder encoder;
     private final Restores<M, S> restores;
     private final SimulationHooks hooks;
 
@@ -157,8 +161,10 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
         node.requireRoles(request -> replica.state().isRead(request) ? Role.READ : Role.WRITE);
         raft = RaftService.embed(node, options, Function.identity());
         admin = GroupAdmin.embed(node, raft, options, this::problems);
-        restores = admin.manageState(part -> new ReplicaStateAdmin<>(part, raft, options, replica))
-                .restores();
+        var stateAdmin = admin.manageState(part -> new ReplicaStateAdmin<>(part, raft, options, replica));
+        encoder = stateAdmin.encoder();
+        restores = stateAdmin.restores();
+        raft.restoreWithIndexBy(restores::read, this::restore);
     }
 
     private List<String> problems() {
@@ -191,7 +197,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
      *     leader confirms the read in time
      */
     protected final Promise<byte[]> copyOfState() {
-        return raft.read().map(index -> replica.encode());
+        return encoder.linearizableCopy().map(byte[]::clone);
     }
 
     /**
@@ -239,23 +245,27 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             case ProposalFailed<Command<M>> failed ->
                 refuse(failed.entry(), raft.code(failed), failed.reason(), network);
             case ProposalUnknown(var command, var why) -> refuse(command, ErrorCode.TIMEOUT, why, network);
-            case SnapshotRequested(var index) -> snapshot(index);
-            case RestoreSnapshot(var index, var term, var bytes) -> {
-                replica.replace(replica.decode(restores.restoreFrom(bytes)));
-                hooks.restored(group, index, replica.state());
-            }
+            case SnapshotRequested(var index) -> encoder.copy().whenDone(this::snapshot);
+            case RestoreSnapshot<?> unexpected ->
+                throw new InvariantViolation("a snapshot has bypassed the registered reader");
             case LeaderChanged<?> changed -> admin.onEvent(changed);
             case MembershipChanged<?> changed -> admin.onEvent(changed);
         }
     }
 
-    private void snapshot(long index) {
+    private void snapshot(Outcome<StateEncoder.Copy> encoded) {
         try {
-            raft.snapshot(index, restores.snapshotOf(replica.encode()));
+            var copy = encoded.orThrow();
+            raft.snapshot(copy.index(), restores.snapshotOf(copy.json()));
         } catch (RpcError unrestorable) {
             // The node keeps its log and continues to serve. Raft asks again when the log has grown further.
-            log.error("{} at index {}: {}", nodeId, index, unrestorable.text());
+            log.error("{} at index {}: {}", nodeId, raft.status().appliedIndex(), unrestorable.text());
         }
+    }
+
+    private void restore(Restores.Contents<S> snapshot, long index) {
+        restores.restore(snapshot);
+        hooks.restored(group, index, replica.state());
     }
 
     private void apply(long index, Command<M> command, boolean here, Network<M> network) {

@@ -10,10 +10,13 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.core.RoleName;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * cannot restore the state a second time and erase later writes.
  */
 final class Restores<M, S extends StateMachine<M>> {
+    /** The decoded contents of a snapshot. */
+    record Contents<S>(Optional<Upload> upload, Replica.Decoded<S> state) {}
+
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration VERIFY_TIMEOUT = Duration.ofSeconds(30);
@@ -290,11 +296,19 @@ final class Restores<M, S extends StateMachine<M>> {
         return upload == null ? state : upload.prependTo(state);
     }
 
-    /** Takes over the upload in a snapshot, and returns the encoded state of the service. */
-    byte[] restoreFrom(byte[] snapshot) {
+    /** Reads a snapshot that {@link #snapshotOf} has returned, on any thread. */
+    Contents<S> read(InputStream in) throws IOException {
+        var snapshot = in.readAllBytes();
         var stored = Upload.in(snapshot);
-        setUpload(stored.orElse(null));
-        return stored.map(found -> found.stateIn(snapshot)).orElse(snapshot);
+        return new Contents<>(
+                stored,
+                replica.decode(stored.map(found -> found.stateIn(snapshot)).orElse(snapshot)));
+    }
+
+    /** Replaces the upload and the state of the service with those of a snapshot. */
+    void restore(Contents<S> snapshot) {
+        setUpload(snapshot.upload().orElse(null));
+        replica.replace(snapshot.state());
     }
 
     List<String> problems() {

@@ -19,7 +19,9 @@ package dev.gyre.raft.replicated;
  * }
  * }</pre>
  *
- * <p>All methods are called on the node's thread, so the state needs no synchronization, and they must not block.
+ * <p>The methods of this interface are called on the node's thread, and must not block. For a snapshot or a backup,
+ * another thread reads the components and constructs a copy, while the node calls only {@link #isRead}. The state needs no
+ * synchronization.
  *
  * @param <M> the sealed interface of the requests and replies
  */

@@ -154,6 +154,11 @@ final class StateQuota {
         return sizeBytes;
     }
 
+    /** Returns the size of the state when it was last measured. */
+    long lastSizeBytes() {
+        return sizeBytes;
+    }
+
     /** Returns the explanation for clients and operators while the quota is exceeded. */
     String problem() {
         return "the state takes " + sizeBytes + " bytes, which exceeds the quota of " + limitBytes
