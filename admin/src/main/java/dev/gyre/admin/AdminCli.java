@@ -17,7 +17,8 @@ import java.util.Optional;
 /**
  * The command line that administers any {@link dev.gyre.raft.replicated.ReplicatedNode}. The script {@code raft-admin}
  * runs it with the standard commands {@code status}, {@code members}, {@code add-node}, {@code remove-node},
- * {@code transfer}, {@code backup} and {@code restore}. A service can add commands of its own, which share the flags
+ * {@code transfer}, {@code drain}, {@code undrain}, {@code backup} and {@code restore}. All but the last two also work
+ * with a service that has a {@link dev.gyre.raft.replicated.GroupAdmin}. A service can add commands of its own, which share the flags
  * for addresses, credentials and timeouts:
  *
  * <pre>{@code
@@ -83,6 +84,15 @@ public final class AdminCli {
         }
     }
 
+    private static final Command DRAIN =
+            new Command("drain ID", "keep a member from leading, for its maintenance", AdminCommands::drain, false);
+
+    private static final Command UNDRAIN =
+            new Command("undrain ID", "let a drained member lead again", AdminCommands::undrain, false);
+
+    /** The standard commands whose names a service may use for commands of its own. */
+    private static final List<Command> REPLACEABLE = List.of(DRAIN, UNDRAIN);
+
     private static final List<Command> STANDARD = List.of(
             new Command(
                     "status",
@@ -97,6 +107,8 @@ public final class AdminCli {
                     false),
             new Command("remove-node ID", "remove a member", AdminCommands::removeNode, false),
             new Command("transfer ID", "make another member the leader", AdminCommands::transfer, false),
+            DRAIN,
+            UNDRAIN,
             new Command("backup FILE", "write a consistent copy of the state to a file", AdminCommands::backup, false),
             new Command(
                     "restore FILE",
@@ -134,7 +146,8 @@ public final class AdminCli {
     }
 
     /**
-     * Returns this command line with one more command.
+     * Returns this command line with one more command. One named {@code drain} or {@code undrain} replaces the
+     * standard command of that name.
      *
      * @param usage the name and the operands, with optional ones in brackets, such as {@code put KEY [VALUE]}
      * @param help what the command does, in a few words
@@ -142,11 +155,13 @@ public final class AdminCli {
      */
     public AdminCli withCommand(String usage, String help, Action action) {
         var command = new Command(usage, help, action, false);
-        if (find(command.name()).isPresent()) {
+        var existing = find(command.name());
+        if (existing.isPresent() && !REPLACEABLE.contains(existing.get())) {
             throw new IllegalArgumentException(name + " already has a command \"" + command.name() + "\"");
         }
         var all = new ArrayList<>(commands);
-        all.add(all.size() - STANDARD.size(), command);
+        existing.ifPresent(all::remove);
+        all.add(all.indexOf(STANDARD.getFirst()), command);
         return new AdminCli(name, all, defaultAddresses, fallback, footer);
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.admin;
 
+import dev.gyre.raft.replicated.Maintenance;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
@@ -16,8 +17,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A blocking client that administers a group of {@link dev.gyre.raft.replicated.ReplicatedNode}s through any of its
- * members. This adds a node that was started with {@code --join}, and then takes a backup:
+ * A blocking client that administers a group of {@link dev.gyre.raft.replicated.ReplicatedNode}s, or of services
+ * with a {@link dev.gyre.raft.replicated.GroupAdmin}, through any of its members.
+ * This adds a node that was started with {@code --join}, and then takes a backup:
  *
  * <pre>{@code
  * var cluster = Cluster.at(addresses).withTimeout(Duration.ofSeconds(30));
@@ -27,7 +29,8 @@ import java.util.function.Supplier;
  * }
  * }</pre>
  *
- * <p>{@link #status} requires the read role, and all other requests require the admin role; pass credentials with
+ * <p>{@link #status} and {@link #liveness} require the read role, and all other requests
+ * the admin role; pass credentials with
  * {@link Cluster#withCredentials}. Each request waits for up to {@link Cluster#timeout}. Steps that copy or verify the
  * whole state wait a minute longer.
  *
@@ -44,6 +47,8 @@ public final class AdminClient implements AutoCloseable {
     /** The additional time for steps that copy or verify the whole state: a new member's default time to catch up. */
     private static final Duration WHOLE_STATE_TIME =
             Duration.ofNanos(Timing.defaults().catchUpTimeoutNanos());
+
+    private static final String WITHOUT_ADMINISTRATION = "its service is not a ReplicatedNode and has no GroupAdmin";
 
     /** Receives the progress of a backup or restore. */
     @FunctionalInterface
@@ -75,11 +80,13 @@ public final class AdminClient implements AutoCloseable {
     private final Cluster cluster;
     private final Fallback fallback;
     private final NetClient<Admin> client;
+    private final NetClient<Maintenance> maintenance;
 
     private AdminClient(Cluster cluster, Fallback fallback) {
         this.cluster = cluster;
         this.fallback = fallback;
         this.client = cluster.connect(Admin.class);
+        this.maintenance = cluster.connect(Maintenance.class);
     }
 
     /** Returns a client, which connects at its first request. */
@@ -106,6 +113,48 @@ public final class AdminClient implements AutoCloseable {
         } catch (RpcError e) {
             throw withoutEffect(e);
         }
+    }
+
+    /**
+     * Returns which members are alive according to the first node that answers, and whether that node is draining.
+     *
+     * @throws RpcError if no node answers in time or the credentials are refused, or with
+     *     {@link ErrorCode#NOT_SUPPORTED} if the node runs an earlier release
+     */
+    public Maintenance.LivenessOk liveness() {
+        var request = new Maintenance.Liveness();
+        try {
+            return (Maintenance.LivenessOk) replyOf(maintenance.ask(request, cluster.timeout()).join());
+        } catch (RpcError e) {
+            throw withoutEffect(e);
+        }
+    }
+
+    /**
+     * Drains a member, and waits until it leads nothing. It keeps voting and serving clients, but avoids becoming the
+     * leader until it is {@linkplain #undrain undrained} or restarted. If the outcome is unknown, the call can safely be
+     * repeated.
+     *
+     * @throws RpcError if the node is not a member or does not answer, or if no other voter can take over from it
+     */
+    public void drain(String node) {
+        var unused = replyOf(maintenance.call(new Maintenance.Drain(node), cluster.timeout()).join());
+    }
+
+    /**
+     * Lets a {@linkplain #drain drained} member lead again. It has no effect on a member that is not draining.
+     *
+     * @throws RpcError if the node is not a member or does not answer
+     */
+    public void undrain(String node) {
+        var unused = replyOf(maintenance.call(new Maintenance.Undrain(node), cluster.timeout()).join());
+    }
+
+    private static Maintenance replyOf(Outcome<Maintenance> outcome) {
+        if (isUnsupported(outcome)) {
+            throw unsupported(WITHOUT_ADMINISTRATION);
+        }
+        return outcome.orThrow();
     }
 
     /**
@@ -275,20 +324,31 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private Admin orFallback(Outcome<Admin> outcome, Admin request, Duration timeout) {
-        if (outcome instanceof Outcome.Failed<Admin>(var error) && error.code().equals(ErrorCode.NOT_SUPPORTED)) {
+        if (isUnsupported(outcome)) {
+            boolean needsState = request instanceof Admin.Backup || request instanceof Admin.RestoreBegin;
             return fallback.call(cluster.withTimeout(timeout), request)
-                    .orElseThrow(() -> new RpcError(
-                            ErrorCode.NOT_SUPPORTED,
-                            "the node does not support this request: it runs an earlier release, or its service is"
-                                    + " not a ReplicatedNode"))
+                    .orElseThrow(() -> unsupported(needsState
+                            ? "its service is not a ReplicatedNode, and manages its own state"
+                            : WITHOUT_ADMINISTRATION))
                     .orThrow();
         }
         return outcome.orThrow();
+    }
+
+    private static boolean isUnsupported(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Failed<?>(var error) && error.code().equals(ErrorCode.NOT_SUPPORTED);
+    }
+
+    private static RpcError unsupported(String otherCause) {
+        return new RpcError(
+                ErrorCode.NOT_SUPPORTED,
+                "the node does not support this request: it runs an earlier release, or " + otherCause);
     }
 
     /** Closes the connections of this client. */
     @Override
     public void close() {
         client.close();
+        maintenance.close();
     }
 }

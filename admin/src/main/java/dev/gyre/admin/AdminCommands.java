@@ -1,5 +1,7 @@
 package dev.gyre.admin;
 
+import dev.gyre.raft.replicated.Maintenance;
+import java.util.Optional;
 import dev.gyre.admin.StatusReport.Answer;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
@@ -62,9 +64,21 @@ final class AdminCommands {
 
     private static Answer statusOf(Cluster node, Invocation run) {
         try (var admin = run.admin(node)) {
-            return new Answer(node.addresses(), new Outcome.Ok<>(admin.status()));
+            return new Answer(node.addresses(), new Outcome.Ok<>(admin.status()), livenessOf(admin));
         } catch (RpcError e) {
             return new Answer(node.addresses(), Outcome.of(e));
+        }
+    }
+
+    /** Returns nothing for a node of an earlier release, which reports only its status. */
+    private static Optional<Maintenance.LivenessOk> livenessOf(AdminClient admin) {
+        try {
+            return Optional.of(admin.liveness());
+        } catch (RpcError e) {
+            if (e.code().equals(ErrorCode.NOT_SUPPORTED)) {
+                return Optional.empty();
+            }
+            throw e;
         }
     }
 
@@ -99,6 +113,22 @@ final class AdminCommands {
     static void transfer(Invocation run) {
         try (var admin = run.admin(run.cluster())) {
             run.out().println(admin.transferLeadership(run.operands().getFirst()));
+        }
+    }
+
+    static void drain(Invocation run) {
+        var node = run.operands().getFirst();
+        try (var admin = run.admin(run.cluster())) {
+            admin.drain(node);
+            run.out().println(node + " is drained");
+        }
+    }
+
+    static void undrain(Invocation run) {
+        var node = run.operands().getFirst();
+        try (var admin = run.admin(run.cluster())) {
+            admin.undrain(node);
+            run.out().println(node + " may lead again");
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.admin;
 
+import dev.gyre.raft.replicated.Maintenance;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.json.JsonRecords;
@@ -17,7 +18,11 @@ final class StatusReport {
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
     /** The answer of the node at one address. */
-    record Answer(String address, Outcome<Admin.StatusOk> status) {
+    record Answer(String address, Outcome<Admin.StatusOk> status, Optional<Maintenance.LivenessOk> liveness) {
+        Answer(String address, Outcome<Admin.StatusOk> status) {
+            this(address, status, Optional.empty());
+        }
+
         Optional<Admin.StatusOk> ok() {
             return status instanceof Outcome.Ok<Admin.StatusOk>(var ok) ? Optional.of(ok) : Optional.empty();
         }
@@ -37,7 +42,8 @@ final class StatusReport {
     static void printLines(List<Answer> answers, PrintStream out) {
         for (var answer : answers) {
             out.println(answer.address() + "  "
-                    + answer.ok().map(StatusReport::summary).orElseGet(answer::error));
+                    + answer.ok().map(StatusReport::summary).orElseGet(answer::error)
+                    + answer.liveness().map(StatusReport::remarks).orElse(""));
             answer.ok().ifPresent(status -> status.problems().forEach(problem -> out.println("  problem: " + problem)));
         }
     }
@@ -53,15 +59,23 @@ final class StatusReport {
                         status.commitIndex() - status.appliedIndex());
     }
 
+    /** Returns what deviates from a healthy group, to be appended to the summary. */
+    private static String remarks(Maintenance.LivenessOk liveness) {
+        return (liveness.draining() ? ", draining" : "")
+                + (liveness.silent().isEmpty() ? "" : ", not responding: " + String.join(" ", liveness.silent()));
+    }
+
     /** Prints an array with an object for each node: its {@code address}, and its status or an {@code error}. */
     static void printJson(List<Answer> answers, PrintStream out) {
         var records = JsonRecords.of(Admin.class);
+        var maintenanceRecords = JsonRecords.of(Maintenance.class);
         var all = JsonNodeFactory.instance.arrayNode();
         for (var answer : answers) {
             var one = all.addObject().put("address", answer.address());
             answer.ok()
                     .ifPresentOrElse(
                             status -> one.setAll(records.toTree(status)), () -> one.put("error", answer.error()));
+            answer.liveness().ifPresent(liveness -> one.setAll(maintenanceRecords.toTree(liveness)));
             one.remove("type");
         }
         out.println(all.toPrettyString());
@@ -83,6 +97,9 @@ final class StatusReport {
                     .map(Admin.StatusOk::problems)
                     .orElse(List.of(answer.error()))
                     .forEach(problem -> notes.add(member.node() + ": " + problem));
+            if (answer.liveness().filter(Maintenance.LivenessOk::draining).isPresent()) {
+                notes.add(member.node() + ": draining, so it avoids becoming the leader");
+            }
         }
         rows.forEach(row -> out.println(padded(row, rows)));
         notes.forEach(out::println);
@@ -93,7 +110,7 @@ final class StatusReport {
                 status.role(),
                 Long.toString(status.term()),
                 Long.toString(status.appliedIndex()),
-                size(status.stateBytes()),
+                status.stateBytes() == 0 ? "-" : size(status.stateBytes()),
                 status.quotaBytes().map(StatusReport::size).orElse("none"));
     }
 

@@ -1,5 +1,7 @@
 package dev.gyre.admin;
 
+import dev.gyre.core.Service;
+import dev.gyre.raft.replicated.Maintenance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -199,6 +201,30 @@ class AdminCliTest {
         } finally {
             node.stop(Duration.ofSeconds(2));
         }
+    }
+
+    @Test
+    void statusNamesTheMembersThatAreNotRespondingIfTheNodeKnowsThem() {
+        var status = new Admin.StatusOk(
+                "n0", "leader", 2, Optional.of("n0"), List.of(), 5, 5, 5, 0, 0, Optional.empty(), List.of());
+        var liveness = new Maintenance.LivenessOk("n0", List.of("n0"), List.of("n1", "n2"), false);
+        try (var earlier = NetNode.<Admin, Void>start(NetSettings.of("n0"), Admin.class, context -> replying(status));
+                var current = NetNode.<Admin, Void>start(NetSettings.of("n0"), Admin.class, context -> {
+                    context.<Maintenance, Void, Service<Maintenance, Void>>embed(Maintenance.class, part -> replying(liveness));
+                    return replying(status);
+                })) {
+            assertThat(succeed("status", "--at", current.address().toString())).endsWith("0 entries behind, not responding: n1 n2");
+            assertThat(succeed("status", "--at", earlier.address().toString())).endsWith("0 entries behind");
+            assertThat(run(cli(), "drain", "n0", "--at", earlier.address().toString()).err()).contains("earlier release");
+        }
+    }
+
+    private static <M> Service<M, Void> replying(M reply) {
+        return (event, network) -> {
+            if (event instanceof Event.Received<M, Void>(var message)) {
+                network.reply(message, reply);
+            }
+        };
     }
 
     @Test

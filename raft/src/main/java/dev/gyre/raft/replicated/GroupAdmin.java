@@ -12,8 +12,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The administration of a Raft group, for a service that embeds a {@link RaftService}. It serves the {@link Admin} and
- * {@link Replicas} protocols, so that {@code raft-admin}, {@code AdminClient} and the status page work with that
+ * The administration of a Raft group, for a service that embeds a {@link RaftService}. It serves the {@link Admin},
+ * {@link Maintenance} and {@link Replicas} protocols, so that {@code raft-admin}, {@code AdminClient} and the status page work with that
  * service as they do with a {@link ReplicatedNode}.
  *
  * <p>Embed it in the service's factory, and pass it the events of the group. To let operators add a node, start the
@@ -47,6 +47,8 @@ public final class GroupAdmin {
         var service = node.<Admin, Runnable, AdminService>embed(
                 Admin.class, part -> new AdminService(part, raft, options, problems));
         node.<Replicas, Void, ReplicaStatusService>embed(Replicas.class, part -> new ReplicaStatusService(raft));
+        node.<Maintenance, Void, MaintenanceService>embed(
+                Maintenance.class, part -> new MaintenanceService(part, raft, options.settings().timing()));
         return new GroupAdmin(service);
     }
 

@@ -86,8 +86,8 @@ import org.slf4j.LoggerFactory;
  * <p><b>Access control.</b> A request without a {@link dev.gyre.core.Requires} annotation requires the read role if it
  * is a read, and otherwise the write role.
  *
- * <p><b>Administration.</b> Every replica also serves the {@link Admin} and {@link Replicas} protocols, and reads the
- * {@link ReplicaFlags} from the arguments of its node.
+ * <p><b>Administration.</b> Every replica also serves the {@link Admin}, {@link Maintenance} and {@link Replicas}
+ * protocols, and reads the {@link ReplicaFlags} from the arguments of its node.
  *
  * <p>The constructors and all methods must be called on the node's thread.
  *

@@ -34,6 +34,7 @@
  *
  * <p>Operators manage a running group through the {@link dev.gyre.raft.replicated.Admin} protocol, usually with the
  * command {@code raft-admin}; see {@code docs/operations.md}. A service that needs several groups, client sessions or
- * its own snapshot format embeds a {@link dev.gyre.raft.RaftService} instead.
+ * its own snapshot format embeds a {@link dev.gyre.raft.RaftService} instead, and keeps the administration with
+ * {@link dev.gyre.raft.replicated.GroupAdmin}.
  */
 package dev.gyre.raft.replicated;
