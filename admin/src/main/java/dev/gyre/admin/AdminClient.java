@@ -1,12 +1,12 @@
 package dev.gyre.admin;
 
-import dev.gyre.raft.replicated.Maintenance;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.net.NetClient;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.replicated.Admin;
+import dev.gyre.raft.replicated.Maintenance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,7 +124,8 @@ public final class AdminClient implements AutoCloseable {
     public Maintenance.LivenessOk liveness() {
         var request = new Maintenance.Liveness();
         try {
-            return (Maintenance.LivenessOk) replyOf(maintenance.ask(request, cluster.timeout()).join());
+            return (Maintenance.LivenessOk)
+                    replyOf(maintenance.ask(request, cluster.timeout()).join());
         } catch (RpcError e) {
             throw withoutEffect(e);
         }
@@ -138,7 +139,8 @@ public final class AdminClient implements AutoCloseable {
      * @throws RpcError if the node is not a member or does not answer, or if no other voter can take over from it
      */
     public void drain(String node) {
-        var unused = replyOf(maintenance.call(new Maintenance.Drain(node), cluster.timeout()).join());
+        var unused = replyOf(
+                maintenance.call(new Maintenance.Drain(node), cluster.timeout()).join());
     }
 
     /**
@@ -147,7 +149,9 @@ public final class AdminClient implements AutoCloseable {
      * @throws RpcError if the node is not a member or does not answer
      */
     public void undrain(String node) {
-        var unused = replyOf(maintenance.call(new Maintenance.Undrain(node), cluster.timeout()).join());
+        var unused = replyOf(maintenance
+                .call(new Maintenance.Undrain(node), cluster.timeout())
+                .join());
     }
 
     private static Maintenance replyOf(Outcome<Maintenance> outcome) {
@@ -327,9 +331,10 @@ public final class AdminClient implements AutoCloseable {
         if (isUnsupported(outcome)) {
             boolean needsState = request instanceof Admin.Backup || request instanceof Admin.RestoreBegin;
             return fallback.call(cluster.withTimeout(timeout), request)
-                    .orElseThrow(() -> unsupported(needsState
-                            ? "its service is not a ReplicatedNode, and manages its own state"
-                            : WITHOUT_ADMINISTRATION))
+                    .orElseThrow(() -> unsupported(
+                            needsState
+                                    ? "its service is not a ReplicatedNode, and manages its own state"
+                                    : WITHOUT_ADMINISTRATION))
                     .orThrow();
         }
         return outcome.orThrow();

@@ -1,17 +1,17 @@
 package dev.gyre.admin;
 
-import dev.gyre.raft.replicated.Maintenance;
-import java.util.Optional;
 import dev.gyre.admin.StatusReport.Answer;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.raft.replicated.Admin;
+import dev.gyre.raft.replicated.Maintenance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

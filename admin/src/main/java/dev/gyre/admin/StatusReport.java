@@ -1,10 +1,10 @@
 package dev.gyre.admin;
 
-import dev.gyre.raft.replicated.Maintenance;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.raft.replicated.Admin;
+import dev.gyre.raft.replicated.Maintenance;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

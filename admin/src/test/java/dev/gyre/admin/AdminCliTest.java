@@ -1,7 +1,5 @@
 package dev.gyre.admin;
 
-import dev.gyre.core.Service;
-import dev.gyre.raft.replicated.Maintenance;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,11 +8,13 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.Service;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Command;
+import dev.gyre.raft.replicated.Maintenance;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import dev.gyre.raft.replicated.StateMachine;
 import java.io.ByteArrayOutputStream;
@@ -210,12 +210,16 @@ class AdminCliTest {
         var liveness = new Maintenance.LivenessOk("n0", List.of("n0"), List.of("n1", "n2"), false);
         try (var earlier = NetNode.<Admin, Void>start(NetSettings.of("n0"), Admin.class, context -> replying(status));
                 var current = NetNode.<Admin, Void>start(NetSettings.of("n0"), Admin.class, context -> {
-                    context.<Maintenance, Void, Service<Maintenance, Void>>embed(Maintenance.class, part -> replying(liveness));
+                    context.<Maintenance, Void, Service<Maintenance, Void>>embed(
+                            Maintenance.class, part -> replying(liveness));
                     return replying(status);
                 })) {
-            assertThat(succeed("status", "--at", current.address().toString())).endsWith("0 entries behind, not responding: n1 n2");
+            assertThat(succeed("status", "--at", current.address().toString()))
+                    .endsWith("0 entries behind, not responding: n1 n2");
             assertThat(succeed("status", "--at", earlier.address().toString())).endsWith("0 entries behind");
-            assertThat(run(cli(), "drain", "n0", "--at", earlier.address().toString()).err()).contains("earlier release");
+            assertThat(run(cli(), "drain", "n0", "--at", earlier.address().toString())
+                            .err())
+                    .contains("earlier release");
         }
     }
 

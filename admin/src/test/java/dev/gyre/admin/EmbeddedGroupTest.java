@@ -48,7 +48,9 @@ class EmbeddedGroupTest {
             if (event instanceof Event.Signal<Note, RaftEvent<Note>>(var signal)) {
                 admin.onEvent(signal);
             } else if (event instanceof Event.Received<Note, RaftEvent<Note>>(var message)) {
-                raft.read().whenDone(index -> network.reply(message, index.map(at -> message.payload()).orThrow()));
+                raft.read()
+                        .whenDone(index -> network.reply(
+                                message, index.map(at -> message.payload()).orThrow()));
             }
         };
     }
@@ -67,7 +69,9 @@ class EmbeddedGroupTest {
     private static String run(AdminCli cli, int exitCode, String... words) {
         var printed = new ByteArrayOutputStream();
         var out = new PrintStream(printed, true, UTF_8);
-        assertThat(cli.run(List.of(words), Map.of(), out, out)).as(printed::toString).isEqualTo(exitCode);
+        assertThat(cli.run(List.of(words), Map.of(), out, out))
+                .as(printed::toString)
+                .isEqualTo(exitCode);
         return printed.toString(UTF_8).strip();
     }
 
@@ -79,11 +83,16 @@ class EmbeddedGroupTest {
     void groupGrowsIsDrainedAndShrinksButHasNoBackup(@TempDir Path folder) throws IOException {
         var first = start(NetSettings.of("n0"));
         try (var client = Cluster.at(first).connect(Note.class)) {
-            client.ask(new Note.Text("wait for a leader"), Duration.ofSeconds(30)).join().orThrow();
+            client.ask(new Note.Text("wait for a leader"), Duration.ofSeconds(30))
+                    .join()
+                    .orThrow();
         }
         assertThat(run(1, "drain", "n0", "--at", first)).contains("only voter");
-        assertThat(run(0, "status", "--at", first)).contains("n0 leader", "problem: the archive is full").doesNotContain("draining");
-        assertThat(run(1, "backup", folder.resolve("state.json").toString(), "--at", first)).contains("manages its own state");
+        assertThat(run(0, "status", "--at", first))
+                .contains("n0 leader", "problem: the archive is full")
+                .doesNotContain("draining");
+        assertThat(run(1, "backup", folder.resolve("state.json").toString(), "--at", first))
+                .contains("manages its own state");
 
         var second = start(NetSettings.of("n1").withPeers("n0=" + first).withArguments(List.of("--join")));
         assertThat(run(0, "add-node", "n1", second, "--at", first)).endsWith("n0 n1");
@@ -102,10 +111,13 @@ class EmbeddedGroupTest {
 
     @Test
     void serviceKeepsItsOwnCommandNamedDrain() {
-        var cli = AdminCli.named("queue").withCommand("drain", "empty the queue", call -> call.out().print("emptied"));
+        var cli = AdminCli.named("queue")
+                .withCommand("drain", "empty the queue", call -> call.out().print("emptied"));
 
         assertThat(run(cli, 0, "drain", "--at", start(NetSettings.of("n0")))).isEqualTo("emptied");
-        assertThat(run(cli, 0, "help")).contains("empty the queue", "undrain ID").doesNotContain(" drain ID");
+        assertThat(run(cli, 0, "help"))
+                .contains("empty the queue", "undrain ID")
+                .doesNotContain(" drain ID");
         assertThatIllegalArgumentException().isThrownBy(() -> cli.withCommand("drain", "", call -> {}));
     }
 }

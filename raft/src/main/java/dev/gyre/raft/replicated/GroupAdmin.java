@@ -48,7 +48,8 @@ public final class GroupAdmin {
                 Admin.class, part -> new AdminService(part, raft, options, problems));
         node.<Replicas, Void, ReplicaStatusService>embed(Replicas.class, part -> new ReplicaStatusService(raft));
         node.<Maintenance, Void, MaintenanceService>embed(
-                Maintenance.class, part -> new MaintenanceService(part, raft, options.settings().timing()));
+                Maintenance.class,
+                part -> new MaintenanceService(part, raft, options.settings().timing()));
         return new GroupAdmin(service);
     }
 

@@ -31,7 +31,8 @@ final class MaintenanceService implements Service<Maintenance, Void> {
     MaintenanceService(NodeContext<Maintenance, Void> node, RaftService<?> raft, Timing timing) {
         this.node = node;
         this.raft = raft;
-        this.forwardTimeout = Duration.ofNanos(timing.electionTimeoutMaxNanos()).multipliedBy(FORWARD_ELECTION_TIMEOUTS);
+        this.forwardTimeout =
+                Duration.ofNanos(timing.electionTimeoutMaxNanos()).multipliedBy(FORWARD_ELECTION_TIMEOUTS);
     }
 
     @Override
@@ -69,12 +70,17 @@ final class MaintenanceService implements Service<Maintenance, Void> {
                     members.isEmpty() ? ErrorCode.TEMPORARILY_UNAVAILABLE : ErrorCode.PRECONDITION_FAILED,
                     target + " is not among the members that " + node.nodeId() + " knows: " + members);
         }
-        return node.network().rpc(target, request, forwardTimeout).then(outcome -> Promise.of(
-                outcome instanceof Outcome.Failed<Maintenance>(var error) && error.code().equals(ErrorCode.NOT_SUPPORTED)
-                        ? Outcome.of(new RpcError(
-                                ErrorCode.PRECONDITION_FAILED,
-                                target + " runs a release that cannot drain: use a transfer of leadership instead"))
-                        : outcome));
+        return node.network()
+                .rpc(target, request, forwardTimeout)
+                .then(outcome -> Promise.of(
+                        outcome instanceof Outcome.Failed<Maintenance>(var error)
+                                        && error.code().equals(ErrorCode.NOT_SUPPORTED)
+                                ? Outcome.of(
+                                        new RpcError(
+                                                ErrorCode.PRECONDITION_FAILED,
+                                                target
+                                                        + " runs a release that cannot drain: use a transfer of leadership instead"))
+                                : outcome));
     }
 
     /** A failure is a definite error, which promises that nothing has changed, so a drain that fails is undone. */

@@ -34,6 +34,7 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -133,6 +134,7 @@ class AdminTest {
         final SimulationRun<Msg> run;
         final SimulatedClient<Msg> client;
         final SimulatedClient<Admin> admin;
+        final SimulatedClient<Maintenance> maintenance;
         final ArrayDeque<Supplier<Promise<?>>> steps = new ArrayDeque<>();
         boolean isFinished;
         long restore;
@@ -142,6 +144,7 @@ class AdminTest {
             this.run = run;
             client = run.client();
             admin = run.client(Admin.class);
+            maintenance = run.client(Maintenance.class);
             run.check(() -> assertThat(isFinished).as("all steps have run").isTrue());
             pause(Duration.ofSeconds(2));
         }
@@ -191,6 +194,18 @@ class AdminTest {
 
         void status(String node, Consumer<Admin.StatusOk> check) {
             ask(node, Admin.Status::new, reply -> check.accept((Admin.StatusOk) reply.orThrow()));
+        }
+
+        void maintain(String node, Maintenance request, Consumer<Outcome<Maintenance>> check) {
+            step(() -> maintenance.call(node, request, TIMEOUT), check);
+        }
+
+        void expectLiveness(String node, List<String> live, List<String> silent, boolean isDraining) {
+            maintain(
+                    node,
+                    new Maintenance.Liveness(),
+                    reply -> assertThat(reply.orThrow())
+                            .isEqualTo(new Maintenance.LivenessOk(node, live, silent, isDraining)));
         }
 
         void lead(String node) {
@@ -262,6 +277,70 @@ class AdminTest {
                 assertThat(status.appliedIndex()).isPositive();
             });
         });
+    }
+
+    @Test
+    void drainedNodeLeadsNothingUntilItIsUndrained() {
+        run(calm(), operator -> {
+            operator.lead("n0");
+            operator.maintain("n1", new Maintenance.Drain("n0"), Outcome::orThrow);
+            operator.status("n0", status -> assertThat(status.role()).isEqualTo("follower"));
+            operator.pause(Duration.ofSeconds(1));
+            operator.expectLiveness("n0", NODES, List.of(), true);
+            operator.ask(
+                    "n1",
+                    () -> new Admin.Transfer("n0"),
+                    reply -> assertThat(reply).isNotInstanceOf(Outcome.Ok.class));
+
+            operator.maintain("n2", new Maintenance.Undrain("n0"), Outcome::orThrow);
+            operator.pause(Duration.ofSeconds(1));
+            operator.lead("n0");
+            operator.status("n0", status -> assertThat(status.role()).isEqualTo("leader"));
+        });
+    }
+
+    @Test
+    void drainWithoutASuccessorFailsAndIsUndone() {
+        run(calm(), operator -> {
+            operator.lead("n0");
+            operator.maintain("n0", new Maintenance.Drain("n1"), Outcome::orThrow);
+            operator.inject(new Fault.Pause("n2"));
+            operator.pause(Duration.ofSeconds(1));
+            operator.maintain("n1", new Maintenance.Drain("n0"), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "n0"));
+            operator.expectLiveness("n0", List.of("n0", "n1"), List.of("n2"), false);
+            operator.expectLiveness("n1", List.of("n0", "n1"), List.of("n2"), true);
+        });
+    }
+
+    @Test
+    void snapshotsAndBackupsThatOverlapWithWritesAreConsistentUnderFaults() {
+        var backups = new AtomicInteger();
+        // The simulator compares each restored snapshot with the state at its index, and loses some background work.
+        calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(3)).sweep(1, 5, run -> {
+            var client = run.client();
+            var admin = run.client(Admin.class);
+            var written = new AtomicInteger();
+            var acknowledged = new TreeSet<String>();
+            run.every(Duration.ofMillis(100), () -> {
+                for (int i = 0; i < 4; i++) {
+                    var key = "key" + written.incrementAndGet();
+                    client.call(run.anyNode(), new Msg.Put(key, "x"), TIMEOUT).whenDone(outcome -> {
+                        if (outcome instanceof Outcome.Ok) {
+                            acknowledged.add(key);
+                        }
+                    });
+                }
+                var before = List.copyOf(acknowledged);
+                admin.call(run.anyNode(), new Admin.Backup(0, 0), TIMEOUT).whenDone(outcome -> {
+                    if (outcome instanceof Outcome.Ok<Admin>(Admin.BackupOk backup)) {
+                        backups.incrementAndGet();
+                        var copy = JsonRecords.of(Store.class).decode(backup.bytes());
+                        assertThat(copy.values().keySet()).containsAll(before);
+                    }
+                });
+            });
+        });
+        assertThat(backups).hasValueGreaterThan(10);
     }
 
     @Test
@@ -374,6 +453,8 @@ class AdminTest {
                     "n0",
                     () -> new Admin.RestorePart(1, 0, new byte[1]),
                     refused(ErrorCode.PRECONDITION_FAILED, "not in progress"));
+            operator.maintain(
+                    "n0", new Maintenance.Drain("n2"), refused(ErrorCode.PRECONDITION_FAILED, "n2 runs a release"));
             operator.lead("n0");
             operator.ask("n0", () -> new Admin.Transfer("n2"), Outcome::orThrow);
             operator.ask("n0", () -> new Admin.Transfer("n1"), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "n2 leads"));
