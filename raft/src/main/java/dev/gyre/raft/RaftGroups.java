@@ -5,6 +5,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
 import dev.gyre.core.StorageException;
 import dev.gyre.raft.core.Membership;
+import dev.gyre.raft.group.Group;
 import dev.gyre.raft.node.GroupMultiplexer;
 import dev.gyre.raft.shared.GroupCensus;
 import java.util.List;
@@ -36,8 +37,10 @@ import java.util.function.Function;
  * the nodes, which may undo a {@link RaftService#transferLeadership}.
  *
  * <p>The set of groups is not stored or replicated. The application has to add a group at each of its members, and
- * again after every restart. A group cannot be removed from a running node. To retire one, stop adding it at startup;
- * its files, whose names start with the group's name and a dot, remain in the node's folder.
+ * again after every restart; {@link #storedNames} lists the groups that the node has files of. A group may have any
+ * subset of the nodes as its {@linkplain RaftOptions#members(Membership) members}, and the other nodes need not know of
+ * it. Groups can be added, {@linkplain #stop stopped} and {@linkplain #delete deleted} while the node runs. Calls for one
+ * name take effect in the order in which they are made, so there is no need to wait for a promise before the next call.
  *
  * <p>This class is not thread-safe. Call its methods only on the node's thread.
  *
@@ -80,9 +83,17 @@ public final class RaftGroups<S> {
         return new RaftGroups<>(other, multiplexer);
     }
 
-    /** Returns the names of all groups that have been added at this node, in ascending order. The list is a copy. */
+    /** Returns the names of all groups that are added at this node and not stopped, in ascending order, as a copy. */
     public List<String> names() {
         return multiplexer.names();
+    }
+
+    /**
+     * Returns the names of the groups that have a log in this node's folder, in ascending order, whether they are
+     * running, stopped, or have not been added since the node started. Groups that are being deleted are left out.
+     */
+    public List<String> storedNames() {
+        return multiplexer.storedNames();
     }
 
     /**
@@ -164,6 +175,9 @@ public final class RaftGroups<S> {
      * service's factory or later, while the node is running. Until a node has added a group, it drops that group's
      * messages, and to the other members it appears to be down.
      *
+     * <p>If a group of this name is still being stopped or deleted, the log is opened when that has finished. Damage is
+     * then not reported by this method, but stops the node.
+     *
      * @param options the options of the group, with a {@linkplain RaftOptions#named name} that is unique in this node
      * @param toSignal wraps each event of the group in a signal of the enclosing service. An event does not name its
      *     group, so the signal usually should.
@@ -175,5 +189,62 @@ public final class RaftGroups<S> {
      */
     public <E> RaftService<E> add(RaftOptions<E> options, Function<RaftEvent<E>, S> toSignal) {
         return new RaftService<>(multiplexer, multiplexer.add(service, options, toSignal));
+    }
+
+    /**
+     * Returns a handle of the group that {@code options} names, and first {@linkplain #add adds} the group if this node
+     * does not have it. An existing group keeps its options, and its events keep going where they went.
+     *
+     * @param options must have the same type of values as those of an existing group; this is not checked
+     * @throws StorageException as {@link #add} does
+     */
+    @SuppressWarnings("unchecked") // a codec does not reveal the type of its values
+    public <E> RaftService<E> addIfAbsent(RaftOptions<E> options, Function<RaftEvent<E>, S> toSignal) {
+        return multiplexer
+                .find(options.group())
+                .map(group -> new RaftService<>(multiplexer, (Group<E>) group))
+                .orElseGet(() -> add(options, toSignal));
+    }
+
+    /**
+     * Stops a group at this node, and keeps its files, so that it resumes when it is {@linkplain #add added} again. The
+     * node remains a member, and to the others it appears to be down.
+     *
+     * <p>The group disappears from {@link #names}, the metrics and the node's readiness immediately. If this node is the
+     * leader, it hands over. Open proposals and reads get about a second to finish, and the rest are reported as failed
+     * or unknown. Events continue to arrive until the promise completes; the last {@link RaftEvent.LeaderChanged} reports
+     * a follower without a leader. A {@linkplain RaftService#holdDelivery hold} or a snapshot that is being written
+     * delays the promise.
+     *
+     * <p>The group's handles remain safe to use, and never refer to a later group of the same name. They are no longer
+     * {@linkplain RaftService#isRunning running}, fail proposals, reads and administrative requests, ignore snapshots,
+     * and return the last status. An error of the disk stops the node.
+     *
+     * @return a promise of whether this node had the group. It succeeds when the service has handled all events of the
+     *     group and the files are closed, and never fails.
+     */
+    public Promise<Boolean> stop(String group) {
+        return multiplexer.node().guarded(multiplexer.stop(group));
+    }
+
+    /**
+     * Deletes a group at this node: {@linkplain #stop stops} it if it is running, and removes its log, its snapshots and
+     * its share of the journal. It also deletes a group that is stopped, or has not been added since the node started.
+     * Files that the service has written itself are not touched. If the node crashes before the promise completes, the
+     * group is afterwards either intact or gone.
+     *
+     * <p>No other node is affected. To delete a group for good, call this at every member. To move a replica away,
+     * {@linkplain RaftService#removeMember remove} this node from the group first.
+     *
+     * <p>A group that is added under the same name afterwards starts on an empty folder. If the other members still have
+     * the old group, it joins that, and does not vote until it has made up for what it has forgotten. If they have all
+     * deleted it, they found a new group. If the name is reused while a member with the old group is unreachable, that
+     * member is kept out of the new group, and reports this in {@link RaftService#problems} until it deletes the old one.
+     *
+     * @return a promise of whether this node had the group or files of it. It succeeds when the deletion is durable, and
+     *     never fails.
+     */
+    public Promise<Boolean> delete(String group) {
+        return multiplexer.node().guarded(multiplexer.delete(group));
     }
 }

@@ -39,6 +39,9 @@ final class DurationHistogram {
     interface Exporter {
         /** Adds a histogram; {@code name} has the prefix {@code gyre_} but no unit. */
         void export(String name, String help, String node, String which, DurationHistogram histogram);
+
+        /** Removes a histogram that was added with these arguments. */
+        void withdraw(String name, String node, String which);
     }
 
     private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_NANOS.length + 1);

@@ -4,6 +4,7 @@ import dev.gyre.core.Monitoring;
 import dev.gyre.net.channel.RateLimitedLog;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,6 +58,10 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
     private final Map<String, Class<?>> kindByStem = new HashMap<>();
 
     private final List<MeterRegistry> registries = new ArrayList<>();
+
+    /** The actions that remove each series from the registries. */
+    private final Map<Id, List<Runnable>> removals = new HashMap<>();
+
     private final Map<String, String> reasons = new ConcurrentSkipListMap<>();
     private final RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(NodeMonitor.class));
 
@@ -115,6 +121,13 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
     }
 
     @Override
+    public synchronized void unregisterMeter(String name, String which) {
+        var id = new Id(name, which);
+        series.remove(id);
+        Objects.requireNonNullElse(removals.remove(id), List.<Runnable>of()).forEach(Runnable::run);
+    }
+
+    @Override
     public synchronized void bindTo(MeterRegistry registry) {
         if (!registries.contains(registry)) {
             registries.add(registry);
@@ -126,7 +139,13 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
         var name = "gyre." + id.name.replace('_', '.');
         var tags = Tags.of("node", node, "of", id.which);
         var help = helpByName.getOrDefault(id.name, "");
-        switch (each) {
+        var removal = removals.computeIfAbsent(id, unused -> new ArrayList<>());
+        if (each instanceof TimerSeries(var histogram) && registry instanceof DurationHistogram.Exporter exporter) {
+            exporter.export("gyre_" + id.name, help, node, id.which, histogram);
+            removal.add(() -> exporter.withdraw("gyre_" + id.name, node, id.which));
+            return;
+        }
+        Meter meter = switch (each) {
             case GaugeSeries gauge ->
                 Gauge.builder(name, gauge, GaugeSeries::get)
                         .tags(tags)
@@ -137,18 +156,19 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
                         .tags(tags)
                         .description(help)
                         .register(registry);
-            case TimerSeries(var histogram)
-            when registry instanceof DurationHistogram.Exporter exporter ->
-                exporter.export("gyre_" + id.name, help, node, id.which, histogram);
-            case TimerSeries(var histogram) ->
-                histogram.copyTo(Timer.builder(name)
+            case TimerSeries(var histogram) -> {
+                var timer = Timer.builder(name)
                         .tags(tags)
                         .description(help)
                         .serviceLevelObjectives(DurationHistogram.BOUNDS_MICROS.stream()
                                 .map(micros -> Duration.of(micros, ChronoUnit.MICROS))
                                 .toArray(Duration[]::new))
-                        .register(registry));
-        }
+                        .register(registry);
+                histogram.copyTo(timer);
+                yield timer;
+            }
+        };
+        removal.add(() -> registry.remove(meter));
     }
 
     @Override

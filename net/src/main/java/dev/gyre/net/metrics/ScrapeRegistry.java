@@ -84,10 +84,21 @@ final class ScrapeRegistry extends PrometheusMeterRegistry implements DurationHi
 
     @Override
     public void export(String name, String help, String node, String which, DurationHistogram histogram) {
-        var withUnit = PrometheusNaming.sanitizeMetricName(name.endsWith("_seconds") ? name : name + "_seconds");
-        families.computeIfAbsent(withUnit, unused -> new Family(help, new ConcurrentHashMap<>()))
+        families.computeIfAbsent(withUnit(name), unused -> new Family(help, new ConcurrentHashMap<>()))
                 .histograms()
                 .put(Labels.of("node", node, "of", which), histogram);
+    }
+
+    @Override
+    public void withdraw(String name, String node, String which) {
+        families.computeIfPresent(withUnit(name), (unused, family) -> {
+            family.histograms().remove(Labels.of("node", node, "of", which));
+            return family.histograms().isEmpty() ? null : family;
+        });
+    }
+
+    private static String withUnit(String name) {
+        return PrometheusNaming.sanitizeMetricName(name.endsWith("_seconds") ? name : name + "_seconds");
     }
 
     private MetricSnapshots collectHistograms() {

@@ -31,6 +31,11 @@ public final class DeferredMessages {
         }
     }
 
+    /** Drops the messages of one sender. */
+    void discard(String from) {
+        messages.keySet().removeIf(key -> key.from.equals(from));
+    }
+
     /** Removes and returns all messages. */
     public List<Deferred> take() {
         var all = List.copyOf(messages.values());

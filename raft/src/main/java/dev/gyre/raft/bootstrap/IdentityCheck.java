@@ -161,7 +161,8 @@ final class IdentityCheck {
         // This node has acknowledged entries of that leader, while it ran a release that did not store group numbers.
         boolean hasAcknowledged = own.number() == 0 && identified instanceof RaftHeartbeat beat && beat.commit() > 0;
         if (!isCertain || hasAcknowledged) {
-            if (isFromLeader) {
+            // The core rejects a leader of an earlier term, which may belong to a deleted group of this name.
+            if (isFromLeader && identified.term() >= core.status().leadership().term()) {
                 store(own.of(other, false));
             }
             return true;

@@ -115,6 +115,11 @@ final class InquiryTracker {
         }
     }
 
+    /** Returns the latest term in any answer, or 0 if there is none. */
+    long latestTerm() {
+        return answers.values().stream().mapToLong(Answer::term).max().orElse(0);
+    }
+
     /** Returns whether this node would help to found the group, given what it knows. */
     boolean isWilling() {
         return mayFound && holders.isEmpty();

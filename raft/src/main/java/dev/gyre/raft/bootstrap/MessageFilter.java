@@ -109,8 +109,8 @@ public final class MessageFilter {
         var identity = new IdentityCheck(node, options, core, writer::writeIdentity);
         boolean isEmpty = identity.start(state, storage);
         var roster = new RosterManager(node, options, core, storage.roster(), writer::writeRoster);
-        var guard = new ParticipationGuard(node, shared.loop(), options, core, identity, roster, replica);
-        guard.start(isEmpty, shared.nodeStartNanos());
+        var guard = new ParticipationGuard(shared, options, core, identity, roster, replica);
+        guard.start(isEmpty, shared.nodeStartNanos(), shared.isKnownElsewhere());
         return new MessageFilter(node, options, core, identity, roster, guard);
     }
 

@@ -8,7 +8,8 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RaftCore;
 import dev.gyre.raft.core.RoleName;
-import dev.gyre.raft.shared.EventLoop;
+import dev.gyre.raft.shared.FoundingTerm;
+import dev.gyre.raft.shared.SharedResources;
 import dev.gyre.raft.storage.GroupIdentity;
 import dev.gyre.raft.storage.Roster;
 import dev.gyre.raft.wire.RaftWire;
@@ -88,6 +89,7 @@ public final class ParticipationGuard {
     private final IdentityCheck identity;
     private final RosterManager roster;
     private final Replica replica;
+    private final FoundingTerm foundingTerm;
     private final Timer timer;
     private final String self;
 
@@ -114,14 +116,14 @@ public final class ParticipationGuard {
     private String loggedProblem = "";
 
     ParticipationGuard(
-            NodeContext<?, ?> node,
-            EventLoop loop,
+            SharedResources shared,
             RaftOptions<?> options,
             RaftCore<?> core,
             IdentityCheck identity,
             RosterManager roster,
             Replica replica) {
-        this.node = node;
+        this.node = shared.node();
+        this.foundingTerm = shared.foundingTerm();
         this.options = options;
         this.core = core;
         this.identity = identity;
@@ -129,7 +131,7 @@ public final class ParticipationGuard {
         this.replica = replica;
         this.self = node.nodeId();
         this.incarnation = node.random().nextLong(INCARNATION_BOUND);
-        this.timer = loop.stoppedTimer(this::periodEnded);
+        this.timer = shared.loop().stoppedTimer(this::periodEnded);
     }
 
     /**
@@ -137,8 +139,9 @@ public final class ParticipationGuard {
      *
      * @param isEmpty whether the folder has no trace of the group
      * @param nodeStartNanos when the node started
+     * @param isKnownElsewhere whether other nodes have recently been seen with a log of the group
      */
-    void start(boolean isEmpty, long nodeStartNanos) {
+    void start(boolean isEmpty, long nodeStartNanos, boolean isKnownElsewhere) {
         long now = node.nowNanos();
         long timeoutNanos = FOUNDING_TIMEOUTS * options.settings().timing().electionTimeoutMaxNanos();
         var first = core.membership().latest();
@@ -146,6 +149,9 @@ public final class ParticipationGuard {
         boolean isAlone = first.isVoter(self) && first.electorate().size() == 1;
         earliestFoundingNanos =
                 isAlone && node.peers().addressOf(self).isPresent() ? nodeStartNanos + timeoutNanos : now;
+        if (isAlone && isKnownElsewhere) {
+            earliestFoundingNanos = now + timeoutNanos;
+        }
         foundingDeadlineNanos = now + timeoutNanos;
         // An admitting group has accounted for an empty folder already: see JoinProtocol.
         if (isEmpty && !options.isAdmitting() && !(isAlone && now - earliestFoundingNanos >= 0)) {
@@ -153,6 +159,7 @@ public final class ParticipationGuard {
                     self, first.all().isEmpty() ? Membership.of(node.nodeIds()) : first, first.isVoter(self));
         } else {
             roster.publish();
+            enterFoundingTerm(0);
         }
         if (inquiry != null || identity.id() != null) {
             timer.reset(Duration.ZERO); // a node that is still being constructed cannot send
@@ -286,7 +293,8 @@ public final class ParticipationGuard {
         var founding = open.isWilling() ? Founding.WILLING : Founding.NO;
         var view = new View(
                 request.inquiry(), Membership.NONE, 0, Map.of(), false, false, true, founding, Roster.Floor.NONE);
-        replica.send(src, new RaftPreVoteReply(options.group(), 0, false, new Here(Position.START, false, view), null));
+        long term = request.inquiry() == null ? 0 : foundingTerm.get();
+        replica.send(src, new RaftPreVoteReply(options.group(), term, false, new Here(Position.START, false, view), null));
     }
 
     private void answered(InquiryTracker open, String src, RaftPreVoteReply reply) {
@@ -295,6 +303,9 @@ public final class ParticipationGuard {
             return;
         }
         open.answered(src, reply);
+        if (reply.id() == null) {
+            deferred.discard(src); // it has no log, so it sent those for a group that it has deleted since
+        }
         if (view != null) {
             for (var member : view.members().all()) {
                 var address = view.addresses().get(member);
@@ -314,10 +325,24 @@ public final class ParticipationGuard {
         if (now - earliestFoundingNanos >= 0 && open.canFound(now - foundingDeadlineNanos >= 0)) {
             hasFounded = true;
             participate();
+            enterFoundingTerm(open.latestTerm());
         } else if (open.isCofounder()) {
             participate();
+            enterFoundingTerm(open.latestTerm());
         } else {
             open.accounted().ifPresent(this::catchUp);
+        }
+    }
+
+    /**
+     * Moves the core of a new group beyond the terms of any deleted group of the same name; see {@link FoundingTerm}.
+     *
+     * @param reportedTerm the latest term in the answers of the other founders
+     */
+    private void enterFoundingTerm(long reportedTerm) {
+        long term = Math.max(foundingTerm.get(), reportedTerm);
+        if (term > FoundingTerm.MARGIN && core.status().leadership().term() == 0) {
+            replica.deliver(self, new RaftPreVoteReply(options.group(), term, false, null, null));
         }
     }
 

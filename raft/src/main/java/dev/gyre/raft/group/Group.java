@@ -439,7 +439,7 @@ public final class Group<E> implements JoiningReplica<E> {
     }
 
     private void cutLog() {
-        if (running != null && selfPersistence != null && selfPersistence.cutLog(running.core)) {
+        if (running != null && !isStopped && selfPersistence != null && selfPersistence.cutLog(running.core)) {
             snapshotter.answered();
             memoryShare.tookCheapSnapshot();
         }

@@ -1,17 +1,21 @@
 package dev.gyre.raft.node;
 
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.shared.EventLoop;
 import dev.gyre.raft.shared.GroupCensus;
 import dev.gyre.raft.shared.LogMemoryBudget;
+import dev.gyre.raft.storage.FileActivity;
 import dev.gyre.raft.storage.Journal;
 import dev.gyre.raft.storage.LogFileNames;
 import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.storage.MemoryLog;
 import dev.gyre.raft.storage.RaftLog;
 import dev.gyre.raft.storage.RaftLogSettings;
+import dev.gyre.raft.storage.StoredLogs;
 import dev.gyre.raft.wire.Proposal;
 import dev.gyre.raft.wire.ProposalCodec;
 import java.util.function.Supplier;
@@ -44,44 +48,81 @@ final class GroupLogs {
         this.folder = new SharedFolder(storage, census::hasSeveralGroups, loop::requestFlush);
     }
 
-    /** Opens or creates a group's log. {@code members} applies only if the log is new. */
-    <E> LogStorage<Proposal<E>> open(RaftOptions<E> options, Membership members) {
-        if (!options.durability().isDurable()) {
-            return new MemoryLog<>(members);
+    /** The log of one group during one run of that group. */
+    final class Log<E> {
+        private final RaftOptions<E> options;
+        private final FileActivity activity = new FileActivity();
+        private @Nullable LogStorage<Proposal<E>> opened;
+
+        private Log(RaftOptions<E> options) {
+            this.options = options;
         }
-        int segmentBytes = options.durability().segmentBytes();
-        // Preallocation makes fsyncs of a segment faster. Behind the journal, nothing waits for those.
-        int preallocatedBytes =
-                census.hasManyGroups() ? 0 : Math.min(segmentBytes, RaftLogSettings.DEFAULT_PREALLOCATED_BYTES);
-        var owner = options.group() + "/" + loop.nodeId();
-        var settings = new RaftLogSettings(owner, segmentBytes, preallocatedBytes, members);
-        return RaftLog.open(files(options.group()), settings, new ProposalCodec<>(options.codec()));
+
+        /** Opens or creates the log. {@code members} applies only if the log is new. */
+        LogStorage<Proposal<E>> open(Membership members) {
+            opened = options.durability().isDurable() ? openDurable(members) : new MemoryLog<>(members);
+            return opened;
+        }
+
+        private LogStorage<Proposal<E>> openDurable(Membership members) {
+            int segmentBytes = options.durability().segmentBytes();
+            // Preallocation makes fsyncs of a segment faster. Behind the journal, nothing waits for those.
+            int preallocatedBytes =
+                    census.hasManyGroups() ? 0 : Math.min(segmentBytes, RaftLogSettings.DEFAULT_PREALLOCATED_BYTES);
+            var owner = options.group() + "/" + loop.nodeId();
+            var settings = new RaftLogSettings(owner, segmentBytes, preallocatedBytes, members);
+            return RaftLog.open(files(), settings, new ProposalCodec<>(options.codec()));
+        }
+
+        private Storage files() {
+            return journal().of(options.group(), activity);
+        }
+
+        /** Returns whether the group is durable and has files of a log. */
+        boolean exists() {
+            return options.durability().isDurable() && files().list().stream().anyMatch(LogFileNames::isOfLog);
+        }
+
+        /** Deletes the files of a log that holds nothing, and that the caller has closed. */
+        void discard() {
+            opened = null;
+            var files = files();
+            files.list().stream().filter(LogFileNames::isOfLog).forEach(files::delete);
+        }
+
+        /** Returns whether no fsync or background work is in progress. */
+        boolean isIdle() {
+            return activity.isIdle();
+        }
+
+        /** Closes the log if it is open. It must be idle. */
+        Promise<Storage.Synced> close() {
+            return opened == null ? Promise.of(new Outcome.Ok<>(new Storage.Synced())) : opened.close();
+        }
     }
 
-    /** Returns whether the group is durable and has files of a log. */
-    boolean exists(RaftOptions<?> options) {
-        var files = files(options.group());
-        return options.durability().isDurable() && files.list().stream().anyMatch(LogFileNames::isOfLog);
+    /** Returns the log of a group, without opening it. */
+    <E> Log<E> of(RaftOptions<E> options) {
+        return new Log<>(options);
     }
 
-    /** Deletes the files of a group's log, which must be closed. */
-    void delete(String group) {
-        var files = files(group);
-        files.list().stream().filter(LogFileNames::isOfLog).forEach(files::delete);
+    /** Returns the logs in the folder. */
+    StoredLogs stored() {
+        return new StoredLogs(folder, journal());
     }
 
-    private Storage files(String group) {
+    private Journal journal() {
         var opened = journal;
         if (opened == null) {
             opened = new Journal(folder, census::hasManyGroups, loop::requestFlush, loop.random()::nextLong);
             opened.damages().forEach(damage -> log.warn("{}: DAMAGE on the disk: {}", loop.nodeId(), damage));
             journal = opened;
         }
-        return opened.of(group);
+        return opened;
     }
 
     /** Adapts the size of the journal to the number of groups. */
-    void groupAdded() {
+    void groupsChanged() {
         if (journal != null) {
             long perGroupBytes = Math.min(census.groups(), RETAINED_MIB_MAX) * (1L << 20);
             journal.retain(Math.min(memoryBudget.turnoverBytes(), perGroupBytes));

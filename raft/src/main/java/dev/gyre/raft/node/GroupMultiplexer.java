@@ -4,12 +4,12 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
-import dev.gyre.raft.bootstrap.JoinProtocol;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.group.Group;
@@ -22,10 +22,11 @@ import dev.gyre.raft.wire.RaftWire.RaftBeats;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeatAck;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -42,9 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private static final Logger log = LoggerFactory.getLogger(GroupMultiplexer.class);
 
-    /** Messages for a group that this node does not have are logged once per group, for up to this many groups. */
-    private static final int UNKNOWN_GROUPS_MAX = 100;
-
     private final NodeContext<RaftWire, Runnable> node;
     private final SharedResources shared;
     private final GroupLogs logs;
@@ -55,11 +53,19 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     /** The groups in the order of their names. */
     private final Map<String, Group<?>> groups = new TreeMap<>();
 
-    /** The same groups in a hash table, because every message needs a look-up. */
-    private final Map<String, Group<?>> groupIndex = new LinkedHashMap<>();
+    /** The same groups, with what it takes to stop them. */
+    private final Map<String, HostedGroup<?>> hosted = new LinkedHashMap<>();
 
-    private final Map<String, JoinProtocol<?>> joinProtocols = new TreeMap<>();
-    private final TreeSet<String> unknownGroups = new TreeSet<>();
+    /** The groups that receive messages. One that is stopping stays here for a while, and its successor waits. */
+    private final Map<String, HostedGroup<?>> routes = new LinkedHashMap<>();
+
+    private final NameQueues queues = new NameQueues();
+    private final AbsentGroups absentGroups;
+
+    /** The number of queued deletions of each group that has any. */
+    private final Map<String, Integer> deletions = new TreeMap<>();
+
+    private boolean hasResumedDeletions;
 
     private GroupMultiplexer(NodeContext<RaftWire, Runnable> node, int manyGroups) {
         this.node = node;
@@ -68,6 +74,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         this.balancer = new LeaderBalancer(shared.loop(), node::nodeIds);
         this.scrubber = new LogScrubber(shared.loop());
         this.drainer = new Drainer(shared.loop(), shared.liveness(), groups.values());
+        this.absentGroups = new AbsentGroups(node::nowNanos);
         node.beforeEnd(this::shutDown);
     }
 
@@ -105,13 +112,18 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         return List.copyOf(groups.keySet());
     }
 
+    /** Returns the group with the given name, if there is one. */
+    public Optional<Group<?>> find(String name) {
+        return Optional.ofNullable(groups.get(name));
+    }
+
     /**
      * Returns the group with the given name.
      *
      * @throws IllegalArgumentException if there is none
      */
     public Group<?> group(String name) {
-        var group = groupIndex.get(name);
+        var group = groups.get(name);
         if (group == null) {
             throw new IllegalArgumentException("there is no group \"" + name + "\"; this node has " + groups.keySet());
         }
@@ -135,35 +147,103 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         var signals = service.vitalSignals();
         Consumer<RaftEvent<E>> events = event -> signals.send(toSignal.apply(event));
         var members = options.members().orElseGet(() -> Membership.of(node.nodeIds()));
-        return options.isAdmitting() ? addAdmitting(options, members, events) : addPlain(options, members, events);
-    }
-
-    /** Adds a group that starts as soon as its log has been read. */
-    private <E> Group<E> addPlain(RaftOptions<E> options, Membership members, Consumer<RaftEvent<E>> events) {
-        var storage = logs.open(options, members);
-        var group = new Group<>(options, shared, events, this::leadershipChanged);
-        storage.recovered().whenDone(state -> shared.loop().runVital(() -> group.start(storage, state.orThrow())));
-        register(group);
+        var name = options.group();
+        if (options.durability().isDurable()) {
+            resumeDeletions();
+        }
+        var resources = shared.forGroup(name, absentGroups.added(name));
+        var group = new Group<>(options, resources, events, this::leadershipChanged);
+        var added = new HostedGroup<>(group, resources, logs.of(options), members);
+        try {
+            queues.afterQueued(name, () -> start(added));
+        } catch (RuntimeException e) {
+            added.retire(); // the service may continue without a group whose log is damaged, or delete it
+            group.stop();
+            throw e;
+        }
+        register(added);
         return group;
     }
 
-    /** Adds a group that starts when its join protocol has determined how this node takes part. */
-    private <E> Group<E> addAdmitting(RaftOptions<E> options, Membership members, Consumer<RaftEvent<E>> events) {
-        var group = new Group<>(options, shared, events, this::leadershipChanged);
-        var join = new JoinProtocol<>(node, shared.loop(), options, members, group, first -> logs.open(options, first));
-        register(group);
-        joinProtocols.put(group.name(), join);
-        join.start(logs.exists(options), () -> logs.delete(group.name()));
-        return group;
+    private void start(HostedGroup<?> added) {
+        if (!added.isRetired()) {
+            added.start();
+            routes.put(added.group().name(), added);
+        }
     }
 
-    private void register(Group<?> group) {
+    private void register(HostedGroup<?> added) {
+        var group = added.group();
         groups.put(group.name(), group);
-        groupIndex.put(group.name(), group);
+        hosted.put(group.name(), added);
         shared.census().addGroup();
         balancer.add(group.name(), new BalancedGroup(group));
-        logs.groupAdded();
+        logs.groupsChanged();
         scrubber.add(group);
+    }
+
+    /** See {@code RaftGroups.stop}. */
+    public Promise<Boolean> stop(String name) {
+        var group = groups.get(name);
+        var closed = close(name);
+        return group != null && group.options().durability().isDurable()
+                ? queues.enqueue(name, () -> logs.stored().detach(name)).map(detached -> true)
+                : closed;
+    }
+
+    /** See {@code RaftGroups.delete}. */
+    public Promise<Boolean> delete(String name) {
+        var group = groups.get(name);
+        if (group != null && !group.options().durability().isDurable()) {
+            return close(name);
+        }
+        resumeDeletions();
+        close(name);
+        return deleteFiles(name).map(hadFiles -> hadFiles || group != null);
+    }
+
+    /** Removes a group from this node, and queues the closing of its log. The result is whether there was one. */
+    private Promise<Boolean> close(String name) {
+        var removed = hosted.remove(name);
+        if (removed == null) {
+            return queues.enqueue(name, () -> Promise.of(new Outcome.Ok<>(false)));
+        }
+        groups.remove(name);
+        shared.census().removeGroup();
+        balancer.remove(name);
+        logs.groupsChanged();
+        scrubber.remove(name);
+        removed.retire();
+        if (removed.group().isRunning() && removed.group().knownMembers().size() > 1) {
+            absentGroups.addressed(name, true);
+        }
+        return queues.enqueue(name, () -> removed.stop(() -> routes.remove(name, removed)).map(stopped -> true));
+    }
+
+    private Promise<Boolean> deleteFiles(String name) {
+        deletions.merge(name, 1, Integer::sum);
+        return queues.enqueue(name, () -> logs.stored().delete(name).map(hadFiles -> {
+            deletions.computeIfPresent(name, (same, count) -> count == 1 ? null : count - 1);
+            return hadFiles;
+        }));
+    }
+
+    /** Queues the deletions that a crash has interrupted, when the folder is first used. */
+    private void resumeDeletions() {
+        if (!hasResumedDeletions) {
+            var unfinished = logs.stored().unfinishedDeletions();
+            hasResumedDeletions = true;
+            for (var name : unfinished) {
+                log.info("{} {}: finishing the deletion of this group's files", node.nodeId(), name);
+                deleteFiles(name);
+            }
+        }
+    }
+
+    /** See {@code RaftGroups.storedNames}. */
+    public List<String> storedNames() {
+        resumeDeletions();
+        return logs.stored().groups().stream().filter(name -> !deletions.containsKey(name)).toList();
     }
 
     private void leadershipChanged() {
@@ -241,8 +321,8 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             when isDraining() -> node.peers().isMember(src);
             case RaftWire.OfGroup message -> route(src, message);
             case RaftWire.OfEntrance message -> {
-                var join = joinProtocols.get(message.group());
-                yield join == null ? node.peers().isMember(src) : join.receive(src, message);
+                var target = routes.get(message.group());
+                yield target == null ? node.peers().isMember(src) : target.receive(src, message);
             }
             case RaftBeats(var beats, var incarnation, var slow, var draining) -> {
                 boolean isMember = node.peers().isMember(src);
@@ -263,11 +343,11 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     }
 
     private void routeBeat(String src, Beat beat) {
-        var group = groupIndex.get(beat.group());
-        if (group == null) {
+        var target = routes.get(beat.group());
+        if (target == null) {
             route(src, unpack(beat));
         } else {
-            group.receiveBeat(src, beat, () -> route(src, unpack(beat)));
+            target.group().receiveBeat(src, beat, () -> route(src, unpack(beat)));
         }
     }
 
@@ -279,22 +359,19 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     }
 
     private boolean route(String src, RaftWire.OfGroup message) {
-        var join = joinProtocols.get(message.group());
-        if (join != null && join.intercepts(src, message)) {
-            return true;
-        }
-        var group = groupIndex.get(message.group());
-        if (group != null) {
-            return group.receive(src, message);
+        var target = routes.get(message.group());
+        if (target != null) {
+            return target.receive(src, message);
         }
         boolean isMember = node.peers().isMember(src);
-        if (isMember && unknownGroups.size() < UNKNOWN_GROUPS_MAX && unknownGroups.add(message.group())) {
+        boolean hasLog = message instanceof RaftWire.Identified identified && identified.id() != null;
+        if (isMember && absentGroups.addressed(message.group(), hasLog)) {
             log.warn(
-                    "{}: dropping messages from {} for the unknown group {}; this node has {}",
+                    "{}: {} keeps sending messages for the unknown group {}, which are dropped. Add the group at this"
+                            + " node, remove this node from its members, or delete it at all of them",
                     node.nodeId(),
                     src,
-                    message.group(),
-                    groups.keySet());
+                    message.group());
         }
         return isMember;
     }
@@ -306,7 +383,9 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     }
 
     private Promise<?> shutDown(boolean receivesMessages) {
-        var done = GracefulShutdown.start(shared.loop(), groups.values(), receivesMessages);
+        var all = new LinkedHashSet<>(groups.values());
+        routes.values().forEach(target -> all.add(target.group()));
+        var done = GracefulShutdown.start(shared.loop(), all, receivesMessages);
         done.whenDone(outcome -> logs.writeThrough());
         return done;
     }

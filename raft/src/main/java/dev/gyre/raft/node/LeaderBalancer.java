@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The balancer that spreads the leaders of many groups evenly over the nodes.
  *
  * <p>Elections are decided by chance, and a restarted node leads nothing while the others do its work. So a node that
- * leads more than its share transfers a few groups at a time (thesis §3.10) to the live node that leads the fewest. It
+ * leads more than its share transfers a few groups at a time (thesis §3.10) to the live voter that leads the fewest. It
  * does nothing below {@link GroupCensus#BALANCED_GROUPS} groups.
  */
 final class LeaderBalancer {
@@ -65,6 +64,14 @@ final class LeaderBalancer {
         groups.put(name, group);
         if (groups.size() == GroupCensus.BALANCED_GROUPS) {
             timer.reset(INTERVAL);
+        }
+    }
+
+    void remove(String name) {
+        groups.remove(name);
+        balancedAmong = null;
+        if (groups.size() < GroupCensus.BALANCED_GROUPS) {
+            timer.cancel();
         }
     }
 
@@ -112,16 +119,18 @@ final class LeaderBalancer {
                 ledHere.add(group);
             }
         }
-        BooleanSupplier isBalanced =
-                () -> ledByPeer.isEmpty() || ledHere.size() - Collections.min(ledByPeer.values()) <= tolerance;
-        boolean wasBalanced = isBalanced.getAsBoolean();
-        int transfersLeft = Math.max(1, groups.size() / TRANSFERS_DIVISOR);
-        for (int i = ledHere.size() - 1; i >= 0 && transfersLeft > 0 && !isBalanced.getAsBoolean(); i--) {
-            var target = Collections.min(ledByPeer.entrySet(), Map.Entry.comparingByValue())
-                    .getKey();
-            if (ledHere.get(i).canTransferTo(target)) {
-                ledHere.get(i).transferTo(target);
-                ledByPeer.merge(target, 2, Integer::sum); // one more there and one less here
+        boolean wasBalanced = ledByPeer.isEmpty() || ledHere.size() - Collections.min(ledByPeer.values()) <= tolerance;
+        int transfersLeft = wasBalanced ? 0 : Math.max(1, groups.size() / TRANSFERS_DIVISOR);
+        for (int i = ledHere.size() - 1; i >= 0 && transfersLeft > 0; i--) {
+            var group = ledHere.get(i);
+            // The node that leads the fewest may not be a member of this group.
+            var target = ledByPeer.entrySet().stream()
+                    .filter(peer -> ledHere.size() - peer.getValue() > tolerance && group.canTransferTo(peer.getKey()))
+                    .min(Map.Entry.comparingByValue())
+                    .map(Map.Entry::getKey);
+            if (target.isPresent()) {
+                group.transferTo(target.get());
+                ledByPeer.merge(target.get(), 2, Integer::sum); // one more there and one less here
                 transfersLeft--;
             }
         }

@@ -36,7 +36,17 @@ final class LogScrubber {
         }
     }
 
+    void remove(String name) {
+        groups.remove(name);
+        if (groups.isEmpty()) {
+            timer.cancel();
+        }
+    }
+
     private void scrubNext() {
+        if (groups.isEmpty()) {
+            return; // the last group was removed while one of its files was being read
+        }
         var next = groups.higherEntry(lastGroup) == null ? groups.firstEntry() : groups.higherEntry(lastGroup);
         lastGroup = next.getKey();
         var group = next.getValue();

@@ -2,7 +2,8 @@ package dev.gyre.raft.shared;
 
 /**
  * The number of groups on a node, and of those that are busy or behind. Several optimizations pay off only with many
- * groups, and this class decides when they apply.
+ * groups, and this class decides when they apply. The shared heartbeats, the journal and sleeping stay on when groups
+ * are removed, because files and peers have come to depend on them.
  */
 public final class GroupCensus {
     /** With fewer groups, separate logs are faster than a journal, because each batch is written only once. */
@@ -13,6 +14,7 @@ public final class GroupCensus {
 
     private final int manyGroups;
     private int groups;
+    private int peakGroups;
     private int busyGroups;
     private int backloggedGroups;
 
@@ -23,20 +25,25 @@ public final class GroupCensus {
 
     public void addGroup() {
         groups++;
+        peakGroups = Math.max(peakGroups, groups);
+    }
+
+    public void removeGroup() {
+        groups--;
     }
 
     public int groups() {
         return groups;
     }
 
-    /** Returns whether there is more than one group, so that heartbeats and folder syncs can be combined. */
+    /** Returns whether there has been more than one group, so that heartbeats and folder syncs can be combined. */
     public boolean hasSeveralGroups() {
-        return groups > 1;
+        return peakGroups > 1;
     }
 
-    /** Returns whether there are enough groups to write through a shared journal and to let idle groups sleep. */
+    /** Returns whether there have been enough groups to write through a shared journal and to let idle groups sleep. */
     public boolean hasManyGroups() {
-        return groups >= manyGroups;
+        return peakGroups >= manyGroups;
     }
 
     /** Returns whether there are enough groups to spread their leaders over the nodes. */

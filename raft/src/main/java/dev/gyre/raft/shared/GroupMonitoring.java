@@ -8,7 +8,9 @@ import java.util.function.LongConsumer;
 
 /** One group's view of the node's monitoring. It remembers what the group has reported, in order to withdraw it. */
 final class GroupMonitoring implements Monitoring {
-    private final Monitoring all;
+    /** The node's monitoring, or none once the group has withdrawn. */
+    private Monitoring all;
+
     private final String group;
 
     /** The names of the meters that carry the group's label. Meters with other labels are shared with other groups. */
@@ -61,9 +63,10 @@ final class GroupMonitoring implements Monitoring {
         all.ready(component);
     }
 
-    /** Removes the group's meters, and its reasons for the node not to be ready. */
+    /** Removes the group's meters, and its reasons for the node not to be ready. Later reports are ignored. */
     void withdraw() {
         meters.forEach(name -> all.unregisterMeter(name, group));
         components.forEach(all::ready);
+        all = Monitoring.NONE;
     }
 }

@@ -8,7 +8,7 @@ import dev.gyre.raft.wire.RaftWire;
 /**
  * The resources that a node provides to each of its groups. A group passes on only what each collaborator needs.
  *
- * @param nodeStartNanos the time from which the members of a group have been able to reach this node
+ * @param isKnownElsewhere whether other nodes may have a log of the group for which these resources were made
  */
 public record SharedResources(
         NodeContext<RaftWire, Runnable> node,
@@ -19,7 +19,9 @@ public record SharedResources(
         Outbox outbox,
         LogMemoryBudget memoryBudget,
         FirstElectionScheduler firstElections,
-        long nodeStartNanos) {
+        FoundingTerm foundingTerm,
+        long nodeStartNanos,
+        boolean isKnownElsewhere) {
 
     /**
      * Creates the resources of a node that is starting.
@@ -39,19 +41,17 @@ public record SharedResources(
                 new Outbox(loop, census, liveness, network::send),
                 new LogMemoryBudget(node.memoryBytes()),
                 new FirstElectionScheduler(census),
-                node.nowNanos());
+                new FoundingTerm(),
+                node.nowNanos(),
+                false);
     }
 
-    /**
-     * Returns the resources for one group, with timers and meters that can be removed when the group is stopped.
-     *
-     * @param startNanos replaces {@link #nodeStartNanos}
-     */
-    public SharedResources forGroup(String group, long startNanos) {
+    /** Returns the resources for one group, with timers and meters that can be removed when the group is stopped. */
+    public SharedResources forGroup(String group, boolean isKnown) {
         boolean isExported = !monitoring.equals(Monitoring.NONE) && !(monitoring instanceof SimulationHooks);
         var own = isExported ? new GroupMonitoring(monitoring, group) : monitoring;
         return new SharedResources(
-                node, loop.newScope(), own, census, liveness, outbox, memoryBudget, firstElections, startNanos);
+                node, loop.newScope(), own, census, liveness, outbox, memoryBudget, firstElections, foundingTerm, nodeStartNanos, isKnown);
     }
 
     /** Removes the meters and the readiness of the group for which these resources were made. */

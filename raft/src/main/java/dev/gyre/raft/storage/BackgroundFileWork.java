@@ -54,7 +54,7 @@ final class BackgroundFileWork {
         return why instanceof StorageException disk ? disk : new InvariantViolation(what + " failed: " + why, why);
     }
 
-    private static StorageException diskFailure(String what, RpcError error) {
+    static StorageException diskFailure(String what, RpcError error) {
         return new StorageException(
                 StorageException.Kind.FAILED,
                 what + " failed: " + error.text() + ". Check the disk, and restart the node");

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Scope.</b> The journal covers segments, pledge files and small snapshots. A file that existed before the
  * journal was enabled is synced directly once, and is journaled from then on. Large snapshots are synced directly.
  *
+ * <p><b>Eviction.</b> When a group is stopped or deleted, all volumes that exist at that moment are checkpointed and
+ * deleted. Nothing of the group then remains that could be replayed into a later log of the same name.
+ *
  * <p>All methods must be called on the node's thread.
  */
 public final class Journal {
@@ -59,6 +62,10 @@ public final class Journal {
     private boolean isSyncing;
     private long retainedBytes;
     private boolean isWritingThrough;
+    private boolean isEvicting;
+
+    /** The eviction that starts at the end of this turn, or after the one in progress. */
+    private @Nullable Promise<Storage.Synced> nextEviction;
 
     /** A write in the current frame, with the offset of its bytes in that frame. */
     private record Change(WriteBack file, long position, int offset, int length) {}
@@ -89,7 +96,7 @@ public final class Journal {
         this.syncedSequence = sequence;
         this.damages = found.damages();
         recovered.whenDone(done -> {
-            if (waiting != null || !frame.isEmpty()) {
+            if (waiting != null || nextEviction != null || !frame.isEmpty()) {
                 startTurn.run();
             }
         });
@@ -110,7 +117,12 @@ public final class Journal {
 
     /** Returns the storage of one group, through which the files of its log are journaled. */
     public Storage of(String group) {
-        return new JournaledStorage(this, files, group + ".");
+        return of(group, new FileActivity());
+    }
+
+    /** Returns the storage of one group, whose operations {@code activity} counts. */
+    public Storage of(String group, FileActivity activity) {
+        return new JournaledStorage(this, files, group + ".", activity);
     }
 
     /**
@@ -129,6 +141,38 @@ public final class Journal {
         isWritingThrough = true;
         flushFrame();
         deferred.values().forEach(WriteBack::catchUp);
+    }
+
+    /**
+     * Removes all traces of a group whose files are closed. The promise completes when these files and the folder are
+     * durable, and so is the deletion of every volume with their writes. Groups that ask together share the work.
+     */
+    Promise<Storage.Synced> evict(String group) {
+        var together = nextEviction;
+        if (together == null) {
+            together = new Promise<>();
+            nextEviction = together;
+            startTurn.run();
+        }
+        var prefix = group + ".";
+        return together.map(synced -> {
+            deferred.subMap(prefix, prefix + Character.MAX_VALUE).clear();
+            return synced;
+        });
+    }
+
+    private void startEviction(Promise<Storage.Synced> done) {
+        nextEviction = null;
+        isEvicting = true;
+        long last = sequence;
+        volumes.seal();
+        var released = Syncs.then(sync(), () -> checkpointer.releaseUpTo(last));
+        Syncs.then(released, files::sync).whenDone(outcome -> {
+            isEvicting = false;
+            volumes.resumeReuse();
+            startTurn.run();
+            done.complete(outcome);
+        });
     }
 
     /** Returns whether new writes go through the journal. */
@@ -261,6 +305,9 @@ public final class Journal {
             return;
         }
         flushFrame();
+        if (nextEviction != null && !isEvicting) {
+            startEviction(nextEviction);
+        }
         var together = waiting;
         if (together != null && !isSyncing) {
             waiting = null;

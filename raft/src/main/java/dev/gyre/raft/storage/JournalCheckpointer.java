@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Releases the oldest volumes of the journal, after syncing the files that depend on them. It syncs one file at a time,
@@ -24,6 +25,13 @@ final class JournalCheckpointer {
     /** True while an fsync is in flight, and for good after one has failed. The volumes are then kept for recovery. */
     private boolean isWaiting;
 
+    private @Nullable Outcome<Storage.Synced> failure;
+
+    /** The last frame that has to be released regardless of how much is retained, and the promise that it has been. */
+    private long requestedSequence;
+
+    private @Nullable Promise<Storage.Synced> requested;
+
     /**
      * Creates the checkpointer of a journal.
      *
@@ -40,6 +48,26 @@ final class JournalCheckpointer {
         this.deferred = deferred;
         this.barrier = barrier;
         this.startTurn = startTurn;
+    }
+
+    /** Releases all volumes up to the frame {@code sequence}, which must be full. One request may be open at a time. */
+    Promise<Storage.Synced> releaseUpTo(long sequence) {
+        if (failure != null) {
+            return Promise.of(failure);
+        }
+        var promise = new Promise<Storage.Synced>();
+        requested = promise;
+        requestedSequence = sequence;
+        startTurn.run();
+        return promise;
+    }
+
+    private void answerRequest(Outcome<Storage.Synced> outcome) {
+        var promise = requested;
+        if (promise != null) {
+            requested = null;
+            promise.complete(outcome);
+        }
     }
 
     /** Continues the checkpoint, or starts one if the full volumes exceed {@code retainedBytes}. */
@@ -62,8 +90,11 @@ final class JournalCheckpointer {
     }
 
     private boolean begin(long retainedBytes) {
-        releasing = volumes.takeBeyond(retainedBytes);
+        releasing = volumes.takeBeyond(retainedBytes, requestedSequence);
         if (releasing.isEmpty()) {
+            if (requested != null) {
+                answerRequest(new Outcome.Ok<>(new Storage.Synced()));
+            }
             return false;
         }
         long last = releasing.getLast().lastSequence();
@@ -78,6 +109,9 @@ final class JournalCheckpointer {
                 then.run();
                 isWaiting = false;
                 startTurn.run();
+            } else {
+                failure = outcome;
+                answerRequest(outcome);
             }
         });
     }

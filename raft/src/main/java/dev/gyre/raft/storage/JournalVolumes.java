@@ -16,7 +16,7 @@ final class JournalVolumes {
 
     private final Storage files;
     private final int volumeBytes;
-    private final SpareFiles spares;
+    private SpareFiles spares;
     private @Nullable JournalVolume current;
     /** The volumes with frames that no fsync has covered yet. */
     private final List<JournalVolume> unsynced = new ArrayList<>();
@@ -50,19 +50,37 @@ final class JournalVolumes {
         return now;
     }
 
+    /**
+     * Ends the current volume, which counts as full after the next {@link #sync}. Until {@link #resumeReuse}, no spares
+     * are kept, because they still contain old frames.
+     */
+    void seal() {
+        if (current != null && !unsynced.contains(current)) {
+            unsynced.add(current);
+        }
+        current = null;
+        JournalVolume.spares(files).forEach(files::delete);
+        spares = new SpareFiles(files, 0);
+    }
+
+    void resumeReuse() {
+        spares = new SpareFiles(files, SPARES_MAX);
+    }
+
     /** Syncs all frames. It must not be called again until the promise has completed. */
     Promise<Storage.Synced> sync() {
         var written = List.copyOf(unsynced);
         unsynced.clear();
         List<Promise<Storage.Synced>> syncs = new ArrayList<>();
         written.forEach(volume -> syncs.add(volume.file().sync()));
-        var renamed = spares.takeRenamed();
+        var owner = spares;
+        var renamed = owner.takeRenamed();
         if (hasNewName || !renamed.isEmpty()) {
             hasNewName = false;
             syncs.add(files.sync());
         }
         return Syncs.all(syncs).map(synced -> {
-            spares.ready(renamed);
+            owner.ready(renamed);
             for (var volume : written) {
                 if (volume != current && !unsynced.contains(volume)) {
                     full.add(volume);
@@ -73,17 +91,24 @@ final class JournalVolumes {
         });
     }
 
-    /** Removes and returns the oldest full volumes, until the remaining ones take at most {@code retainedBytes}. */
-    List<JournalVolume> takeBeyond(long retainedBytes) {
-        if (fullBytes <= retainedBytes) {
+    /**
+     * Removes and returns the oldest full volumes, until the remaining ones take at most {@code retainedBytes} and have
+     * only frames after {@code sequence}.
+     */
+    List<JournalVolume> takeBeyond(long retainedBytes, long sequence) {
+        if (!exceeds(retainedBytes, sequence)) {
             return List.of();
         }
         List<JournalVolume> oldest = new ArrayList<>();
-        while (fullBytes > retainedBytes) {
+        while (exceeds(retainedBytes, sequence)) {
             oldest.add(full.removeFirst());
             fullBytes -= oldest.getLast().sizeBytes();
         }
         return oldest;
+    }
+
+    private boolean exceeds(long retainedBytes, long sequence) {
+        return fullBytes > retainedBytes || (!full.isEmpty() && full.getFirst().lastSequence() <= sequence);
     }
 
     /** Deletes volumes that no file depends on, or keeps them as spares. */

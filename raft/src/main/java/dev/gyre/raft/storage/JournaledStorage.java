@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * group's prefix is added to every name and hidden from listings, but an open file reports its full name for error
  * messages.
  */
-record JournaledStorage(Journal journal, Storage all, String prefix) implements Storage {
+record JournaledStorage(Journal journal, Storage all, String prefix, FileActivity activity) implements Storage {
     private static final String FIRST_SEGMENT = SegmentScanner.nameOf(1);
 
     /**
@@ -20,18 +20,18 @@ record JournaledStorage(Journal journal, Storage all, String prefix) implements 
      * old writes.
      */
     static boolean isShared(Storage files) {
-        return files instanceof JournaledStorage(var journal, var all, var prefix) && journal.isEnabled();
+        return files instanceof JournaledStorage(var journal, var all, var prefix, var activity) && journal.isEnabled();
     }
 
     /** Returns whether a file exists only in the journal, so that deleting it is cheap whatever its size. */
     static boolean isInJournalOnly(Storage files, String name) {
-        return files instanceof JournaledStorage(var journal, var all, var prefix)
+        return files instanceof JournaledStorage(var journal, var all, var prefix, var activity)
                 && journal.isJournalOnly(prefix + name);
     }
 
     /** Returns whether a file exists. This is cheaper than {@link #list}, which merges two listings. */
     static boolean exists(Storage files, String name) {
-        return files instanceof JournaledStorage(var journal, var all, var prefix)
+        return files instanceof JournaledStorage(var journal, var all, var prefix, var activity)
                 ? journal.isJournalOnly(prefix + name) || Collections.binarySearch(all.list(), prefix + name) >= 0
                 : files.list().contains(name);
     }
@@ -50,6 +50,10 @@ record JournaledStorage(Journal journal, Storage all, String prefix) implements 
 
     @Override
     public StorageFile open(String name) {
+        return activity.track(openUntracked(name));
+    }
+
+    private StorageFile openUntracked(String name) {
         boolean isPledge =
                 name.equals(DurabilityPledgeFile.NAME); // a missing pledge proves nothing, so it needs no first fsync
         boolean isSegment = SegmentScanner.isSegment(name);
@@ -89,6 +93,6 @@ record JournaledStorage(Journal journal, Storage all, String prefix) implements 
     /** Syncs the folder. A file that exists only in the journal needs no such sync. */
     @Override
     public Promise<Synced> sync() {
-        return all.sync();
+        return activity.track(all.sync());
     }
 }
