@@ -1,7 +1,6 @@
 package dev.gyre.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
@@ -112,7 +111,7 @@ class GroupChurnTest {
     }
 
     /** Creates groups on two or three nodes, waits until each replica has applied an entry, and deletes them. */
-    private void churn(int first) {
+    private List<WeakReference<Tenant>> churn(int first) {
         var numbers = IntStream.range(first, first + AT_A_TIME).boxed().toList();
         List<WeakReference<Tenant>> tenants = new ArrayList<>();
         List<CompletableFuture<Boolean>> steps = new ArrayList<>();
@@ -137,12 +136,7 @@ class GroupChurnTest {
             }
         }
         awaitAll(steps);
-        if (first == 0 || first + AT_A_TIME >= GROUPS) {
-            await().until(() -> {
-                System.gc();
-                return tenants.stream().allMatch(tenant -> tenant.refersTo(null));
-            });
-        }
+        return tenants;
     }
 
     private static List<String> members(int number) {
@@ -175,7 +169,7 @@ class GroupChurnTest {
     @Test
     void deletedGroupsLeaveNoFilesHeapTimersOrMeters(@TempDir Path root) throws IOException {
         startNodes(root);
-        churn(0);
+        var tenants = churn(0);
         long heapBytes = usedHeapBytes();
 
         for (int first = AT_A_TIME; first < GROUPS; first += AT_A_TIME) {
@@ -186,5 +180,6 @@ class GroupChurnTest {
         assertThat(nodes).allSatisfy(node -> assertThat(raftMeters(node)).isEmpty());
         System.err.println("HEAP " + heapBytes + " " + usedHeapBytes() + files(root));
         assertThat(usedHeapBytes()).isLessThan(heapBytes + HEAP_SLACK_BYTES);
+        assertThat(tenants).as("replicas that are still reachable").allMatch(tenant -> tenant.refersTo(null));
     }
 }

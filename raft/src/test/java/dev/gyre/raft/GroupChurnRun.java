@@ -53,6 +53,7 @@ final class GroupChurnRun {
         final List<String> members;
         final List<Long> history = new ArrayList<>();
         final Set<Long> proposed = new TreeSet<>();
+        final Map<Long, String> failed = new TreeMap<>();
 
         /** The members that have stored the group since they last deleted it. */
         final Set<String> holders = new TreeSet<>();
@@ -259,7 +260,8 @@ final class GroupChurnRun {
                 case RaftEvent.Committed<HostPut> entry -> apply(entry.entry().id(), entry.here());
                 case RaftEvent.ProposalFailed<HostPut> failed -> {
                     close(failed.entry().id());
-                    generation.proposed.remove(failed.entry().id());
+                    generation.failed.put(failed.entry().id(), failed.reason());
+                    assertThat(generation.history.contains(failed.entry().id())).as("%s is committed", failed).isFalse();
                 }
                 case RaftEvent.ProposalUnknown<HostPut> unknown -> close(unknown.entry().id());
                 case RaftEvent.SnapshotRequested<HostPut>(long index) -> snapshot(index);
@@ -270,7 +272,8 @@ final class GroupChurnRun {
         }
 
         private void apply(long id, boolean here) {
-            assertThat(generation.proposed.contains(id)).as("%d belongs to this generation and has not failed", id).isTrue();
+            assertThat(generation.proposed.contains(id)).as("%d belongs to this generation", id).isTrue();
+            assertThat(generation.failed.get(id)).as("the failure of %d", id).isNull();
             if (applied == generation.history.size()) {
                 generation.history.add(id);
                 count("entries");

@@ -13,6 +13,7 @@ import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.wire.RaftWire;
 import dev.gyre.raft.wire.RaftWire.Identified;
 import dev.gyre.raft.wire.RaftWire.OfLeader;
+import dev.gyre.raft.wire.RaftWire.RaftForward;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
 import dev.gyre.raft.wire.RaftWire.RaftVote;
 import java.util.Optional;
@@ -139,6 +140,10 @@ final class IdentityCheck {
 
     /** Returns whether a message belongs to this group. Adopts a leader's number if this node's own is not certain. */
     boolean admits(String src, RaftWire.OfGroup message) {
+        if (message instanceof RaftForward forward) {
+            // This node may have led that term and accepted the proposals, so it must not report them as failed.
+            return forward.term() > own.forgottenTerm();
+        }
         if (!(message instanceof Identified identified)) {
             return true;
         }

@@ -18,6 +18,7 @@ import dev.gyre.raft.wire.RaftWire.Here;
 import dev.gyre.raft.wire.RaftWire.Identified;
 import dev.gyre.raft.wire.RaftWire.OfLeader;
 import dev.gyre.raft.wire.RaftWire.RaftAppend;
+import dev.gyre.raft.wire.RaftWire.RaftForward;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
 import dev.gyre.raft.wire.RaftWire.RaftPreVote;
 import dev.gyre.raft.wire.RaftWire.RaftPreVoteReply;
@@ -111,6 +112,10 @@ public final class ParticipationGuard {
     private boolean isRemoved;
     private long earliestFoundingNanos;
     private long foundingDeadlineNanos;
+
+    /** The terms up to this one belong to deleted groups of the same name. */
+    private long foundedInTerm;
+
     private int periodsUntilAsking;
     private long retryNanos = Long.MAX_VALUE;
     private String loggedProblem = "";
@@ -342,6 +347,7 @@ public final class ParticipationGuard {
     private void enterFoundingTerm(long reportedTerm) {
         long term = Math.max(foundingTerm.get(), reportedTerm);
         if (term > FoundingTerm.MARGIN && core.status().leadership().term() == 0) {
+            foundedInTerm = term;
             replica.deliver(self, new RaftPreVoteReply(options.group(), term, false, null, null));
         }
     }
@@ -426,6 +432,9 @@ public final class ParticipationGuard {
             }
             case RaftPreVoteReply reply -> {
                 return fromVoter(src, reply);
+            }
+            case RaftForward forward when forward.term() <= foundedInTerm -> {
+                return false; // the deleted group may have committed the proposals
             }
             default -> {}
         }
