@@ -178,7 +178,6 @@ class GroupChurnTest {
 
         assertThat(files(root)).map(file -> file.getFileName().toString()).allMatch(name -> name.startsWith("."));
         assertThat(nodes).allSatisfy(node -> assertThat(raftMeters(node)).isEmpty());
-        System.err.println("HEAP " + heapBytes + " " + usedHeapBytes() + files(root));
         assertThat(usedHeapBytes()).isLessThan(heapBytes + HEAP_SLACK_BYTES);
         assertThat(tenants).as("replicas that are still reachable").allMatch(tenant -> tenant.refersTo(null));
     }
