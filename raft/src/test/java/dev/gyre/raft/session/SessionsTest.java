@@ -33,6 +33,23 @@ class SessionsTest {
     }
 
     @Test
+    void reserveAdmitsOnlyTheOldestRequestOfAFullSession() {
+        sessions.register(7);
+        var page = "x".repeat(100);
+        assertThat(apply(7, 3, 0, page)).isEqualTo(new Applied<>(page));
+        assertThat(apply(7, 1, 0, "refused")).isEqualTo(new Full<>(0));
+
+        assertThat(applyWithReserve(2, 0, "early")).isEqualTo(new Full<>(0));
+        assertThat(applyWithReserve(1, 0, "first")).isEqualTo(new Applied<>("first"));
+        assertThat(applyWithReserve(1, 0, "again")).isEqualTo(new Repeated<>("first"));
+        assertThat(applyWithReserve(2, 1, "second")).isEqualTo(new Applied<>("second"));
+    }
+
+    private SessionOutcome<String> applyWithReserve(long sequence, long acknowledged, String answer) {
+        return sessions.applyWithReserve(new SessionRequest(7, sequence, acknowledged), () -> answer);
+    }
+
+    @Test
     void oversizedAnswersOfAllSessionsTogetherAreBounded() {
         var bounded = new Sessions<>(SETTINGS, SessionSweep.CODEC, 1_000);
         var page = "x".repeat(1_000);
