@@ -84,7 +84,7 @@ final class ServiceMutants {
                     "        queue.clear();\n        forwardedCount",
                     "        forwardedCount"),
             new Mutant("the journal is not put back", "storage/JournalRecovery", "index.putBack(name, file);", ""),
-            new Mutant("groups share files", "storage/Journal", "group + \".\"", "\"raft.\""),
+            new Mutant("groups share files", "storage/Journal", "files, group + \".\"", "files, \"raft.\""),
             new Mutant(
                     "groups share heartbeats",
                     "node/GroupMultiplexer",
