@@ -68,7 +68,8 @@ class GroupChurnTest {
     private static final class Tenant {
         final CompletableFuture<Boolean> applied;
 
-        @Nullable RaftService<byte[]> raft;
+        @Nullable
+        RaftService<byte[]> raft;
 
         Tenant(CompletableFuture<Boolean> applied) {
             this.applied = applied;
@@ -105,7 +106,12 @@ class GroupChurnTest {
         }
         for (var node : nodes) {
             for (var other : nodes) {
-                node.net.signal(() -> node.host.context.peers().introduce(NODES.get(nodes.indexOf(other)), other.net.address().toString()));
+                node.net.signal(() -> node.host
+                        .context
+                        .peers()
+                        .introduce(
+                                NODES.get(nodes.indexOf(other)),
+                                other.net.address().toString()));
             }
         }
     }
@@ -116,13 +122,15 @@ class GroupChurnTest {
         List<WeakReference<Tenant>> tenants = new ArrayList<>();
         List<CompletableFuture<Boolean>> steps = new ArrayList<>();
         for (int number : numbers) {
-            var options = RaftOptions.of(EntryCodec.bytes()).named("g" + number).members(Membership.of(members(number)));
+            var options =
+                    RaftOptions.of(EntryCodec.bytes()).named("g" + number).members(Membership.of(members(number)));
             for (var member : members(number)) {
                 var node = nodes.get(NODES.indexOf(member));
                 var tenant = new Tenant(new CompletableFuture<>());
                 tenants.add(new WeakReference<>(tenant));
                 steps.add(tenant.applied);
-                node.net.signal(() -> tenant.raft = node.host.groups.addIfAbsent(options, event -> () -> tenant.follow(event)));
+                node.net.signal(
+                        () -> tenant.raft = node.host.groups.addIfAbsent(options, event -> () -> tenant.follow(event)));
             }
         }
         awaitAll(steps);
@@ -132,7 +140,8 @@ class GroupChurnTest {
                 var node = nodes.get(NODES.indexOf(member));
                 var deleted = new CompletableFuture<Boolean>();
                 steps.add(deleted);
-                node.net.signal(() -> node.host.groups.delete("g" + number).whenDone(outcome -> deleted.complete(outcome.orThrow())));
+                node.net.signal(() ->
+                        node.host.groups.delete("g" + number).whenDone(outcome -> deleted.complete(outcome.orThrow())));
             }
         }
         awaitAll(steps);
@@ -144,7 +153,8 @@ class GroupChurnTest {
     }
 
     private static void awaitAll(List<CompletableFuture<Boolean>> steps) {
-        steps.forEach(step -> assertThat(step).succeedsWithin(60, TimeUnit.SECONDS).isEqualTo(true));
+        steps.forEach(
+                step -> assertThat(step).succeedsWithin(60, TimeUnit.SECONDS).isEqualTo(true));
         steps.clear();
     }
 

@@ -38,8 +38,8 @@ final class GroupChurnRun {
     private static final List<String> NODES = List.of("n0", "n1", "n2", "n3");
     private static final Duration PERIOD = Duration.ofMillis(30);
     private static final RaftSettings DEFAULTS = RaftSettings.defaults();
-    private static final RaftSettings SETTINGS =
-            new RaftSettings(DEFAULTS.timing(), DEFAULTS.limits(), new Compaction(600, 200, 256), DEFAULTS.leaseDrift());
+    private static final RaftSettings SETTINGS = new RaftSettings(
+            DEFAULTS.timing(), DEFAULTS.limits(), new Compaction(600, 200, 256), DEFAULTS.leaseDrift());
 
     private final Map<String, Generation> generations = new TreeMap<>();
     private final Map<String, Host> hosts = new TreeMap<>();
@@ -67,7 +67,9 @@ final class GroupChurnRun {
         boolean isDoomed;
 
         Generation(int outsider) {
-            members = NODES.stream().filter(node -> !node.equals(NODES.get(outsider))).toList();
+            members = NODES.stream()
+                    .filter(node -> !node.equals(NODES.get(outsider)))
+                    .toList();
         }
     }
 
@@ -85,13 +87,17 @@ final class GroupChurnRun {
     }
 
     private void play(SimulationRun<HostMessage> run) {
-        run.every(Duration.ofMillis(900), () -> generation(NAMES.get(run.random().nextInt(NAMES.size()))).isDoomed = true);
+        run.every(
+                Duration.ofMillis(900),
+                () -> generation(NAMES.get(run.random().nextInt(NAMES.size()))).isDoomed = true);
         run.after(Duration.ofSeconds(10), () -> isCalm = true);
         run.after(Duration.ofSeconds(30), () -> {
             assertThat(isEnding).as("every member serves: %s", problems()).isTrue();
         });
         run.check(() -> hosts.values().forEach(host -> {
-            assertThat(host.node.storage().list()).as("the files of %s", host.id).isEmpty();
+            assertThat(host.node.storage().list())
+                    .as("the files of %s", host.id)
+                    .isEmpty();
             assertThat(host.groups.names()).isEmpty();
         }));
     }
@@ -261,9 +267,12 @@ final class GroupChurnRun {
                 case RaftEvent.ProposalFailed<HostPut> failed -> {
                     close(failed.entry().id());
                     generation.failed.put(failed.entry().id(), failed.reason());
-                    assertThat(generation.history.contains(failed.entry().id())).as("%s is committed", failed).isFalse();
+                    assertThat(generation.history.contains(failed.entry().id()))
+                            .as("%s is committed", failed)
+                            .isFalse();
                 }
-                case RaftEvent.ProposalUnknown<HostPut> unknown -> close(unknown.entry().id());
+                case RaftEvent.ProposalUnknown<HostPut> unknown ->
+                    close(unknown.entry().id());
                 case RaftEvent.SnapshotRequested<HostPut>(long index) -> snapshot(index);
                 case RaftEvent.RestoreSnapshot<HostPut> snapshot -> restore(ByteBuffer.wrap(snapshot.state()));
                 case RaftEvent.LeaderChanged<HostPut> ignored -> {}
@@ -272,7 +281,9 @@ final class GroupChurnRun {
         }
 
         private void apply(long id, boolean here) {
-            assertThat(generation.proposed.contains(id)).as("%d belongs to this generation", id).isTrue();
+            assertThat(generation.proposed.contains(id))
+                    .as("%d belongs to this generation", id)
+                    .isTrue();
             assertThat(generation.failed.get(id)).as("the failure of %d", id).isNull();
             if (applied == generation.history.size()) {
                 generation.history.add(id);

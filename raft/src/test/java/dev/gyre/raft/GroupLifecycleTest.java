@@ -80,12 +80,17 @@ class GroupLifecycleTest {
 
         boolean leads() {
             return groups.names().contains("g")
-                    && groups.status("g").filter(it -> it.core().leadership().role() == RoleName.LEADER).isPresent();
+                    && groups.status("g")
+                            .filter(it -> it.core().leadership().role() == RoleName.LEADER)
+                            .isPresent();
         }
 
         List<Long> committed() {
             return events.stream()
-                    .flatMap(event -> (event instanceof RaftEvent.Committed<HostPut> it ? Optional.of(it.entry().id()) : Optional.<Long>empty()).stream())
+                    .flatMap(event -> (event instanceof RaftEvent.Committed<HostPut> it
+                                    ? Optional.of(it.entry().id())
+                                    : Optional.<Long>empty())
+                            .stream())
                     .toList();
         }
 
@@ -162,19 +167,25 @@ class GroupLifecycleTest {
             stopped.raft().propose(new HostPut(2, ""));
             record(stopped.groups.stop("g"));
             assertThat(stopped.groups.names()).doesNotContain("g");
-            after(run, 149, () -> assertThat(leader()).as("before any election timeout").isNotSameAs(stopped));
+            after(
+                    run,
+                    149,
+                    () -> assertThat(leader()).as("before any election timeout").isNotSameAs(stopped));
             after(run, 1_000, () -> {
                 assertOutcomes(true);
                 assertThat(stopped.committed()).containsExactly(1L, 2L);
                 assertThat(stopped.events.getLast())
-                        .isInstanceOfSatisfying(RaftEvent.LeaderChanged.class, it -> assertThat(it.leader().isEmpty()).isTrue());
+                        .isInstanceOfSatisfying(
+                                RaftEvent.LeaderChanged.class,
+                                it -> assertThat(it.leader().isEmpty()).isTrue());
                 assertThat(stopped.groups.storedNames()).contains("g");
                 assertThat(leader().groups.liveMembers("g")).hasSize(2).doesNotContain(stopped.node.nodeId());
                 leader().raft().propose(new HostPut(3, ""));
                 stopped.add(G);
             });
         });
-        assertThat(hosts.values()).allSatisfy(host -> assertThat(host.committed()).containsExactly(1L, 2L, 3L));
+        assertThat(hosts.values())
+                .allSatisfy(host -> assertThat(host.committed()).containsExactly(1L, 2L, 3L));
     }
 
     @Test
@@ -191,14 +202,21 @@ class GroupLifecycleTest {
                 assertThat(old.liveMembers()).isEmpty();
                 old.snapshot(old.status().appliedIndex(), new byte[1]);
                 old.propose(new HostPut(2, ""));
-                List.of(old.read(), old.submit(new HostPut(3, "")), old.transferLeadership("n0"), old.removeMember("n0"))
+                List.of(
+                                old.read(),
+                                old.submit(new HostPut(3, "")),
+                                old.transferLeadership("n0"),
+                                old.removeMember("n0"))
                         .forEach(this::record);
             });
             after(run, 3_000, () -> assertThat(oldEvents.getLast()).isInstanceOf(RaftEvent.ProposalFailed.class));
         });
         assertThat(outcomes)
                 .hasSize(4)
-                .allSatisfy(outcome -> assertThat(outcome).isInstanceOf(Outcome.Failed.class).asString().contains("has been stopped"));
+                .allSatisfy(outcome -> assertThat(outcome)
+                        .isInstanceOf(Outcome.Failed.class)
+                        .asString()
+                        .contains("has been stopped"));
         assertThat(leader().committed()).containsExactly(1L);
     }
 
@@ -241,7 +259,9 @@ class GroupLifecycleTest {
                     assertThat(host.filesWith(SECRET)).isEmpty();
                     assertThat(host.groups.storedNames()).hasSize(others);
                 });
-                assertThat(at("n0").node.storage().list()).filteredOn(name -> name.startsWith("g.")).containsExactly("g.notes");
+                assertThat(at("n0").node.storage().list())
+                        .filteredOn(name -> name.startsWith("g."))
+                        .containsExactly("g.notes");
             });
         });
     }
@@ -305,7 +325,8 @@ class GroupLifecycleTest {
             });
         });
         assertOutcomes(true);
-        assertThat(hosts.values()).allSatisfy(host -> assertThat(host.committed()).containsExactly(1L));
+        assertThat(hosts.values())
+                .allSatisfy(host -> assertThat(host.committed()).containsExactly(1L));
     }
 
     @Test
@@ -318,11 +339,15 @@ class GroupLifecycleTest {
             forgetful.add(G);
             after(run, 3_000, () -> {
                 assertThat(followers()).hasSize(2);
-                assertThat(forgetful.raft().problems()).singleElement().asString().contains("does not vote");
+                assertThat(forgetful.raft().problems())
+                        .singleElement()
+                        .asString()
+                        .contains("does not vote");
                 run.inject(new Fault.Resume(leader));
             });
         });
-        assertThat(hosts.values()).allSatisfy(host -> assertThat(host.committed()).containsExactly(1L));
+        assertThat(hosts.values())
+                .allSatisfy(host -> assertThat(host.committed()).containsExactly(1L));
     }
 
     @Test
@@ -352,12 +377,16 @@ class GroupLifecycleTest {
             });
             after(run, 5_000, () -> {
                 assertThat(at("n2").committed()).containsExactly(1L);
-                assertThat(at("n2").raft().problems()).singleElement().asString().contains("ANOTHER GROUP");
+                assertThat(at("n2").raft().problems())
+                        .singleElement()
+                        .asString()
+                        .contains("ANOTHER GROUP");
                 at("n2").groups.delete("g");
                 at("n2").add(G);
             });
         });
-        assertThat(hosts.values()).allSatisfy(host -> assertThat(host.committed()).containsExactly(2L));
+        assertThat(hosts.values())
+                .allSatisfy(host -> assertThat(host.committed()).containsExactly(2L));
     }
 
     @Test
@@ -365,14 +394,16 @@ class GroupLifecycleTest {
         for (seed = 1; seed <= 6; seed++) {
             play(G, run -> {
                 var origin = followers().getFirst();
-                run.inject(new Fault.ClogLink(origin.node.nodeId(), leader().node.nodeId()));
+                run.inject(
+                        new Fault.ClogLink(origin.node.nodeId(), leader().node.nodeId()));
                 origin.raft().propose(new HostPut(2, ""));
                 hosts.values().forEach(host -> host.groups.delete("g"));
                 after(run, 1_500, () -> hosts.values().forEach(host -> host.add(G)));
                 after(run, 4_000, () -> run.inject(new Fault.HealLinks()));
                 after(run, 5_000, () -> leader().raft().propose(new HostPut(3, "")));
             });
-            assertThat(hosts.values()).allSatisfy(host -> assertThat(host.committed()).containsExactly(3L));
+            assertThat(hosts.values())
+                    .allSatisfy(host -> assertThat(host.committed()).containsExactly(3L));
         }
     }
 
@@ -384,7 +415,8 @@ class GroupLifecycleTest {
                 after(run, 1_000, () -> hosts.values().forEach(host -> host.add(options)));
                 after(run, 3_000, () -> leader().raft().propose(new HostPut(2, "")));
             });
-            assertThat(hosts.values()).allSatisfy(host -> assertThat(host.committed()).containsExactly(2L));
+            assertThat(hosts.values())
+                    .allSatisfy(host -> assertThat(host.committed()).containsExactly(2L));
         }
     }
 
@@ -396,6 +428,12 @@ class GroupLifecycleTest {
                 .mapToObj(each -> new GroupChurnRun().run(each))
                 .forEachOrdered(run -> run.forEach((what, count) -> counts.merge(what, count, Long::sum)));
         assertThat(counts)
-                .containsKeys("entries", "restores", "stops", "deletions at one member", "new generations", "interrupted deletions");
+                .containsKeys(
+                        "entries",
+                        "restores",
+                        "stops",
+                        "deletions at one member",
+                        "new generations",
+                        "interrupted deletions");
     }
 }

@@ -299,7 +299,8 @@ public final class ParticipationGuard {
         var view = new View(
                 request.inquiry(), Membership.NONE, 0, Map.of(), false, false, true, founding, Roster.Floor.NONE);
         long term = request.inquiry() == null ? 0 : foundingTerm.get();
-        replica.send(src, new RaftPreVoteReply(options.group(), term, false, new Here(Position.START, false, view), null));
+        replica.send(
+                src, new RaftPreVoteReply(options.group(), term, false, new Here(Position.START, false, view), null));
     }
 
     private void answered(InquiryTracker open, String src, RaftPreVoteReply reply) {
@@ -433,7 +434,8 @@ public final class ParticipationGuard {
             case RaftPreVoteReply reply -> {
                 return fromVoter(src, reply);
             }
-            case RaftForward forward when forward.term() <= foundedInTerm -> {
+            case RaftForward forward
+            when forward.term() <= foundedInTerm -> {
                 return false; // the deleted group may have committed the proposals
             }
             default -> {}

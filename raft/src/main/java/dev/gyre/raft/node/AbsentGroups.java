@@ -65,7 +65,8 @@ final class AbsentGroups {
     }
 
     private void forgetOld() {
-        while (!groups.isEmpty() && clock.getAsLong() - groups.firstEntry().getValue().lastNanos >= PATIENCE.toNanos()) {
+        while (!groups.isEmpty()
+                && clock.getAsLong() - groups.firstEntry().getValue().lastNanos >= PATIENCE.toNanos()) {
             groups.pollFirstEntry();
         }
     }

@@ -217,15 +217,18 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         if (removed.group().isRunning() && removed.group().knownMembers().size() > 1) {
             absentGroups.addressed(name, true);
         }
-        return queues.enqueue(name, () -> removed.stop(() -> routes.remove(name, removed)).map(stopped -> true));
+        return queues.enqueue(
+                name, () -> removed.stop(() -> routes.remove(name, removed)).map(stopped -> true));
     }
 
     private Promise<Boolean> deleteFiles(String name) {
         deletions.merge(name, 1, Integer::sum);
-        return queues.enqueue(name, () -> logs.stored().delete(name).map(hadFiles -> {
-            deletions.computeIfPresent(name, (same, count) -> count == 1 ? null : count - 1);
-            return hadFiles;
-        }));
+        return queues.enqueue(
+                name,
+                () -> logs.stored().delete(name).map(hadFiles -> {
+                    deletions.computeIfPresent(name, (same, count) -> count == 1 ? null : count - 1);
+                    return hadFiles;
+                }));
     }
 
     /** Queues the deletions that a crash has interrupted, when the folder is first used. */
@@ -243,7 +246,9 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     /** See {@code RaftGroups.storedNames}. */
     public List<String> storedNames() {
         resumeDeletions();
-        return logs.stored().groups().stream().filter(name -> !deletions.containsKey(name)).toList();
+        return logs.stored().groups().stream()
+                .filter(name -> !deletions.containsKey(name))
+                .toList();
     }
 
     private void leadershipChanged() {

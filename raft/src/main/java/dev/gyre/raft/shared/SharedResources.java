@@ -51,7 +51,17 @@ public record SharedResources(
         boolean isExported = !monitoring.equals(Monitoring.NONE) && !(monitoring instanceof SimulationHooks);
         var own = isExported ? new GroupMonitoring(monitoring, group) : monitoring;
         return new SharedResources(
-                node, loop.newScope(), own, census, liveness, outbox, memoryBudget, firstElections, foundingTerm, nodeStartNanos, isKnown);
+                node,
+                loop.newScope(),
+                own,
+                census,
+                liveness,
+                outbox,
+                memoryBudget,
+                firstElections,
+                foundingTerm,
+                nodeStartNanos,
+                isKnown);
     }
 
     /** Removes the meters and the readiness of the group for which these resources were made. */

@@ -75,7 +75,8 @@ public final class StoredLogs {
             }
             own.open(MARKER).close();
             List<Supplier<Promise<Storage.Synced>>> steps = List.of(
-                    () -> Syncs.all(names.stream().map(name -> delete(group, name)).toList()),
+                    () -> Syncs.all(
+                            names.stream().map(name -> delete(group, name)).toList()),
                     () -> journal.evict(group), // it ends with an fsync of the folder
                     () -> {
                         own.delete(MARKER);
