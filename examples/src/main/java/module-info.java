@@ -3,6 +3,7 @@
 open module dev.gyre.examples {
     requires transitive dev.gyre.core;
     requires transitive dev.gyre.raft;
+    requires transitive dev.gyre.replica;
     requires transitive dev.gyre.stream;
     requires dev.gyre.admin;
     requires dev.gyre.net;
@@ -14,6 +15,7 @@ open module dev.gyre.examples {
     exports dev.gyre.examples.gset;
     exports dev.gyre.examples.kafka;
     exports dev.gyre.examples.kv;
+    exports dev.gyre.examples.leases;
     exports dev.gyre.examples.linkv;
     exports dev.gyre.examples.lock;
     exports dev.gyre.examples.raftkafka;

@@ -48,6 +48,7 @@ class DeterminismTest {
             "dev.gyre.stream.testing.SinkKit", // waits for writers that commit in the background
             "dev.gyre.core.simulation.ExitGuard", // finds the thread of a node that has called System.exit
             "dev.gyre.examples.kv.Kv", // a command line client, which waits for replies
+            "dev.gyre.examples.leases.LockService", // a command line client, which times its lease
             "dev.gyre.core.codec.DeepStack"); // parses deeply nested JSON on a thread with a large stack
 
     private static final Set<String> FORBIDDEN_CALLS = Set.of(
