@@ -7,6 +7,7 @@ open module dev.gyre.examples {
     requires transitive dev.gyre.stream;
     requires dev.gyre.admin;
     requires dev.gyre.net;
+    requires java.sql;
 
     exports dev.gyre.examples;
     exports dev.gyre.examples.broadcast;
@@ -26,6 +27,7 @@ open module dev.gyre.examples {
     exports dev.gyre.examples.replicated;
     exports dev.gyre.examples.rescaling;
     exports dev.gyre.examples.sessions;
+    exports dev.gyre.examples.sqlite;
     exports dev.gyre.examples.streamcount;
     exports dev.gyre.examples.txn;
     exports dev.gyre.examples.uniqueids;

@@ -1,0 +1,101 @@
+package dev.gyre.bench.replica;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.gyre.examples.sqlite.SqliteStore;
+import dev.gyre.net.NetSettings;
+import dev.gyre.replica.Replica;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A {@link SqliteStore} in a process with a small heap, which answers one question per line of its input. */
+final class StoreProcess implements AutoCloseable {
+    private final String id;
+    private final Process process;
+
+    StoreProcess(String id, String address, Path folder, String peers, String... flags) throws IOException {
+        this.id = id;
+        var command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "--enable-native-access=ALL-UNNAMED",
+                "-Dorg.slf4j.simpleLogger.defaultLogLevel=error",
+                "-Dorg.sqlite.tmpdir=" + folder,
+                "-cp",
+                System.getProperty("java.class.path"),
+                StoreProcess.class.getName(),
+                id,
+                address,
+                folder.resolve(id).toString(),
+                peers));
+        command.addAll(List.of(flags));
+        process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+    }
+
+    String ask(String question) throws IOException {
+        process.outputWriter(UTF_8).append(question).append('\n').flush();
+        var answer = process.inputReader(UTF_8).readLine();
+        if (answer == null) {
+            throw new IOException(id + " has ended without an answer to: " + question);
+        }
+        return answer;
+    }
+
+    /** Kills the process. */
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    /** Returns the share of one entry in the digest of a store, which is the sum of these. */
+    static long digest(String key, String value) {
+        return (long) key.hashCode() * value.hashCode();
+    }
+
+    public static void main(String[] args) throws IOException {
+        var settings = NetSettings.of(args[0])
+                .listeningAt(args[1])
+                .dataIn(Path.of(args[2]))
+                .withPeers(args[3])
+                .withArguments(List.of(args).subList(4, args.length));
+        try (var replica = Replica.start(settings, SqliteStore.SPEC)) {
+            var leaderships = new AtomicInteger();
+            replica.whileLeading(lead -> {
+                leaderships.incrementAndGet();
+                Thread.sleep(Long.MAX_VALUE);
+            });
+            var in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+            for (var line = in.readLine(); line != null; line = in.readLine()) {
+                var words = line.split(" ", -1);
+                Object answer = switch (words[0]) {
+                    case "get" ->
+                        replica.read(store -> store.get(words[1]).orElse("")).join();
+                    case "digest" -> replica.read(StoreProcess::digest).join();
+                    case "leader" -> replica.leader().join().orElse("");
+                    case "leaderships" -> leaderships.get();
+                    case "add" ->
+                        replica.addMember(words[1], words[2])
+                                .thenApply(done -> "added")
+                                .join();
+                    default -> throw new IllegalArgumentException("unknown question: " + line);
+                };
+                System.out.println(answer);
+            }
+        }
+    }
+
+    private static long digest(SqliteStore store) {
+        var sum = new AtomicLong();
+        store.scan((key, value) -> sum.addAndGet(digest(key, value)));
+        return sum.get();
+    }
+}

@@ -1,0 +1,2 @@
+/** Benchmarks of replicas whose state is on disk. */
+package dev.gyre.bench.replica;

@@ -1,0 +1,185 @@
+package dev.gyre.examples.sqlite;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.AdminKind;
+import dev.gyre.core.simulation.FaultKind;
+import dev.gyre.core.simulation.Simulation;
+import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.examples.sqlite.SqliteStore.Command;
+import dev.gyre.examples.sqlite.SqliteStore.Value;
+import dev.gyre.net.NetSettings;
+import dev.gyre.raft.core.Compaction;
+import dev.gyre.raft.core.RaftSettings;
+import dev.gyre.replica.Context;
+import dev.gyre.replica.DiskMachine;
+import dev.gyre.replica.NodeClient;
+import dev.gyre.replica.Replica;
+import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.ReplicaService;
+import dev.gyre.replica.ReplicaSpec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SqliteStoreTest {
+    private static final Command INCREMENT = new SqliteStore.Increment("counter");
+
+    private final AtomicInteger applied = new AtomicInteger();
+    private final AtomicInteger restored = new AtomicInteger();
+
+    /** A store that counts what its replica asks of it. */
+    private final class Observed implements DiskMachine<Command, Value> {
+        final Path folder;
+        final SqliteStore store;
+
+        Observed(Path folder) {
+            this.folder = folder;
+            store = new SqliteStore(folder);
+        }
+
+        @Override
+        public Value apply(Command command, Context<Command, Value> context) {
+            applied.incrementAndGet();
+            return store.apply(command, context);
+        }
+
+        @Override
+        public Optional<Position> lastCommit() throws IOException {
+            return store.lastCommit();
+        }
+
+        @Override
+        public void commit(Position position) throws IOException {
+            store.commit(position);
+        }
+
+        @Override
+        public Checkpoint checkpoint() throws IOException {
+            return store.checkpoint();
+        }
+
+        @Override
+        public void restore(InputStream in) throws IOException {
+            restored.incrementAndGet();
+            store.restore(in);
+        }
+
+        @Override
+        public void close() throws IOException {
+            store.close();
+        }
+    }
+
+    @Test
+    void countsEachIncrementOnceUnderFaults(@TempDir Path root) throws IOException {
+        for (int seed = 0; seed < Integer.getInteger("sqlite.seeds", 3); seed++) {
+            var stores = new TreeMap<String, Observed>();
+            ServiceFactory<ReplicaProtocol, Runnable> factory = node -> replica(node, stores, root);
+            Simulation.of(ReplicaProtocol.class, factory)
+                    .nodes(3)
+                    .faults(EnumSet.allOf(FaultKind.class))
+                    .administration(AdminKind.ALL)
+                    .run(seed, SqliteStoreTest::count);
+            for (var store : stores.values()) {
+                store.close();
+            }
+        }
+        assertThat(restored).as("restored checkpoints").hasPositiveValue();
+    }
+
+    /** Starts a node on real files. Closing its previous store discards the open transaction, as a crash does. */
+    private ReplicaService<?, ?, ?> replica(
+            NodeContext<ReplicaProtocol, Runnable> node, Map<String, Observed> stores, Path root) {
+        try {
+            var previous = stores.get(node.nodeId());
+            if (previous != null) {
+                previous.close();
+            }
+            boolean isNew = previous == null || node.storage().list().isEmpty();
+            var store = new Observed(isNew ? Files.createTempDirectory(root, node.nodeId()) : previous.folder);
+            stores.put(node.nodeId(), store);
+            return new ReplicaService<>(node, ReplicaSpec.of(Observed.class, () -> store));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void count(SimulationRun<ReplicaProtocol> run) {
+        var client = NodeClient.in(run, SqliteStore.SPEC);
+        var outcomes = new ArrayList<Outcome<Value>>();
+        run.every(
+                Duration.ofMillis(200),
+                () -> client.submit(INCREMENT, Duration.ofMinutes(1)).whenDone(outcomes::add));
+        run.whenSettled(() -> client.submit(INCREMENT).whenDone(outcomes::add));
+        run.check(() -> assertThat(outcomes)
+                .isNotEmpty()
+                .map(outcome -> Integer.valueOf(outcome.orThrow().text().orElseThrow()))
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.rangeClosed(1, outcomes.size()).boxed().toList()));
+    }
+
+    @Test
+    void restartsWithoutReplayAndSendsANewMemberACheckpoint(@TempDir Path root) throws IOException {
+        var defaults = RaftSettings.defaults();
+        var shortLog = new RaftSettings(
+                defaults.timing(), defaults.limits(), new Compaction(100_000, 10_000, 16_384), defaults.leaseDrift());
+        var spec = ReplicaSpec.onDisk(Observed.class, Observed::new).withRaftSettings(shortLog);
+        var address = freeAddress();
+        var founder = NetSettings.of("n0")
+                .listeningAt(address)
+                .withPeers("n0=" + address)
+                .dataIn(root.resolve("n0"));
+        var large = "x".repeat(20_000);
+        try (var replica = Replica.start(founder, spec)) {
+            replica.submit(INCREMENT).join();
+            for (int i = 0; i < 20; i++) { // enough for the log to be cut
+                replica.submit(new SqliteStore.Put("key" + i, large)).join();
+            }
+        }
+        applied.set(0);
+        try (var replica = Replica.start(founder, spec)) {
+            assertThat(replica.read(each -> each.store.get("counter")).join()).contains("1");
+            assertThat(applied).as("replayed commands").hasValue(0);
+            assertThat(restored).hasValue(0);
+
+            var newAddress = freeAddress();
+            var joining = NetSettings.of("n1")
+                    .listeningAt(newAddress)
+                    .withPeers("n0=" + address)
+                    .dataIn(root.resolve("n1"))
+                    .withArguments(List.of("--join"));
+            try (var added = Replica.start(joining, spec)) {
+                replica.addMember("n1", newAddress).join();
+                assertThat(added.submit(INCREMENT).join().text()).contains("2");
+                assertThat(added.read(each -> each.store.get("key0")).join()).contains(large);
+                assertThat(restored).hasValue(1);
+                replica.removeMember("n1").join();
+            }
+        }
+    }
+
+    private static String freeAddress() throws IOException {
+        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "localhost:" + probe.getLocalPort();
+        }
+    }
+}
