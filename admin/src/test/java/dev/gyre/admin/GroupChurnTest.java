@@ -17,6 +17,7 @@ import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,6 +43,9 @@ class GroupChurnTest {
 
     /** Buffers and compiled code vary by this much. For 10,000 groups it is about 30 bytes for each replica. */
     private static final long HEAP_SLACK_BYTES = 1 << 20;
+
+    /** Captures the bytes and the name of a class. */
+    private static final Pattern HISTOGRAM_ROW = Pattern.compile("\\d+: +\\d+ +(\\d+) +(\\S+)");
 
     sealed interface Msg {
         record None() implements Msg {}
@@ -68,8 +75,7 @@ class GroupChurnTest {
     private static final class Tenant {
         final CompletableFuture<Boolean> applied;
 
-        @Nullable
-        RaftService<byte[]> raft;
+        @Nullable RaftService<byte[]> raft;
 
         Tenant(CompletableFuture<Boolean> applied) {
             this.applied = applied;
@@ -171,16 +177,30 @@ class GroupChurnTest {
         }
     }
 
-    private static long usedHeapBytes() {
-        System.gc();
-        return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
+    /**
+     * Returns the size of the reachable objects. The used size of the heap would vary by megabytes, because it includes
+     * the allocation buffers of threads, and the gaps that the collector fills instead of compacting them.
+     */
+    private static long liveHeapBytes() throws JMException {
+        var histogram = (String) ManagementFactory.getPlatformMBeanServer()
+                .invoke(
+                        new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                        "gcClassHistogram",
+                        new Object[] {new String[0]},
+                        new String[] {String[].class.getName()});
+        return HISTOGRAM_ROW
+                .matcher(histogram)
+                .results()
+                .filter(row -> !row.group(2).contains("jdk.internal.vm.Filler"))
+                .mapToLong(row -> Long.parseLong(row.group(1)))
+                .sum();
     }
 
     @Test
-    void deletedGroupsLeaveNoFilesHeapTimersOrMeters(@TempDir Path root) throws IOException {
+    void deletedGroupsLeaveNoFilesHeapTimersOrMeters(@TempDir Path root) throws IOException, JMException {
         startNodes(root);
         var tenants = churn(0);
-        long heapBytes = usedHeapBytes();
+        long heapBytes = liveHeapBytes();
 
         for (int first = AT_A_TIME; first < GROUPS; first += AT_A_TIME) {
             churn(first);
@@ -188,7 +208,7 @@ class GroupChurnTest {
 
         assertThat(files(root)).map(file -> file.getFileName().toString()).allMatch(name -> name.startsWith("."));
         assertThat(nodes).allSatisfy(node -> assertThat(raftMeters(node)).isEmpty());
-        assertThat(usedHeapBytes()).isLessThan(heapBytes + HEAP_SLACK_BYTES);
+        assertThat(liveHeapBytes()).isBetween(1L, heapBytes + HEAP_SLACK_BYTES);
         assertThat(tenants).as("replicas that are still reachable").allMatch(tenant -> tenant.refersTo(null));
     }
 }

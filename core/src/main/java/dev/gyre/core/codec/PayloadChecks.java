@@ -31,8 +31,7 @@ public final class PayloadChecks {
 
     /** A record component. It is required if it is neither primitive nor {@code @Nullable}. */
     private record Part(String name, Method accessor, boolean isRequired, boolean isImmutable) {
-        @Nullable
-        Object of(Object value) {
+        @Nullable Object of(Object value) {
             try {
                 return accessor.invoke(value);
             } catch (ReflectiveOperationException e) {

@@ -113,7 +113,12 @@ final class Catalog {
     /** Empty copies of the initial state's subclasses of {@code HashMap}, such as LRU caches. */
     private final Map<String, HashMap<?, ?>> prototypes = new LinkedHashMap<>();
 
-    Catalog(List<Class<?>> roots, Object initial) {
+    /** The classes that are stored under another name than their own. */
+    private final Map<Class<?>, String> aliases;
+
+    Catalog(List<Class<?>> roots, Object initial, Map<Class<?>, String> aliases) {
+        this.aliases = new LinkedHashMap<>(aliases);
+        this.aliases.forEach((type, name) -> classes.put(name, type));
         SCALARS.forEach(this::add);
         roots.forEach(root -> DECLARED.get(root).forEach(this::add));
         add("naturalOrder", Comparator.<String>naturalOrder());
@@ -170,6 +175,10 @@ final class Catalog {
 
     boolean has(Class<?> type) {
         return classes.get(type.getName()) == type;
+    }
+
+    String nameOf(Class<?> type) {
+        return aliases.getOrDefault(type, type.getName());
     }
 
     @Nullable Class<?> classNamed(String name) {

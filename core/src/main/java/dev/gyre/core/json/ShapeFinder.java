@@ -147,7 +147,7 @@ final class ShapeFinder {
                 return blocked("is a " + type.getName() + ", but is declared as "
                         + declared.getRawClass().getName() + ". Declare its class, or a sealed interface of records");
             }
-            kind = type.getName();
+            kind = catalog.nameOf(type);
         }
         return Part.isComposite(value) && !Members.of(type).hasOwnForm()
                 ? ofMembers(value, kind, ShapeReader.narrow(declared, type))

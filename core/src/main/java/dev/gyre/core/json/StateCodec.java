@@ -10,7 +10,9 @@ import dev.gyre.core.codec.TrustedJson;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -47,11 +49,11 @@ public final class StateCodec<S> {
     /** The shape of a snapshot that has none of its own. */
     private final Shape template;
 
-    private StateCodec(Class<S> type, S initial, List<Class<?>> roots) {
+    private StateCodec(Class<S> type, S initial, List<Class<?>> roots, Map<Class<?>, String> aliases) {
         this.type = type;
         declared = Json.MAPPER.constructType(type);
         records = JsonRecords.of(type);
-        catalog = new Catalog(roots, initial);
+        catalog = new Catalog(roots, initial, aliases);
         template = type.isRecord()
                 ? ShapeFinder.find(initial, declared, catalog).shape().invariant()
                 : Shape.PLAIN;
@@ -67,9 +69,20 @@ public final class StateCodec<S> {
      *     the message says where and why
      */
     public static <S> StateCodec<S> of(Class<S> type, S initial, Class<?>... related) {
+        return withAliases(type, initial, Collections.emptyMap(), related);
+    }
+
+    /**
+     * Returns a codec as {@link #of} does, which records some classes of the application under fixed names. A later
+     * program can rename such a class, or replace it by one with the same fields.
+     *
+     * @param aliases the name of each such class, which must differ from all names of classes and collections
+     */
+    public static <S> StateCodec<S> withAliases(
+            Class<S> type, S initial, Map<Class<?>, String> aliases, Class<?>... related) {
         List<Class<?>> roots = new ArrayList<>(List.of(related));
         roots.addFirst(type);
-        var codec = new StateCodec<>(type, initial, roots);
+        var codec = new StateCodec<>(type, initial, roots, aliases);
         try {
             var unused = codec.encode(initial);
         } catch (UnrestorableStateException e) {

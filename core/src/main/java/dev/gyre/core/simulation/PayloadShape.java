@@ -96,8 +96,7 @@ final class PayloadShape {
         return fields.get(index).getType().isInstance(value);
     }
 
-    @Nullable
-    Object get(Object instance, int index) {
+    @Nullable Object get(Object instance, int index) {
         try {
             return fields.get(index).get(instance);
         } catch (IllegalAccessException e) {

@@ -61,8 +61,7 @@ final class RunLog implements SimulatedNetwork.Observer {
     }
 
     /** Starts to capture the nodes' output if this log does so, and otherwise returns null. */
-    @Nullable
-    NodeOutput openOutput() {
+    @Nullable NodeOutput openOutput() {
         return capturesOutput ? NodeOutput.capture(timeline, story == null ? output::add : story::logged) : null;
     }
 

@@ -24,8 +24,7 @@ class PayloadCopyTest {
     static final class Bean {
         int count;
 
-        @Nullable
-        Bean parent;
+        @Nullable Bean parent;
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.SimulationHooks;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +55,22 @@ class SweepTest {
 
         assertThatThrownBy(() -> answering(() -> "a").sweep(1, 3, getAt("n0")))
                 .hasMessageStartingWith("sometimes(\"n2 is asked\") held in none of the 3 seeds");
+    }
+
+    @Test
+    void sweepInWhichNothingIsAcknowledgedFails() {
+        Scenario<Msg> refused = run -> {
+            var acknowledged = new ArrayList<Outcome<Msg>>();
+            run.client().call("n2", new Msg.Put(), SECOND).whenDone(outcome -> {
+                if (outcome instanceof Outcome.Ok) {
+                    acknowledged.add(outcome);
+                }
+            });
+            run.check(() -> run.sometimes("an add is acknowledged", !acknowledged.isEmpty()));
+        };
+
+        assertThatThrownBy(() -> answering(() -> "a").sweep(1, 3, refused))
+                .hasMessageStartingWith("sometimes(\"an add is acknowledged\") held in none of the 3 seeds");
     }
 
     @Test

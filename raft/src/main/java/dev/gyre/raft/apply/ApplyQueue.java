@@ -49,8 +49,7 @@ public final class ApplyQueue<E> implements ApplyBacklog {
     /** The callbacks of an apply queue. */
     public interface Listener<E> {
         /** Closes a committed proposal that is being delivered, and returns its proposer if it was open here. */
-        @Nullable
-        Proposer claim(Proposal<E> proposal);
+        @Nullable Proposer claim(Proposal<E> proposal);
 
         /** Reports that the next entry to be delivered is the first of {@code term}. */
         void termReached(long term);

@@ -241,8 +241,7 @@ final class Progress {
 
     // ---- snapshots
 
-    @Nullable
-    SnapshotTransfer transfer() {
+    @Nullable SnapshotTransfer transfer() {
         return transfer;
     }
 

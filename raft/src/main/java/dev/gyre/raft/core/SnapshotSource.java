@@ -25,8 +25,7 @@ final class SnapshotSource<E> {
     }
 
     /** Returns the snapshot with which a transfer can start now, or null if there is none. */
-    @Nullable
-    Snapshot current() {
+    @Nullable Snapshot current() {
         if (!replica.snapshot().isMarker()) {
             return replica.snapshot();
         }

@@ -83,14 +83,12 @@ final class OpenProposals<E> {
     }
 
     /** Returns the proposal with the given ticket, or null if it is not open. */
-    @Nullable
-    Open<E> find(long ticket) {
+    @Nullable Open<E> find(long ticket) {
         return ticket >= first && ticket < next ? ring[slot(ticket)] : null;
     }
 
     /** Removes and returns the proposal with the given ticket, or returns null if it is not open. */
-    @Nullable
-    Open<E> close(long ticket) {
+    @Nullable Open<E> close(long ticket) {
         var open = find(ticket);
         if (open != null) {
             ring[slot(ticket)] = null;
@@ -141,8 +139,7 @@ final class OpenProposals<E> {
     }
 
     /** Returns the oldest open proposal, or null if there is none. */
-    @Nullable
-    Open<E> oldest() {
+    @Nullable Open<E> oldest() {
         return find(first);
     }
 

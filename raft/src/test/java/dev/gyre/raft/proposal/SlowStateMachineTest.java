@@ -7,6 +7,7 @@ import dev.gyre.raft.FakeNode;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.apply.ApplyQueue;
+import dev.gyre.raft.apply.Proposer;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.Snapshot;
@@ -18,6 +19,7 @@ import dev.gyre.raft.wire.Proposal;
 import dev.gyre.raft.wire.RaftWire;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Admission control and the apply queue together, with a state machine that takes time for each entry. */
@@ -34,6 +36,7 @@ class SlowStateMachineTest {
     private long lastIndex;
 
     private final ApplyQueue<byte[]> queue = new ApplyQueue<>(
+            "n2",
             shared.loop(),
             shared.census(),
             Timing.defaults(),
@@ -45,8 +48,8 @@ class SlowStateMachineTest {
 
     private final class DrainRequests implements ApplyQueue.Listener<byte[]> {
         @Override
-        public boolean claim(Proposal<byte[]> proposal) {
-            return false;
+        public @Nullable Proposer claim(Proposal<byte[]> proposal) {
+            return null;
         }
 
         @Override
