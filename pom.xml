@@ -395,6 +395,9 @@
         <raft.quiescence.seeds>300</raft.quiescence.seeds>
         <raft.kv.seeds>10000</raft.kv.seeds>
         <raft.join.seeds>40</raft.join.seeds>
+        <raft.disk.seeds>1000</raft.disk.seeds>
+        <raft.churn.groups>10000</raft.churn.groups>
+        <replica.seeds>10000</replica.seeds>
         <journal.seeds>100</journal.seeds>
         <cuts.seeds>100</cuts.seeds>
         <rescale.seeds>20000</rescale.seeds>
@@ -433,6 +436,9 @@
                 <raft.quiescence.seeds>${raft.quiescence.seeds}</raft.quiescence.seeds>
                 <raft.kv.seeds>${raft.kv.seeds}</raft.kv.seeds>
                 <raft.join.seeds>${raft.join.seeds}</raft.join.seeds>
+                <raft.disk.seeds>${raft.disk.seeds}</raft.disk.seeds>
+                <raft.churn.groups>${raft.churn.groups}</raft.churn.groups>
+                <replica.seeds>${replica.seeds}</replica.seeds>
                 <journal.seeds>${journal.seeds}</journal.seeds>
                 <cuts.seeds>${cuts.seeds}</cuts.seeds>
                 <rescale.seeds>${rescale.seeds}</rescale.seeds>

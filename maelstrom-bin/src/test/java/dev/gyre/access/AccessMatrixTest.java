@@ -16,6 +16,11 @@ import dev.gyre.net.Address;
 import dev.gyre.net.NetOptions;
 import dev.gyre.net.NetSettings;
 import dev.gyre.net.Tls;
+import dev.gyre.replica.Context;
+import dev.gyre.replica.Machine;
+import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.ReplicaService;
+import dev.gyre.replica.ReplicaSpec;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobMessage;
 import java.io.BufferedReader;
@@ -81,6 +86,13 @@ class AccessMatrixTest {
             ADMIN, "add_node remove_node transfer copy",
             MEMBERS, "value done");
 
+    private static final Map<String, String> REPLICA = Map.of(
+            READ, "query watch",
+            WRITE, "open_session close_session submit",
+            MEMBERS, """
+            open_session_ok close_session_ok applied refused session_expired watch_ok program_version
+            program_version_ok state_hash""");
+
     private static final Map<String, String> CLUSTER_JOB =
             Map.of(READ, "job_status job_graph list_nodes asked/status", ADMIN, """
             rescale resume_job job_savepoint add_node remove_node replace_node
@@ -133,6 +145,23 @@ class AccessMatrixTest {
     @Test
     void replicatedNodeAdmitsWhomTheTableSays() throws Exception {
         assertThat(observe(KvMsg.class, KvNode::new, "raft")).isEqualTo(table(List.of(RAFT, REPLICATED_NODE, KV)));
+    }
+
+    @Test
+    void replicaAdmitsWhomTheTableSays() throws Exception {
+        var factory = ReplicaService.factory(ReplicaSpec.of(Sum.class, Sum::new));
+        assertThat(observe(ReplicaProtocol.class, factory, "raft"))
+                .isEqualTo(table(List.of(RAFT, REPLICATED_NODE, REPLICA)));
+    }
+
+    /** A machine whose commands look like the sample of an {@code Encoded}. */
+    static final class Sum implements Machine<Long, Long> {
+        long sum;
+
+        @Override
+        public Long apply(Long amount, Context<Long, Long> context) {
+            return sum += amount;
+        }
     }
 
     @Test

@@ -6,6 +6,8 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.raft.wire.Entries;
 import dev.gyre.raft.wire.Forwarded;
+import dev.gyre.replica.Encoded;
+import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.stream.transport.Frame;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
@@ -13,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Makes a well-formed message of any record type, so that a new type needs no sample of its own. */
 final class Samples {
@@ -32,6 +35,9 @@ final class Samples {
                 Map.entry(List.class, List.of()),
                 Map.entry(Map.class, Map.of()),
                 Map.entry(Optional.class, Optional.empty()),
+                Map.entry(OptionalLong.class, OptionalLong.empty()),
+                Map.entry(Encoded.class, new Encoded("1")),
+                Map.entry(ReplicaProtocol.Submit.class, new ReplicaProtocol.Submit(1, 1, 0, new Encoded("1"))),
                 Map.entry(Membership.class, Membership.of(List.of("n9"))),
                 Map.entry(Entries.class, Entries.of(List.of(), EntryCodec.bytes())),
                 Map.entry(Forwarded.class, Forwarded.of(List.of(), EntryCodec.bytes())),

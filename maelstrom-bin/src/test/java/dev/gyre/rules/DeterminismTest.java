@@ -24,6 +24,7 @@ class DeterminismTest {
         "dev.gyre.core.security..", // reloads the credentials of hosts and clients from files
         "dev.gyre.net..",
         "dev.gyre.admin..", // a client, which waits for the answers of nodes
+        "dev.gyre.replica.thread..", // lets the threads of an application use a replica or a client
         "dev.gyre.kafka..", // waits for brokers so that no worker has to
         "dev.gyre.flink..",
         "dev.gyre.stream.http..", // a front end to LocalJob, for any thread: see LayersTest
@@ -40,6 +41,8 @@ class DeterminismTest {
     /** The classes outside these packages that may use threads or clocks, each with its reason. */
     private static final Set<String> HOST_CLASSES = Set.of(
             "dev.gyre.stream.snapshot.SnapshotDiskThread", // waits for the disk so that no worker has to
+            "dev.gyre.replica.Replica", // returns futures, and may be called from any thread
+            "dev.gyre.replica.ReplicaClient", // likewise
             "dev.gyre.stream.LocalJob", // starts a job on threads, and may be called from any thread
             "dev.gyre.stream.LocalJob$Rehearsal", // starts a warm-up job and waits for it
             "dev.gyre.stream.testing.Patience", // waits for the threads of a source under test
@@ -48,6 +51,7 @@ class DeterminismTest {
             "dev.gyre.stream.testing.SinkKit", // waits for writers that commit in the background
             "dev.gyre.core.simulation.ExitGuard", // finds the thread of a node that has called System.exit
             "dev.gyre.examples.kv.Kv", // a command line client, which waits for replies
+            "dev.gyre.examples.sqlite.SqliteServer", // runs a replica until the JVM shuts down
             "dev.gyre.examples.leases.LockService", // a command line client, which times its lease
             "dev.gyre.core.codec.DeepStack"); // parses deeply nested JSON on a thread with a large stack
 

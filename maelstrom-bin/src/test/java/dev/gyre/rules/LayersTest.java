@@ -36,6 +36,12 @@ class LayersTest {
     private static final Set<String> FACADES = Set.of(
             "dev.gyre.raft.RaftService",
             "dev.gyre.raft.RaftGroups",
+            "dev.gyre.replica.Replica",
+            "dev.gyre.replica.ReplicaClient",
+            "dev.gyre.replica.ReplicaService",
+            "dev.gyre.replica.ReplicaSpec",
+            "dev.gyre.replica.NodeClient",
+            "dev.gyre.replica.Election",
             "dev.gyre.net.NetNode",
             "dev.gyre.net.NetHost",
             "dev.gyre.net.NetClient");
@@ -108,8 +114,9 @@ class LayersTest {
                 "dev.gyre.examples..",
                 "dev.gyre.maelstrom..");
         for (var module : List.of("core", "raft", "stream", "net", "junit")) {
-            neverUses("dev.gyre." + module + "..", "dev.gyre.admin..");
+            neverUses("dev.gyre." + module + "..", "dev.gyre.admin..", "dev.gyre.replica..");
         }
+        neverUses("dev.gyre.replica..", "dev.gyre.stream..", "dev.gyre.examples..", "dev.gyre.maelstrom..");
         neverUses("dev.gyre.admin..", "dev.gyre.stream..", "dev.gyre.examples..", "dev.gyre.maelstrom..");
         neverUses("dev.gyre.examples..", "dev.gyre.maelstrom..", "dev.gyre.core.codec..", "dev.gyre.core.loop..");
     }
@@ -189,10 +196,15 @@ class LayersTest {
     }
 
     @Test
+    void packagesOfReplicaAreLayered() {
+        assertLayers("dev.gyre.replica", "facade", "thread", "client", "node", "state", "");
+    }
+
+    @Test
     void rootPackagesHoldOnlyPublicTypes() {
         classes()
                 .that()
-                .resideInAnyPackage("dev.gyre.raft", "dev.gyre.stream", "dev.gyre.net")
+                .resideInAnyPackage("dev.gyre.raft", "dev.gyre.stream", "dev.gyre.net", "dev.gyre.replica")
                 .and()
                 .areTopLevelClasses()
                 .and()

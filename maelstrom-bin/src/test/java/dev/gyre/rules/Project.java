@@ -16,6 +16,7 @@ final class Project {
             "raft",
             "stream",
             "admin",
+            "replica",
             "net",
             "junit",
             "connectors/kafka",

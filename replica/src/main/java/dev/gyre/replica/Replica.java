@@ -145,17 +145,24 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      * Starts a replica on the network, and returns when its port is open. It does not wait for the other members;
      * requests do.
      *
-     * @param settings the id, the address and the peers of this node, and its {@linkplain NetSettings#dataIn data
-     *     folder}, without which it forgets everything when it stops. To join an existing group, pass the
-     *     {@linkplain NetSettings#withArguments argument} {@code --join}, and call {@link #addMember} at a member.
+     * @param settings the id and the peers of this node, and its {@linkplain NetSettings#dataIn data folder}, without
+     *     which it forgets everything when it stops. By default, the node listens at its own address among the peers.
+     *     To join an existing group, pass the {@linkplain NetSettings#withArguments argument} {@code --join}, and call
+     *     {@link #addMember} at a member.
      * @throws IllegalArgumentException if the settings or the options are unusable
      * @throws IllegalStateException if the port cannot be bound, or the machine or its log cannot be opened
      */
     public static <C, R, S extends Machine<C, R>> Replica<C, R, S> start(
             NetSettings settings, NetOptions options, ReplicaSpec<C, R, S> spec) {
         var startup = new Startup<>(spec);
-        var node = RunningNode.of(NetNode.start(settings, options, ReplicaProtocol.class, startup));
+        var node = RunningNode.of(NetNode.start(listening(settings), options, ReplicaProtocol.class, startup));
         return new Replica<>(settings.nodeId(), node, new FutureBridge(node.loop()), startup);
+    }
+
+    /** Returns settings that listen where the peers expect this node, unless they name a port of their own. */
+    private static NetSettings listening(NetSettings settings) {
+        var own = settings.peers().get(settings.nodeId());
+        return own != null && settings.listen().port() == 0 ? settings.listeningAt(own.toString()) : settings;
     }
 
     /**

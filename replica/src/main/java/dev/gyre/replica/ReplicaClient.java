@@ -128,7 +128,7 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      * falls behind the {@linkplain ReplicaSpec#withEventHistory retained history}, the watch fails rather than skips.
      *
      * <pre>{@code
-     * var watch = client.watch("totals/", client.index().join(), published -> seen.add(published.event()));
+     * var watch = client.watch("leases/", client.index().join(), published -> seen.add(published.event()));
      * }</pre>
      *
      * @param prefix the beginning of the topics to watch; the empty string matches all

@@ -2,6 +2,7 @@ package dev.gyre.replica;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.raft.core.RaftSettings;
+import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.replica.node.MemberSettings;
 import dev.gyre.replica.state.Codecs;
@@ -38,6 +39,9 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
 
     private static final Duration MAX_DURATION = Duration.ofDays(3650);
 
+    /** Enough to write, send and restore a checkpoint of some ten gigabytes. */
+    private static final Duration DISK_CATCH_UP_TIMEOUT = Duration.ofMinutes(15);
+
     private final Class<S> type;
     private final Function<Optional<Path>, S> factory;
 
@@ -46,7 +50,7 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
     private Optional<EntryCodec<R>> replyCodec = Optional.empty();
     private Optional<SnapshotCodec<S>> snapshotCodec = Optional.empty();
     private OptionalInt version = OptionalInt.empty();
-    private RaftSettings raftSettings = RaftSettings.defaults();
+    private RaftSettings raftSettings;
     private Duration sessionTimeout = Duration.ofHours(1);
     private Duration hashInterval = Duration.ofMinutes(1);
     private int eventHistoryBytes = 4 << 20;
@@ -54,6 +58,18 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
     private ReplicaSpec(Class<S> type, Function<Optional<Path>, S> factory) {
         this.type = type;
         this.factory = factory;
+        raftSettings = DiskMachine.class.isAssignableFrom(type) ? settingsForLargeState() : RaftSettings.defaults();
+    }
+
+    private static RaftSettings settingsForLargeState() {
+        var defaults = RaftSettings.defaults();
+        var timing = new Timing(
+                defaults.timing().electionTimeoutMinNanos(),
+                defaults.timing().electionTimeoutMaxNanos(),
+                defaults.timing().heartbeatIntervalNanos(),
+                DISK_CATCH_UP_TIMEOUT.toNanos(),
+                defaults.timing().priority());
+        return new RaftSettings(timing, defaults.limits(), defaults.compaction(), defaults.leaseDrift());
     }
 
     /**
@@ -140,7 +156,10 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
         return with(copy -> copy.version = OptionalInt.of(number));
     }
 
-    /** Returns a copy with the given election timeouts, size limits and snapshot thresholds. */
+    /**
+     * Returns a copy with the given election timeouts, size limits and snapshot thresholds. The default is
+     * {@link RaftSettings#defaults}, except that a new member with a {@link DiskMachine} has 15 minutes to catch up.
+     */
     public ReplicaSpec<C, R, S> withRaftSettings(RaftSettings settings) {
         return with(copy -> copy.raftSettings = settings);
     }

@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a command with the version of the program that introduced it. The command is refused with
- * {@link ReplicaProtocol#VERSION_NOT_ACTIVE} until every member runs that version or a later one, so that a rolling
- * upgrade never confronts a member with a command that it cannot apply.
+ * Marks a command with the version of the program that introduced it. The command is refused until every member runs
+ * that version or a later one, so that a rolling upgrade never confronts a member with a command that it cannot apply.
+ * The error is {@link ReplicaProtocol#VERSION_NOT_ACTIVE}, unless the member that answers cannot decode the command.
  *
  * <pre>{@code
  * @Since(2)

@@ -54,10 +54,7 @@ final class NetCluster<C, R, S extends Machine<C, R>> implements AutoCloseable {
     }
 
     NetSettings settings(String id) {
-        return NetSettings.of(id)
-                .listeningAt(address(id).toString())
-                .withPeers(addresses)
-                .dataIn(folder.resolve(id));
+        return NetSettings.of(id).withPeers(addresses).dataIn(folder.resolve(id));
     }
 
     Address address(String id) {

@@ -31,6 +31,8 @@ final class OfficeRun {
 
     private static final List<Integer> FOUNDERS = List.of(3, 3, 1, 3, 5, 3, 2);
 
+    private static final Duration CHAOS = Duration.ofSeconds(15);
+
     /** What a holder deducts from its lease: 5% of drift, and 100 ms for each of three jumps of the leader's clock. */
     private static final Duration LEASE_MARGIN = Duration.ofMillis(400);
 
@@ -59,6 +61,8 @@ final class OfficeRun {
                 .nodes(FOUNDERS.get(Math.floorMod(seed, FOUNDERS.size())))
                 .faults(EnumSet.allOf(FaultKind.class))
                 .administration(AdminKind.ALL)
+                .chaos(CHAOS)
+                .settle(Duration.ofSeconds(60))
                 .run(seed, this::play);
         return exercised;
     }
@@ -98,8 +102,26 @@ final class OfficeRun {
             throw new AssertionError("the watch has ended: " + ended);
         });
         run.observe(new RetryDetector());
-        run.whenSettled(() -> read(reader).whenDone(reply -> finalCount = ((Office.Counted) reply.orThrow()).number()));
+        run.after(CHAOS, () -> finishWhenComplete(run, reader));
         run.check(this::check);
+    }
+
+    /** Ends the run as soon as every command has an outcome, and the watch has reached the count that is read then. */
+    private void finishWhenComplete(SimulationRun<?> run, NodeClient<Office.Command, Office.Reply> reader) {
+        Runnable later = () -> run.after(Duration.ofMillis(100), () -> finishWhenComplete(run, reader));
+        if (outcomes.size() < submitted) {
+            later.run();
+        } else if (finalCount < 0) {
+            read(reader).whenDone(reply -> {
+                finalCount = ((Office.Counted) reply.orThrow()).number();
+                later.run();
+            });
+        } else if (watched.size() < finalCount) {
+            later.run();
+        } else {
+            run.finish();
+            run.after(Duration.ofMillis(100), run::finish);
+        }
     }
 
     private void count(NodeClient<Office.Command, Office.Reply> client, Duration timeout) {

@@ -61,7 +61,9 @@ final class Applier {
                 () -> {
                     var result = state.apply(index, term, entry);
                     if (!hooks.equals(SimulationHooks.NONE) && result.summary().index() == index) {
-                        state.comparable().ifPresent(machine -> hooks.applied(Member.GROUP, index, machine));
+                        // Other versions of the program may represent the same state differently.
+                        var name = "the machine in version " + state.supportedVersion();
+                        state.comparable().ifPresent(machine -> hooks.applied(name, index, machine));
                     }
                     return result;
                 },

@@ -7,18 +7,28 @@ import dev.gyre.replica.SnapshotCodec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Map;
 
 /** The default snapshot format: JSON that has been verified to restore the machine exactly. */
 final class JsonSnapshotCodec<S> implements SnapshotCodec<S> {
     /** Lets the machine be any class, whereas the root of a {@link StateCodec} must be a record. */
     record State(Object machine) {}
 
+    /** Stands for the machine's class in a snapshot, so that a later program may rename that class. */
+    private static final String MACHINE = "@machine";
+
     private final Class<S> type;
     private final StateCodec<State> codec;
 
     JsonSnapshotCodec(Class<S> type, S initial, Codecs<?, ?> codecs) {
         this.type = type;
-        codec = StateCodec.of(State.class, new State(initial), type, codecs.commandType(), codecs.replyType());
+        codec = StateCodec.withAliases(
+                State.class,
+                new State(initial),
+                Map.of(initial.getClass(), MACHINE),
+                type,
+                codecs.commandType(),
+                codecs.replyType());
     }
 
     @Override

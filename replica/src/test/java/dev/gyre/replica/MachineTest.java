@@ -1,0 +1,203 @@
+package dev.gyre.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.SimulationFailure;
+import dev.gyre.raft.core.Compaction;
+import dev.gyre.raft.core.RaftSettings;
+import dev.gyre.raft.storage.EntryCodec;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** The contract between a replica and its machine, in the simulator. */
+class MachineTest {
+    private static final ReplicaSpec<Bank.Command, Bank.Reply, Bank> BANK = ReplicaSpec.of(Bank.class, Bank::new);
+    private static final String[] ALL = {"n0", "n1", "n2"};
+
+    private static void simulate(ReplicaSpec<?, ?, ?> spec, Consumer<Script> scenario) {
+        Script.run(1, node -> new ReplicaService<>(node, spec), scenario);
+    }
+
+    @Test
+    void timerFiresOnceThroughARestartOfAllNodesAndIsReplacedByOneOfTheSameName() {
+        simulate(BANK, script -> {
+            var client = script.client(BANK);
+            var delay = Duration.ofSeconds(20);
+            script.expect(() -> client.submit(new Bank.DepositLater("a", BigDecimal.ONE, delay)), Bank.balanceOf(0));
+            script.expect(() -> client.submit(new Bank.DepositLater("a", BigDecimal.TEN, delay)), Bank.balanceOf(0));
+            script.pause(Duration.ofSeconds(12));
+            script.restart(ALL);
+            script.expect(() -> client.query(new Bank.GetBalance("a")), Bank.balanceOf(0));
+            script.pause(Duration.ofSeconds(10));
+            script.expect(() -> client.query(new Bank.GetBalance("a")), Bank.balanceOf(10));
+            script.restart(ALL);
+            script.expect(() -> client.query(new Bank.GetBalance("a")), Bank.balanceOf(10));
+        });
+    }
+
+    @Test
+    void clientWhoseSessionHasExpiredOpensAnother() {
+        var spec = BANK.withSessionTimeout(Duration.ofSeconds(10));
+        simulate(spec, script -> {
+            var client = script.client(spec);
+            script.expect(() -> client.submit(Bank.deposit("a", 1)), Bank.balanceOf(1));
+            script.pause(Duration.ofSeconds(15));
+            script.expect(() -> client.submit(Bank.deposit("a", 1)), Bank.balanceOf(2));
+            script.then(() -> assertThat(script.sent(ReplicaProtocol.SessionExpired.class))
+                    .isPositive());
+        });
+    }
+
+    @Test
+    void watchThatStartsBeforeTheRetainedEventsFailsInsteadOfSkipping() {
+        var spec = BANK.withEventHistory(200);
+        simulate(spec, script -> {
+            var client = script.client(spec);
+            for (int i = 1; i <= 5; i++) {
+                script.expect(() -> client.submit(Bank.deposit("a", 1)), Bank.balanceOf(i));
+            }
+            script.call(
+                    () -> client.watch("", 0, published -> true),
+                    ended ->
+                            assertThat(Script.definiteError(ended).code()).isEqualTo(ReplicaProtocol.EVENTS_DISCARDED));
+        });
+    }
+
+    /** Concatenates bytes. Neither its commands nor its state can be stored as JSON. */
+    static final class Tape implements Machine<byte[], byte[]> {
+        final ByteArrayOutputStream content = new ByteArrayOutputStream();
+
+        @Override
+        public byte[] apply(byte[] command, Context<byte[], byte[]> context) {
+            content.writeBytes(command);
+            return content.toByteArray();
+        }
+    }
+
+    private static final class TapeCodec implements SnapshotCodec<Tape> {
+        int reads;
+
+        @Override
+        public void write(Tape machine, OutputStream out) throws IOException {
+            machine.content.writeTo(out);
+        }
+
+        @Override
+        public Tape read(InputStream in) throws IOException {
+            reads++;
+            var tape = new Tape();
+            in.transferTo(tape.content);
+            return tape;
+        }
+    }
+
+    @Test
+    void commandsRepliesAndSnapshotsUseTheirOwnCodecs() {
+        var codec = new TapeCodec();
+        var defaults = RaftSettings.defaults();
+        var spec = ReplicaSpec.of(Tape.class, Tape::new)
+                .withCommandCodec(EntryCodec.bytes())
+                .withReplyCodec(EntryCodec.bytes())
+                .withSnapshotCodec(codec)
+                .withRaftSettings(new RaftSettings(
+                        defaults.timing(), defaults.limits(), new Compaction(1024, 256, 512), defaults.leaseDrift()));
+        var expected = new ByteArrayOutputStream();
+        simulate(spec, script -> {
+            var client = script.client(spec);
+            for (int i = 0; i < 40; i++) {
+                byte[] command = {(byte) -i, 0, '"'};
+                expected.writeBytes(command);
+                var content = expected.toByteArray();
+                script.call(
+                        () -> client.submit(command),
+                        reply -> assertThat(reply.orThrow()).isEqualTo(content));
+                if (i == 30) {
+                    script.restart(ALL);
+                }
+            }
+        });
+        assertThat(codec.reads).isGreaterThanOrEqualTo(ALL.length);
+    }
+
+    @Test
+    void machineThatJsonCannotStoreIsRefusedAtTheStart() {
+        var spec = ReplicaSpec.of(Tape.class, Tape::new);
+
+        assertThatThrownBy(() -> simulate(spec, script -> {})).hasStackTraceContaining("content");
+    }
+
+    @Test
+    void nonDeterministicMachineFailsTheSimulationWithTheFieldThatDiffers() {
+        var spec = ReplicaSpec.of(ReplicaTest.Faulty.class, ReplicaTest.Faulty::new);
+
+        assertThatThrownBy(() -> simulate(spec, script -> {
+                    var client = script.client(spec);
+                    script.expect(() -> client.submit(new Bank.Draw()), 0L);
+                }))
+                .isInstanceOf(SimulationFailure.class)
+                .hasMessageContaining("differ")
+                .hasMessageContaining("last");
+    }
+
+    @Test
+    void machineOnDiskThatDivergesFailsTheSimulationThroughItsHash() {
+        var spec = ReplicaSpec.of(Office.class, Office::new);
+        ServiceFactory<ReplicaProtocol, Runnable> replicas = node -> {
+            var office = new DiskOffice(new DiskOffice.Disk());
+            office.noise = node.nodeId().equals("n1") ? 1 : 0;
+            return new ReplicaService<>(node, ReplicaSpec.of(DiskOffice.class, () -> office));
+        };
+
+        assertThatThrownBy(() -> Script.run(1, replicas, script -> {
+                    var client = script.client(spec);
+                    script.expect(() -> client.submit(new Office.Count(7)), new Office.Counted(7, 1));
+                    script.pause(Duration.ofSeconds(3));
+                }))
+                .isInstanceOf(SimulationFailure.class)
+                .hasMessageContaining("the state's hash");
+    }
+
+    @Test
+    void exceptionInAMachineStopsItsReplicaAndNamesTheEntry() {
+        assertThatThrownBy(() -> simulate(BANK, script -> {
+                    var client = script.client(BANK);
+                    var never = new Bank.DepositLater("a", BigDecimal.ONE, Duration.ZERO);
+                    script.expect(() -> client.submit(never), Bank.balanceOf(0));
+                }))
+                .isInstanceOf(SimulationFailure.class)
+                .hasStackTraceContaining("cannot apply the entry at index");
+    }
+
+    @Test
+    void filesOfAMachineAreRefusedWithTheLogOfAnotherGroup() {
+        var disks = new TreeMap<String, DiskOffice.Disk>();
+        ServiceFactory<ReplicaProtocol, Runnable> replicas = node -> {
+            var disk = disks.computeIfAbsent(node.nodeId(), id -> new DiskOffice.Disk());
+            return new ReplicaService<>(node, ReplicaSpec.of(DiskOffice.class, () -> new DiskOffice(disk)));
+        };
+        Script.run(1, replicas, script -> countTo(20, script));
+        disks.keySet().retainAll(List.of("n1"));
+
+        assertThatThrownBy(() -> Script.run(2, replicas, script -> countTo(40, script)))
+                .isInstanceOf(SimulationFailure.class)
+                .hasStackTraceContaining("another group");
+    }
+
+    private static void countTo(int last, Script script) {
+        var client = script.client(ReplicaSpec.of(Office.class, Office::new));
+        for (int i = 1; i <= last; i++) {
+            script.expect(() -> client.submit(new Office.Count(0)), new Office.Counted(0, i));
+        }
+        script.pause(Duration.ofSeconds(3));
+    }
+}

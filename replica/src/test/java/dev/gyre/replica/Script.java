@@ -1,0 +1,122 @@
+package dev.gyre.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
+import dev.gyre.core.simulation.Letter;
+import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.core.simulation.Simulation;
+import dev.gyre.core.simulation.SimulationRun;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** A simulation of three replicas without random faults, in which each step starts when the previous one has ended. */
+final class Script {
+    /** Enough for an election, and for the leader's next round of maintenance. */
+    private static final Duration RECOVERY = Duration.ofSeconds(3);
+
+    private final SimulationRun<ReplicaProtocol> run;
+
+    /** Each step receives the action that starts the next. */
+    private final Deque<Consumer<Runnable>> steps = new ArrayDeque<>();
+
+    private final List<ReplicaProtocol> messages = new ArrayList<>();
+    private boolean isComplete;
+
+    private Script(SimulationRun<ReplicaProtocol> run) {
+        this.run = run;
+        run.observe(new SimulatedNetwork.Observer() {
+            @Override
+            public void sent(long number, Letter letter) {
+                if (letter.payload() instanceof ReplicaProtocol message) {
+                    messages.add(message);
+                }
+            }
+        });
+    }
+
+    static void run(long seed, ServiceFactory<ReplicaProtocol, Runnable> replicas, Consumer<Script> scenario) {
+        Simulation.of(ReplicaProtocol.class, replicas)
+                .nodes(3)
+                .faults(FaultPlan.NONE)
+                .chaos(Duration.ofMinutes(5))
+                .run(seed, run -> {
+                    var script = new Script(run);
+                    scenario.accept(script);
+                    script.next();
+                    run.check(() -> assertThat(script.isComplete)
+                            .as("all steps have ended")
+                            .isTrue());
+                });
+    }
+
+    /** Asserts that an outcome is a definite failure, and returns its error. */
+    static RpcError definiteError(Outcome<?> outcome) {
+        assertThat(outcome).isInstanceOf(Outcome.Failed.class);
+        return ((Outcome.Failed<?>) outcome).error();
+    }
+
+    private void next() {
+        if (steps.isEmpty()) {
+            isComplete = true;
+            run.finish();
+        } else {
+            var step = steps.removeFirst();
+            run.after(Duration.ofMillis(1), () -> step.accept(this::next));
+        }
+    }
+
+    <C, R> NodeClient<C, R> client(ReplicaSpec<C, R, ?> spec) {
+        return NodeClient.in(run, spec);
+    }
+
+    /** Returns the number of messages of a type that have been sent so far. */
+    long sent(Class<? extends ReplicaProtocol> type) {
+        return messages.stream().filter(type::isInstance).count();
+    }
+
+    void then(Runnable action) {
+        steps.add(next -> {
+            action.run();
+            next.run();
+        });
+    }
+
+    void pause(Duration duration) {
+        steps.add(next -> run.after(duration, next));
+    }
+
+    void inject(Fault fault) {
+        then(() -> run.inject(fault));
+        pause(RECOVERY);
+    }
+
+    /** Crashes the nodes together, and starts them again. */
+    void restart(String... nodes) {
+        then(() -> Stream.of(nodes).map(Fault.Crash::new).forEach(run::inject));
+        then(() -> Stream.of(nodes).map(Fault.Restart::new).forEach(run::inject));
+        pause(RECOVERY);
+    }
+
+    <T> void call(Supplier<Promise<T>> request, Consumer<Outcome<T>> assertion) {
+        steps.add(next -> request.get().whenDone(outcome -> {
+            assertion.accept(outcome);
+            next.run();
+        }));
+    }
+
+    <T> void expect(Supplier<Promise<T>> request, T reply) {
+        call(request, outcome -> assertThat(outcome).isEqualTo(new Outcome.Ok<>(reply)));
+    }
+}
