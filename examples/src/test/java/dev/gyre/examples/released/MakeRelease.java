@@ -83,6 +83,7 @@ final class MakeRelease {
         store(release.resolve(SAVEPOINT), MakeRelease::savepoint);
         store(release.resolve(STREAM_COUNT), MakeRelease::streamCount);
         store(release.resolve(KV), MakeRelease::kv);
+        store(release.resolve(StoredReplicas.ARCHIVE), StoredReplicas::write);
     }
 
     /** A job of a user. */

@@ -230,6 +230,16 @@ class StoredTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("releasesWithReplicas")
+    void replicasKeepTheirStateSessionsTimersAndEvents(Path release) throws Exception {
+        StoredReplicas.verify(Archive.unpack(release.resolve(StoredReplicas.ARCHIVE), folder));
+    }
+
+    static Stream<Path> releasesWithReplicas() throws Exception {
+        return Archive.releases().stream().filter(release -> Files.exists(release.resolve(StoredReplicas.ARCHIVE)));
+    }
+
     static Stream<Path> releasesWithKv() throws Exception {
         return Archive.releases().stream().filter(release -> Files.exists(release.resolve(MakeRelease.KV)));
     }
