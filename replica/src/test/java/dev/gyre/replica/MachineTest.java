@@ -3,6 +3,8 @@ package dev.gyre.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.raft.core.Compaction;
@@ -17,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The contract between a replica and its machine, in the simulator. */
@@ -70,6 +73,29 @@ class MachineTest {
                     () -> client.watch("", 0, published -> true),
                     ended ->
                             assertThat(Script.definiteError(ended).code()).isEqualTo(ReplicaProtocol.EVENTS_DISCARDED));
+        });
+    }
+
+    /** Replies with so much text that a session retains only some dozens of its answers. */
+    static final class Verbose implements Machine<Integer, String> {
+        @Override
+        public String apply(Integer command, Context<Integer, String> context) {
+            return "x".repeat(1000) + command;
+        }
+    }
+
+    @Test
+    void clientSlowsDownInsteadOfRetryingWhileItsSessionIsFull() {
+        int commands = 2000;
+        var spec = ReplicaSpec.of(Verbose.class, Verbose::new);
+        simulate(spec, script -> {
+            var client = script.client(spec);
+            script.call(
+                    () -> Promise.all(
+                            IntStream.range(0, commands).mapToObj(client::submit).toList()),
+                    replies -> assertThat(replies.orThrow()).allMatch(Outcome.Ok.class::isInstance));
+            // A member that does not lead forwards each request, which then counts twice.
+            script.then(() -> assertThat(script.sent(ReplicaProtocol.Submit.class)).isLessThan(6L * commands));
         });
     }
 

@@ -8,6 +8,7 @@ import dev.gyre.replica.ReplicaProtocol;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -26,6 +27,7 @@ final class Exchange {
     private final Transport transport;
     private final Supplier<ReplicaProtocol> request;
     private final Duration attemptTimeout;
+    private final Predicate<Runnable> postponement;
     private final Promise<ReplicaProtocol> reply = new Promise<>();
     private Duration backoff = MIN_BACKOFF;
     private int attempts;
@@ -34,6 +36,19 @@ final class Exchange {
 
     /** @param request supplies the message for each attempt */
     Exchange(Transport transport, Supplier<ReplicaProtocol> request, Duration attemptTimeout) {
+        this(transport, request, attemptTimeout, retry -> false);
+    }
+
+    /**
+     * @param postponement is offered the next attempt when a member is unavailable, and returns whether it will run that
+     *     attempt itself, instead of leaving it to the backoff
+     */
+    Exchange(
+            Transport transport,
+            Supplier<ReplicaProtocol> request,
+            Duration attemptTimeout,
+            Predicate<Runnable> postponement) {
+        this.postponement = postponement;
         this.transport = transport;
         this.request = request;
         this.attemptTimeout = attemptTimeout;
@@ -77,17 +92,22 @@ final class Exchange {
             switch (outcome) {
                 case Outcome.Unknown<ReplicaProtocol>(var error) -> {
                     mayHaveSucceeded = true;
-                    retry(error);
+                    lastError = error.text();
+                    retryAfterBackoff();
                 }
                 case Outcome.Failed<ReplicaProtocol>(var error)
-                when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) -> retry(error);
+                when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) -> {
+                    lastError = error.text();
+                    if (!postponement.test(this::attempt)) {
+                        retryAfterBackoff();
+                    }
+                }
                 default -> reply.complete(outcome);
             }
         });
     }
 
-    private void retry(RpcError error) {
-        lastError = error.text();
+    private void retryAfterBackoff() {
         transport.after(backoff, this::attempt);
         backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
     }

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The commands of one client. It opens a session when it first needs one and again when that has expired, numbers the
  * commands, keeps at most a window of them in flight, and acknowledges the answers that it no longer needs.
+ *
+ * <p>The window adapts like that of TCP. It shrinks when a command finds the group unavailable, and grows with each
+ * answer. Otherwise, a group that is overloaded, or has no room for more answers of this session, would spend its time
+ * on refusing retries, while the oldest command, whose answer makes room, waits for its backoff.
  */
 final class Session {
     /** The number of commands that may wait for the window, so that a cluster that is down cannot fill the heap. */
@@ -38,6 +42,11 @@ final class Session {
     private static final class Open {
         final long id;
         final NavigableMap<Long, Submission> inFlight = new TreeMap<>();
+
+        /** The retries that wait until the window reaches their numbers. */
+        final NavigableMap<Long, Runnable> postponed = new TreeMap<>();
+
+        long window = ReplicaProtocol.WINDOW;
         long lastSequence;
 
         Open(long id) {
@@ -46,6 +55,31 @@ final class Session {
 
         long acknowledged() {
             return inFlight.isEmpty() ? lastSequence : inFlight.firstKey() - 1;
+        }
+
+        boolean isInWindow(long sequence) {
+            return sequence - acknowledged() <= window;
+        }
+
+        /** Shrinks the window below a refused command, and takes its retry unless it is the oldest. */
+        boolean postpone(long sequence, Runnable retry) {
+            window = Math.clamp((sequence - acknowledged()) / 2, 1, window);
+            if (isInWindow(sequence)) {
+                return false;
+            }
+            postponed.put(sequence, retry);
+            return true;
+        }
+
+        void completed(long sequence, boolean isAnswered) {
+            inFlight.remove(sequence);
+            postponed.remove(sequence);
+            if (isAnswered) {
+                window = Math.min(window + 1, ReplicaProtocol.WINDOW);
+            }
+            while (!postponed.isEmpty() && isInWindow(postponed.firstKey())) {
+                postponed.pollFirstEntry().getValue().run();
+            }
         }
     }
 
@@ -102,7 +136,7 @@ final class Session {
             var session = open;
             if (session == null) {
                 openSession();
-            } else if (session.lastSequence - session.acknowledged() < ReplicaProtocol.WINDOW) {
+            } else if (session.isInWindow(session.lastSequence + 1)) {
                 send(session, waiting.removeFirst());
             } else {
                 break;
@@ -133,10 +167,11 @@ final class Session {
         var exchange = new Exchange(
                 transport,
                 () -> new ReplicaProtocol.Submit(session.id, sequence, session.acknowledged(), submission.command),
-                Exchange.ATTEMPT_TIMEOUT);
+                Exchange.ATTEMPT_TIMEOUT,
+                retry -> session.postpone(sequence, retry));
         submission.exchange = exchange;
         exchange.start().whenDone(outcome -> {
-            session.inFlight.remove(sequence);
+            session.completed(sequence, outcome instanceof Outcome.Ok);
             boolean isExpired = outcome instanceof Outcome.Ok<ReplicaProtocol>(ReplicaProtocol.SessionExpired());
             if (isExpired && session.equals(open)) {
                 open = null;
