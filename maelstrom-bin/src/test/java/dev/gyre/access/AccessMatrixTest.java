@@ -90,7 +90,7 @@ class AccessMatrixTest {
             READ, "query watch",
             WRITE, "open_session close_session submit",
             MEMBERS, """
-            open_session_ok close_session_ok applied refused session_expired watch_ok program_version
+            open_session_ok close_session_ok applied refused session_expired session_full watch_ok program_version
             program_version_ok state_hash""");
 
     private static final Map<String, String> CLUSTER_JOB =

@@ -53,7 +53,8 @@ public sealed interface ReplicaProtocol {
 
     /**
      * Applies a command, unless it has been applied under this number before. The reply is an {@link Applied} or a
-     * {@link Refused}, which is the same for every copy of the request, or a {@link SessionExpired}.
+     * {@link Refused}, which is the same for every copy of the request, a {@link SessionFull} or a
+     * {@link SessionExpired}.
      *
      * @param session the id of the session
      * @param sequence the number of the command within the session, at most {@link #WINDOW} above {@code acknowledged}
@@ -100,6 +101,13 @@ public sealed interface ReplicaProtocol {
      * an earlier one may have been.
      */
     record SessionExpired() implements ReplicaProtocol {}
+
+    /**
+     * Reports that this copy of a command was not applied, because its session retains too many answers. Send it again
+     * once more answers can be acknowledged. This is not an error reply, because a proxy or a generic client would
+     * repeat the request with the same {@code acknowledged}.
+     */
+    record SessionFull() implements ReplicaProtocol {}
 
     /**
      * Asks for the events after an index, and waits up to five seconds if there are none yet. The reply is a

@@ -40,7 +40,7 @@ final class Exchange {
     }
 
     /**
-     * @param postponement is offered the next attempt when a member is unavailable, and returns whether it will run that
+     * @param postponement is offered the next attempt when one has been refused for now, and returns whether it will run that
      *     attempt itself, instead of leaving it to the backoff
      */
     Exchange(
@@ -96,15 +96,19 @@ final class Exchange {
                     retryAfterBackoff();
                 }
                 case Outcome.Failed<ReplicaProtocol>(var error)
-                when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) -> {
-                    lastError = error.text();
-                    if (!postponement.test(this::attempt)) {
-                        retryAfterBackoff();
-                    }
-                }
+                when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) -> refused(error.text());
+                case Outcome.Ok<ReplicaProtocol>(ReplicaProtocol.SessionFull()) ->
+                    refused("the session has no room for more answers");
                 default -> reply.complete(outcome);
             }
         });
+    }
+
+    private void refused(String reason) {
+        lastError = reason;
+        if (!postponement.test(this::attempt)) {
+            retryAfterBackoff();
+        }
     }
 
     private void retryAfterBackoff() {

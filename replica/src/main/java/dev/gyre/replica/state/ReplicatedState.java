@@ -177,8 +177,7 @@ public final class ReplicatedState<C, R, S extends Machine<C, R>> {
             case SessionOutcome.Applied<ReplicaProtocol>(var answer) -> new Outcome.Ok<>(answer);
             case SessionOutcome.Repeated<ReplicaProtocol>(var answer) -> new Outcome.Ok<>(answer);
             case SessionOutcome.Expired<ReplicaProtocol>() -> new Outcome.Ok<>(new ReplicaProtocol.SessionExpired());
-            case SessionOutcome.Full<ReplicaProtocol>(long acknowledged) ->
-                unavailable("the session is full: acknowledge the answers after number " + acknowledged + " first");
+            case SessionOutcome.Full<ReplicaProtocol> full -> new Outcome.Ok<>(new ReplicaProtocol.SessionFull());
             case SessionOutcome.Forgotten<ReplicaProtocol>() ->
                 Outcome.of(new RpcError(
                         ErrorCode.CRASH,
