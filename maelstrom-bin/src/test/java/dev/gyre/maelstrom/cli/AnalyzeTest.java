@@ -189,13 +189,14 @@ class AnalyzeTest extends CommandLineTest {
             analyze FOLDER/binary.edn                      | is not UTF-8 or UTF-16 text
             analyze --test 7                               | there are 0 runs in
             analyze FOLDER --test 0                        | both select a history
-            analyze FOLDER                                 | has no run.json
-            analyze FOLDER --model rw-register             | --model applies only to history files
+            analyze FOLDER/empty                           | has no run.json
+            analyze FOLDER/empty --model rw-register       | --model applies only to history files
             analyze FOLDER/history.edn stray               | unknown command or argument "stray".
             """)
     void whatCannotBeAnalyzedIsOneLineThatSaysWhatToDo(String command, String problem) throws Exception {
         Files.writeString(folder().resolve("history.edn"), jepsen("0 invoke read nil"));
         Files.write(folder().resolve("binary.edn"), new byte[] {'[', (byte) 0xFF, (byte) 0xFE});
+        Files.createDirectory(folder().resolve("empty"));
 
         assertThat(command(command)).isEqualTo(254);
         assertThat(err().strip()).startsWith("maelstrom: ").contains(problem).hasLineCount(1);

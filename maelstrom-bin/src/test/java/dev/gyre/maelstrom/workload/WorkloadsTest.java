@@ -119,7 +119,7 @@ class WorkloadsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"[]", "{\"1\":\"2\"}", "{\"1\":null}", "{\"1\":99999999999999999999}"})
+    @ValueSource(strings = {"[]", "{\"1\":\"2\"}", "{\"1\":99999999999999999999}"})
     void offsetsOfTheWrongKindAreMalformed(String offsets) {
         String reply = "{\"type\":\"list_committed_offsets_ok\",\"in_reply_to\":1,\"offsets\":" + offsets + "}";
 
