@@ -4,7 +4,7 @@ package dev.gyre.replica;
  * One period in which this process is the leader.
  *
  * <p>A leader can be deposed without knowing it yet, for example during a long pause, so two leaders may briefly act at
- * the same time. Make decisions through the state machine, or send the {@link #fencingToken} with every change to
+ * the same time, and its task may even start after that of its successor. Make decisions through the state machine, or send the {@link #fencingToken} with every change to
  * another system.
  *
  * @see Replica#whileLeading

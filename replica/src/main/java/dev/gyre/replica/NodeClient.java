@@ -30,7 +30,7 @@ public final class NodeClient<C, R> {
         this.core = core;
     }
 
-    /** Returns a new client of the {@link ReplicaService}s in a simulation. It moves to a random node when one fails. */
+    /** Returns a new client of the {@link ReplicaService}s in a simulation. It moves to the next node when one fails. */
     public static <C, R> NodeClient<C, R> in(SimulationRun<ReplicaProtocol> run, ReplicaSpec<C, R, ?> spec) {
         return new NodeClient<>(new ClientCore<>(new SimulatedTransport(run), spec.codecs()));
     }

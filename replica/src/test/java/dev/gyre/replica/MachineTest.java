@@ -91,11 +91,13 @@ class MachineTest {
         simulate(spec, script -> {
             var client = script.client(spec);
             script.call(
-                    () -> Promise.all(
-                            IntStream.range(0, commands).mapToObj(client::submit).toList()),
+                    () -> Promise.all(IntStream.range(0, commands)
+                            .mapToObj(client::submit)
+                            .toList()),
                     replies -> assertThat(replies.orThrow()).allMatch(Outcome.Ok.class::isInstance));
             // A member that does not lead forwards each request, which then counts twice.
-            script.then(() -> assertThat(script.sent(ReplicaProtocol.Submit.class)).isLessThan(6L * commands));
+            script.then(
+                    () -> assertThat(script.sent(ReplicaProtocol.Submit.class)).isLessThan(6L * commands));
         });
     }
 

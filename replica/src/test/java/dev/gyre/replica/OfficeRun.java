@@ -11,6 +11,7 @@ import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.raft.wire.RaftWire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -43,6 +44,7 @@ final class OfficeRun {
     private final long seed;
     private final SortedMap<String, DiskOffice.Disk> disks = new TreeMap<>();
     private final List<Announcement> announcements = new ArrayList<>();
+    private final SortedMap<Long, Integer> announcedBeforeTerm = new TreeMap<>();
     private final SortedMap<Integer, Outcome<Office.Reply>> outcomes = new TreeMap<>();
     private final List<Office.Counted> watched = new ArrayList<>();
     private final List<Holding> holdings = new ArrayList<>();
@@ -82,10 +84,16 @@ final class OfficeRun {
         return ReplicaSpec.of(DiskOffice.class, () -> new DiskOffice(disk));
     }
 
+    /**
+     * Checks that a token is new, and higher than those that were announced before its leader was elected. Later ones may
+     * be higher: no node can prevent being paused, and deposed, between its last confirmation and its announcement.
+     */
     private void announced(String node, long token) {
-        assertThat(announcements)
+        int earlier = announcedBeforeTerm.getOrDefault(token, announcements.size());
+        assertThat(announcements.subList(0, earlier))
                 .as("the fencing tokens before %d at %s", token, node)
                 .allMatch(each -> each.token() < token);
+        assertThat(announcements).as("the owners of the token %d", token).noneMatch(each -> each.token() == token);
         announcements.add(new Announcement(node, token));
     }
 
@@ -102,6 +110,7 @@ final class OfficeRun {
             throw new AssertionError("the watch has ended: " + ended);
         });
         run.observe(new RetryDetector());
+        run.observe(new ElectionDetector());
         run.after(CHAOS, () -> finishWhenComplete(run, reader));
         run.check(this::check);
     }
@@ -198,6 +207,16 @@ final class OfficeRun {
     private void note(String situation, boolean isReached) {
         if (isReached) {
             exercised.add(situation);
+        }
+    }
+
+    /** Notices the first entries that the leader of a term sends, which it does as soon as it is elected. */
+    private final class ElectionDetector implements SimulatedNetwork.Observer {
+        @Override
+        public void sent(long number, Letter letter) {
+            if (letter.payload() instanceof RaftWire.RaftAppend append) {
+                announcedBeforeTerm.putIfAbsent(append.term(), announcements.size());
+            }
         }
     }
 

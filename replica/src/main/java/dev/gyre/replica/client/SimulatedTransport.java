@@ -26,7 +26,9 @@ public final class SimulatedTransport implements Transport {
         var reply = client.call(target, request, timeout);
         reply.whenDone(outcome -> {
             if (!(outcome instanceof Outcome.Ok) && node.equals(target)) {
-                node = run.anyNode();
+                // In turn rather than at random, which could miss the only running member many times.
+                var nodes = run.nodeIds();
+                node = nodes.get((nodes.indexOf(target) + 1) % nodes.size());
             }
         });
         return reply;
