@@ -2,6 +2,7 @@ package dev.gyre.bench.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.gyre.core.RpcError;
 import dev.gyre.examples.sqlite.SqliteStore;
 import dev.gyre.net.NetSettings;
 import dev.gyre.replica.Replica;
@@ -11,11 +12,15 @@ import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A {@link SqliteStore} in a process with a small heap, which answers one question per line of its input. */
 final class StoreProcess implements AutoCloseable {
+    /** A read waits for 30 seconds, so this allows ten minutes. */
+    private static final int MAX_READS = 20;
+
     private final String id;
     private final Process process;
 
@@ -77,8 +82,7 @@ final class StoreProcess implements AutoCloseable {
             for (var line = in.readLine(); line != null; line = in.readLine()) {
                 var words = line.split(" ", -1);
                 Object answer = switch (words[0]) {
-                    case "get" ->
-                        replica.read(store -> store.get(words[1]).orElse("")).join();
+                    case "get" -> getWhenCaughtUp(replica, words[1]);
                     case "digest" -> replica.read(StoreProcess::digest).join();
                     case "leader" -> replica.leader().join().orElse("");
                     case "leaderships" -> leaderships.get();
@@ -89,6 +93,20 @@ final class StoreProcess implements AutoCloseable {
                     default -> throw new IllegalArgumentException("unknown question: " + line);
                 };
                 System.out.println(answer);
+            }
+        }
+    }
+
+    /** Restoring gigabytes takes longer than one read waits. */
+    private static String getWhenCaughtUp(Replica<?, ?, SqliteStore> replica, String key) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return replica.read(store -> store.get(key).orElse("")).join();
+            } catch (CompletionException e) {
+                if (attempt == MAX_READS || !(e.getCause() instanceof RpcError error)) {
+                    throw e;
+                }
+                System.err.println("  " + error.text());
             }
         }
     }
