@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *       Whatever the node did as a voter was settled by the committed change that took its vote away.
  *   <li><b>The node is a voter, and all other voters have answered.</b> Any of them may hold a vote of this node for a
  *       term that nobody else knows, or an acknowledgement that it has not counted yet. The answers cannot miss a later
- *       membership, because a majority of the earlier one stored it. So there must be another voter.
+ *       membership, because a majority of the earlier one stored it. So there must be another voter, and not
+ *       only one that is on its way out.
  * </ol>
  *
  * <p>In the last two cases the node does not vote in any term that was reported, and it does not campaign, or vote for
@@ -187,7 +188,7 @@ final class InquiryTracker {
         if (!members.isVoter(self) || !unanswered(members).isEmpty()) {
             return false;
         }
-        if (members.electorate().size() == 1) {
+        if (isSoleVoter(members)) {
             return false; // this node alone may have changed the members since, and no other voter would know
         }
         if (members.isQuorum(witnesses::containsKey)) {
@@ -201,6 +202,11 @@ final class InquiryTracker {
                     var answer = witnesses.get(voter);
                     return answer != null && (answer.view == null || answer.view.durable());
                 });
+    }
+
+    /** Outgoing voters do not count: one that has been removed may never have learned that the change was committed. */
+    private boolean isSoleVoter(Membership members) {
+        return members.voters().stream().allMatch(self::equals);
     }
 
     private SortedSet<Long> numbers() {
@@ -262,7 +268,7 @@ final class InquiryTracker {
                     + self + " from the group and add it again");
         }
         return Optional.of(
-                members.electorate().size() == 1
+                isSoleVoter(members)
                         ? "no other voter is known to it. Start it with the present members as its peers or,"
                                 + " if it was the only voter, use raft-recover"
                         : members.isQuorum(holders::contains)

@@ -62,4 +62,16 @@ class InquiryTrackerTest {
 
         assertThat(inquiry.accounted()).contains(new GroupIdentity(7, true, new Position(12, 3), 4));
     }
+
+    @Test
+    void removedVoterThatMissedTheCommitCannotAccountForTheOnlyRemainingOne() {
+        var joint = new Membership(List.of("n0"), List.of("n0", "n1"), List.of());
+        var view = new View(1L, joint, 9, Map.of(), false, false, true, Founding.NO, Roster.Floor.NONE);
+
+        inquiry.answered("n1", new RaftPreVoteReply("raft", 4, false, new Here(new Position(9, 4), true, view), 7L));
+
+        assertThat(inquiry.accounted()).isEmpty();
+        assertThat(inquiry.obstacle())
+                .hasValueSatisfying(obstacle -> assertThat(obstacle).contains("no other voter is known"));
+    }
 }
