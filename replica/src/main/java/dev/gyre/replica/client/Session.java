@@ -31,8 +31,7 @@ final class Session {
         final Promise<ReplicaProtocol> answer = new Promise<>();
 
         /** The exchange in the current session, or null while the command is waiting. */
-        @Nullable
-        Exchange exchange;
+        @Nullable Exchange exchange;
 
         Submission(Encoded command) {
             this.command = command;
