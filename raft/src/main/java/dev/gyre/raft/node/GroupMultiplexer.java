@@ -53,7 +53,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     /** The groups in the order of their names. */
     private final Map<String, Group<?>> groups = new TreeMap<>();
 
-    /** The same groups, with what it takes to stop them. */
+    /** The life cycle of each group, by name. */
     private final Map<String, HostedGroup<?>> hosted = new LinkedHashMap<>();
 
     /** The groups that receive messages. One that is stopping stays here for a while, and its successor waits. */
