@@ -3,8 +3,9 @@
 #
 # The caller sets gyre_home to this folder (links resolved) and calls: gyre_start PROGRAM ARGUMENT...
 #
-# Environment: GYRE_JAVA names the java to use. GYRE_NO_CACHE=1 starts without a class cache, and makes none.
-# GYRE_PREPARE=1 builds the class cache if it is missing, and exits without starting the program.
+# Environment: GYRE_JAVA names the java to use. GYRE_JAVA_OPTIONS adds JVM options, which override the launcher's.
+# GYRE_PROFILE selects the launcher's options: short, server or job. GYRE_NO_CACHE=1 starts without a class cache, and
+# makes none. GYRE_PREPARE=1 builds the class cache if it is missing, and exits without starting the program.
 
 gyre_target=$gyre_home/target
 gyre_work=$gyre_target/launch
@@ -15,10 +16,12 @@ gyre_fail() {
     exit 255
 }
 
-# Looks up a program in the file "programs". Sets main, and the input of the training run that builds the class cache:
-# requests (message bodies that warm a node up) and trial_arguments.
+# Looks up a program in the file "programs". Sets main, is_job, server_command, and the input of the training run that
+# builds the class cache: requests (message bodies that warm a node up) and trial_arguments.
 gyre_describe() {
     main=
+    is_job=
+    server_command=
     requests=
     trial_arguments=
     while IFS= read -r line; do
@@ -26,6 +29,8 @@ gyre_describe() {
             "$1 "*) main=${line#* } ;;
             '  {'*) [ -z "$main" ] || requests="${requests:+$requests
 }${line#  }" ;;
+            '  @job') [ -z "$main" ] || is_job=1 ;;
+            '  @server '*) [ -z "$main" ] || server_command=${line#  @server } ;;
             '  '*) [ -z "$main" ] || trial_arguments=${line#  } ;;
             *) [ -z "$main" ] || break ;;
         esac
@@ -191,11 +196,57 @@ run the build elsewhere: mvn package -DskipTests in $gyre_home/.."
     gyre_unlock "$lock"
 }
 
-# --- Start ------------------------------------------------------------------------------------------------------------
+# --- JVM options ------------------------------------------------------------------------------------------------------
 
-# The JVM's own output goes to stderr. Nodes are short-lived and start often, so they use the serial collector and only
-# the C1 compiler.
-gyre_flags='-XX:+DisplayVMOutputToStderr -Xlog:disable -XX:+UseSerialGC -XX:TieredStopAtLevel=1'
+# Sets profile for the program that was described last, when it is started with the given arguments.
+gyre_choose_profile() {
+    profile=short
+    if [ -n "$is_job" ]; then
+        profile=job
+    elif [ -n "$server_command" ]; then
+        [ "${1:-}" != "$server_command" ] || profile=server
+    elif [ -n "$requests" ]; then # only nodes have requests
+        [ -z "${GYRE_LISTEN:-}${GYRE_CONFIG:-}" ] || profile=server
+        for argument in "$@"; do
+            case $argument in --listen | --listen=* | --config | --config=*) profile=server ;; esac
+        done
+    fi
+    profile=${GYRE_PROFILE:-$profile}
+}
+
+# Sets collector and tuning to the JVM options of a profile.
+gyre_options_of() {
+    case $1 in
+        short) # Commands and Maelstrom's nodes end before the optimizing compiler would pay off.
+            collector=-XX:+UseSerialGC
+            tuning=-XX:TieredStopAtLevel=1
+            ;;
+        server) # The heap starts small and grows with the state. No pause may come near an election timeout.
+            collector='-XX:+UseG1GC -XX:MaxNewSize=32m -XX:GCTimeRatio=4'
+            tuning='-XX:InitialRAMPercentage=0 -XX:+ExitOnOutOfMemoryError'
+            ;;
+        job) # Throughput matters more than memory, as the JVM's defaults assume.
+            collector=-XX:+UseG1GC
+            tuning=
+            ;;
+        *) gyre_fail "gyre: GYRE_PROFILE is $1; set it to short, server or job, or unset it" ;;
+    esac
+}
+
+# The JVM's own output goes to stderr.
+gyre_flags='-XX:+DisplayVMOutputToStderr -Xlog:disable'
+
+# Drops the profile's collector if the user has selected one, because the JVM refuses to start with two.
+gyre_yield_collector() {
+    for option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${GYRE_JAVA_OPTIONS:-}; do
+        case $option in -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC | -XX:+UseShenandoahGC)
+            collector=
+            ;;
+        esac
+    done
+}
+
+# --- Start ------------------------------------------------------------------------------------------------------------
 
 # Succeeds if the class cache exists and no Gyre jar is newer.
 gyre_cache_is_fresh() {
@@ -263,11 +314,13 @@ gyre_train() {
     else
         record=-XX:ArchiveClassesAtExit=$cache.new
     fi
+    gyre_options_of short
     rm -rf "$cache.trial"
     mkdir "$cache.trial"
     gyre_trial >"$cache.trial/input"
     # shellcheck disable=SC2086
-    gyre_quietly "$cache.trial" "$java" $gyre_flags "$record" -cp "$class_path" "$main" $trial_arguments
+    gyre_quietly "$cache.trial" "$java" $gyre_flags $collector $tuning "$record" -cp "$class_path" "$main" \
+        $trial_arguments
     # An empty file records that no cache can be built here. It is tried again when the jars change.
     [ -f "$cache.new" ] || : >"$cache.new"
     mv -f "$cache.new" "$cache"
@@ -283,9 +336,9 @@ gyre_train_aside() {
     )
 }
 
-# Sets cache_flag to use the class cache if it is fresh, and otherwise to a flag that has no effect.
+# Sets cache_flag to use the class cache if it is fresh.
 gyre_use_cache() {
-    cache_flag=-XX:+UseSerialGC
+    cache_flag=
     [ -z "${GYRE_NO_CACHE:-}" ] || return 0
     if ! gyre_cache_is_fresh "$cache"; then
         ! mkdir -p "$gyre_work" 2>/dev/null || gyre_train_aside "$1"
@@ -305,6 +358,8 @@ gyre_start() {
     # While another process is building, the jars may be incomplete.
     { [ ! -d "$gyre_work/build.lock" ] && gyre_class_path; } || gyre_build
     gyre_describe "$program"
+    gyre_choose_profile "$@"
+    gyre_options_of "$profile"
     gyre_cache_of "$program"
     if [ -n "${GYRE_PREPARE:-}" ]; then
         if [ -z "${GYRE_NO_CACHE:-}" ] && ! gyre_cache_is_fresh "$cache" && mkdir -p "$gyre_work" 2>/dev/null; then
@@ -321,6 +376,8 @@ gyre_start() {
     else
         set -- -cp "$class_path" "$main" "$@"
     fi
+    set -f # the options are split into words, but are not file patterns
+    gyre_yield_collector
     # shellcheck disable=SC2086
-    exec "$java" $gyre_flags "$cache_flag" "$@"
+    exec "$java" $gyre_flags $collector $tuning ${cache_flag:+"$cache_flag"} ${GYRE_JAVA_OPTIONS:-} "$@"
 }

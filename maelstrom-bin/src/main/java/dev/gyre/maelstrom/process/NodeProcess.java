@@ -66,6 +66,8 @@ final class NodeProcess {
                 .directory(spec.directory().toFile())
                 .redirectErrorStream(network.isPresent());
         builder.environment().put(Node.DATA_VARIABLE, spec.dataDirectory().toString());
+        // A test starts many nodes for a short time, even if they listen on the network.
+        builder.environment().putIfAbsent("GYRE_PROFILE", "short");
         var server = network.map(it -> it.starts(node));
         return new NodeProcess(node, builder.start(), spec, server, events);
     }
