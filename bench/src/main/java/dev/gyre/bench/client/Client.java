@@ -1,0 +1,28 @@
+package dev.gyre.bench.client;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/** A connection to the servers of a {@link Contender}. */
+public interface Client extends Writer, AutoCloseable {
+    /** The timeout of a request. It is long enough that a stall shows as latency, and not as a failure. */
+    Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** Returns the index of the server that is the leader. */
+    int leader() throws IOException, InterruptedException;
+
+    /** Sends later writes to the given server, unless this client chooses by itself. No write may be open. */
+    default void prefer(int server) throws IOException {}
+
+    /**
+     * Checks that the state of the cluster is the result of the writes.
+     *
+     * @param acknowledged the number of writes that must have had an effect
+     * @param sent the number of writes that may have had an effect
+     * @throws WrongResult if it is not
+     */
+    void verify(long acknowledged, long sent) throws IOException, InterruptedException;
+
+    @Override
+    void close() throws IOException;
+}

@@ -1,0 +1,26 @@
+package dev.gyre.bench.client;
+
+import java.io.Serializable;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The settings of a {@link Trial}, which are the same for all contenders.
+ *
+ * @param rows the measurements, in their natural order
+ * @param window the length of each measured load
+ * @param warmUp the length of the load before the first warm row
+ * @param clientWarmUp the length of the load on a cluster that serves only to warm up the client
+ * @param rate the writes per second of {@link Row#FIXED_RATE}
+ * @param starts the minimum number of clusters on which {@link Row#START} and {@link Row#FAIL_OVER} are measured
+ * @param jvmOptions additional options for servers that are JVMs
+ */
+record Plan(
+        List<Row> rows,
+        Duration window,
+        Duration warmUp,
+        Duration clientWarmUp,
+        int rate,
+        int starts,
+        List<String> jvmOptions)
+        implements Serializable {}

@@ -1,0 +1,29 @@
+package dev.gyre.bench.client;
+
+/** The figures of a {@link Row}. A higher value is better only for {@link #RATE}. */
+public enum Quantity {
+    RATE("writes/s", "%,.0f"),
+    P50("p50, ms", "%,.2f"),
+    P99("p99, ms", "%,.2f"),
+    P999("p99.9, ms", "%,.2f"),
+    MAX("maximum, ms", "%,.2f"),
+    SERVER_CPU("servers' CPU, us/write", "%,.1f"),
+    CLIENT_CPU("client's CPU, us/write", "%,.1f"),
+    FAILED("failed writes", "%,.0f"),
+    OTHERS("cores used by others", "%.2f"),
+    TIME("ms", "%,.0f"),
+    RSS("RSS, MiB", "%,.0f"),
+    PSS("PSS, MiB", "%,.0f");
+
+    final String title;
+    private final String format;
+
+    Quantity(String title, String format) {
+        this.title = title;
+        this.format = format;
+    }
+
+    String format(double value) {
+        return Double.isNaN(value) ? "-" : format.formatted(value);
+    }
+}

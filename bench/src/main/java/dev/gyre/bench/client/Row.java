@@ -1,0 +1,42 @@
+package dev.gyre.bench.client;
+
+import java.util.Locale;
+
+/** The measurements that a benchmark can take, in the order in which they are taken and printed. */
+public enum Row {
+    START("start to first write", 0),
+    COLD_1("1 outstanding, cold", 1),
+    COLD_64("64 outstanding, cold", 64),
+    WARM_64("64 outstanding, warm", 64),
+    WARM_1024("1,024 outstanding, warm", 1024),
+    WARM_1("1 outstanding, warm", 1),
+    FIXED_RATE("fixed rate, warm", 0),
+    MEMORY("memory after load", 0),
+    FAIL_OVER("leader killed to next write", 0);
+
+    final String title;
+
+    /** The number of open writes, or 0 if the row is not a closed loop. */
+    final int outstanding;
+
+    Row(String title, int outstanding) {
+        this.title = title;
+        this.outstanding = outstanding;
+    }
+
+    /** Returns whether the row measures the first seconds of new servers. */
+    boolean isCold() {
+        return this == COLD_1 || this == COLD_64;
+    }
+
+    /** Returns whether the row is measured after the warm-up. */
+    boolean isWarm() {
+        return !isCold() && this != START && this != FAIL_OVER;
+    }
+
+    /** Returns the name on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,43 @@
+package dev.gyre.bench.client.counter;
+
+import dev.gyre.bench.client.ClientBench;
+import dev.gyre.bench.client.Contender;
+import dev.gyre.bench.client.Quantity;
+import dev.gyre.bench.client.Row;
+import dev.gyre.bench.client.Target;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** The program {@code bench/run raft-client}. */
+@Command(
+        name = "bench/run raft-client",
+        description = "Compares a counter on RaftService, called through a raw socket and through NetClient, with one"
+                + " on Aeron Cluster.")
+public final class RaftClientBench extends ClientBench {
+    private static final Suite SUITE = new Suite(
+            List.of("raw", "netclient"),
+            List.of(Row.COLD_64, Row.WARM_64, Row.WARM_1024, Row.WARM_1, Row.FIXED_RATE),
+            List.of(
+                    new Target(Row.COLD_64, Quantity.RATE, "raw", "aeron", 1),
+                    new Target(Row.WARM_1, Quantity.RATE, "raw", "aeron", 1),
+                    new Target(Row.WARM_64, Quantity.RATE, "raw", "aeron", 1.5),
+                    new Target(Row.WARM_1024, Quantity.RATE, "raw", "aeron", 1.5),
+                    new Target(Row.WARM_64, Quantity.RATE, "netclient", "raw", 0.9),
+                    new Target(Row.WARM_1024, Quantity.RATE, "netclient", "raw", 0.9)),
+            30,
+            10_000);
+
+    private RaftClientBench() {
+        super(SUITE);
+    }
+
+    /** Runs the comparison. */
+    public static void main(String[] args) {
+        new RaftClientBench().runAndExit(args);
+    }
+
+    @Override
+    protected Contender contender(String name) {
+        return new GyreCounter(name.equals("raw"));
+    }
+}
