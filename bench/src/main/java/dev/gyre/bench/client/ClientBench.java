@@ -89,7 +89,12 @@ public abstract class ClientBench extends AbstractBenchCommand {
             for (int round = 1; round <= rounds; round++) {
                 for (var contender : round % 2 == 1 ? chosen : chosen.reversed()) {
                     System.err.printf("%s, round %d of %d%n", contender.name(), round, rounds);
-                    run(new Trial(contender, plan, scratch.dir().toAbsolutePath().toString()), report);
+                    run(
+                            new Trial(
+                                    contender,
+                                    plan,
+                                    scratch.dir().toAbsolutePath().toString()),
+                            report);
                 }
             }
         }
@@ -131,7 +136,11 @@ public abstract class ClientBench extends AbstractBenchCommand {
             report.add(name, jvm.results(Sample.class));
         } else {
             var failures = jvm.results(ChildJvm.Failure.class);
-            report.fail(name, failures.isEmpty() ? "exit code " + jvm.status() : failures.getFirst().message());
+            report.fail(
+                    name,
+                    failures.isEmpty()
+                            ? "exit code " + jvm.status()
+                            : failures.getFirst().message());
         }
     }
 }

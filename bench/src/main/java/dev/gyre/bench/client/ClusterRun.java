@@ -128,7 +128,10 @@ final class ClusterRun {
     }
 
     private void printProgress(Row row) {
-        var first = samples.stream().filter(sample -> sample.row() == row).findFirst().orElseThrow();
+        var first = samples.stream()
+                .filter(sample -> sample.row() == row)
+                .findFirst()
+                .orElseThrow();
         System.err.printf("    %s: %s %s%n", row.title, first.quantity().format(first.value()), first.quantity().title);
     }
 

@@ -84,7 +84,8 @@ public final class CounterNode implements Service<CounterNode.Msg, RaftEvent<Cou
             case RaftEvent.SnapshotRequested(var index) ->
                 raft.snapshot(index, counter.applied().toBytes());
             case RaftEvent.RestoreSnapshot<Op> snapshot -> counter.install(AppliedDigest.fromBytes(snapshot.state()));
-            case RaftEvent.LeaderChanged<Op> changed -> leader = changed.leader().orElse("");
+            case RaftEvent.LeaderChanged<Op> changed ->
+                leader = changed.leader().orElse("");
             case RaftEvent.MembershipChanged<Op> ignored -> {}
         }
     }

@@ -28,11 +28,11 @@ record GyreKv(String launcher) implements Contender {
 
     /** Builds the launcher's class cache unless it is up to date, as a deployment does. */
     GyreKv prepare() throws IOException, InterruptedException {
-        var command = new ProcessBuilder(launcher).inheritIO();
+        var command = new ProcessBuilder(launcher, "start").inheritIO();
         command.environment().put("GYRE_PREPARE", "1");
         int status = command.start().waitFor();
         if (status != 0) {
-            throw new IOException("GYRE_PREPARE=1 " + launcher + " failed with exit code " + status);
+            throw new IOException("GYRE_PREPARE=1 " + launcher + " start failed with exit code " + status);
         }
         return this;
     }
@@ -48,8 +48,7 @@ record GyreKv(String launcher) implements Contender {
         words.addAll(layout.nodeFlags(index));
         var command = new ProcessBuilder(words);
         if (!layout.jvmOptions().isEmpty()) {
-            // Unlike JDK_JAVA_OPTIONS, this variable overrides the launcher's own options.
-            command.environment().put("_JAVA_OPTIONS", String.join(" ", layout.jvmOptions()));
+            command.environment().put("GYRE_JAVA_OPTIONS", String.join(" ", layout.jvmOptions()));
         }
         return command;
     }
@@ -107,7 +106,8 @@ record GyreKv(String launcher) implements Contender {
                         case Outcome.Ok<KvMsg>(KvMsg.Value(var value)) -> store.put(read.getKey(), value);
                         case Outcome.Failed<KvMsg>(var error)
                         when error.code().equals(ErrorCode.KEY_DOES_NOT_EXIST) -> {}
-                        case Outcome<KvMsg> other -> throw new IOException("cannot read " + read.getKey() + ": " + other);
+                        case Outcome<KvMsg> other ->
+                            throw new IOException("cannot read " + read.getKey() + ": " + other);
                     }
                 }
             }

@@ -18,7 +18,15 @@ import picocli.CommandLine.Option;
 public final class KvBench extends ClientBench {
     private static final Suite SUITE = new Suite(
             List.of("gyre"),
-            List.of(Row.START, Row.COLD_1, Row.COLD_64, Row.WARM_64, Row.WARM_1, Row.FIXED_RATE, Row.MEMORY, Row.FAIL_OVER),
+            List.of(
+                    Row.START,
+                    Row.COLD_1,
+                    Row.COLD_64,
+                    Row.WARM_64,
+                    Row.WARM_1,
+                    Row.FIXED_RATE,
+                    Row.MEMORY,
+                    Row.FAIL_OVER),
             List.of(
                     new Target(Row.START, Quantity.TIME, "gyre", "etcd", 3),
                     new Target(Row.COLD_1, Quantity.RATE, "gyre", "etcd", 1),
