@@ -37,6 +37,13 @@ public interface PeerDirectory {
      */
     default void introduce(String node, String address) {}
 
+    /**
+     * Advises the client whose request is being handled to send later requests to another node, such as the leader. The
+     * request itself must still be answered. This is only a hint: it has no effect unless the client is a
+     * {@code NetClient} that has that node among its addresses. It is cheap enough to be called for every request.
+     */
+    default void recommendNode(String node) {}
+
     /** Returns whether a group lists this node. Until a group has published its members, every node is a member. */
     default boolean isMember(String node) {
         return true;

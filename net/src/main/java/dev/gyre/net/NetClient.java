@@ -54,12 +54,15 @@ import java.util.concurrent.CompletableFuture;
  * {@code leads}, as in {@code "n1 leads"}, the client moves to that node, provided that it is among the client's
  * addresses. Gyre's Raft services refuse in this way when a request has to go to the leader.
  *
+ * <p>A follower also tells the client when it has forwarded a write to the leader. The client then {@linkplain
+ * NetClientOptions#withFollowLeader moves there} as soon as the leader answers it.
+ *
  * <h2>Threads</h2>
  *
  * <p>This class is thread-safe, and one instance can serve a whole application. Requests do not block the calling
  * thread. Each client has one daemon thread for I/O, on which it completes the futures. Callbacks that run there must
  * not block; in particular, they must not wait for another request of the same client. Requests that are in progress at
- * the same time may be executed in any order. Cancelling a future does not cancel its request.
+ * the same time share writes to the socket, and may be executed in any order. Cancelling a future does not cancel its request.
  *
  * <p>The client receives only replies. It ignores messages that a service sends to it on its own initiative.
  *

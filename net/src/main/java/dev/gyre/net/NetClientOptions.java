@@ -4,7 +4,7 @@ import dev.gyre.core.security.ClientCredentials;
 import java.time.Duration;
 
 /**
- * The credentials and the attempt timeout of a {@link NetClient}. Start with {@link #DEFAULT}; instances are immutable,
+ * The credentials, the attempt timeout and the routing of a {@link NetClient}. Start with {@link #DEFAULT}; instances are immutable,
  * and each {@code with} method returns a modified copy.
  *
  * <pre>{@code
@@ -17,15 +17,18 @@ import java.time.Duration;
  */
 public final class NetClientOptions {
     /** The default options: no TLS, no credentials, and an attempt timeout of two seconds. */
-    public static final NetClientOptions DEFAULT = new NetClientOptions(ClientCredentials.NONE, Duration.ofSeconds(2));
+    public static final NetClientOptions DEFAULT =
+            new NetClientOptions(ClientCredentials.NONE, Duration.ofSeconds(2), true);
 
     private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(10);
     private static final Duration MAX_ATTEMPT_TIMEOUT = Duration.ofDays(1);
 
     private final ClientCredentials credentials;
     private final Duration attemptTimeout;
+    private final boolean followsLeader;
 
-    private NetClientOptions(ClientCredentials credentials, Duration attemptTimeout) {
+    private NetClientOptions(ClientCredentials credentials, Duration attemptTimeout, boolean followsLeader) {
+        this.followsLeader = followsLeader;
         this.credentials = credentials;
         this.attemptTimeout = attemptTimeout;
     }
@@ -35,7 +38,7 @@ public final class NetClientOptions {
      * the credentials have an authority or a certificate.
      */
     public NetClientOptions withCredentials(ClientCredentials credentials) {
-        return new NetClientOptions(credentials, attemptTimeout);
+        return new NetClientOptions(credentials, attemptTimeout, followsLeader);
     }
 
     /**
@@ -58,7 +61,21 @@ public final class NetClientOptions {
             throw new IllegalArgumentException(
                     "the attempt timeout must be between 10 milliseconds and one day, but was " + timeout);
         }
-        return new NetClientOptions(credentials, timeout);
+        return new NetClientOptions(credentials, timeout, followsLeader);
+    }
+
+    /**
+     * Returns a copy that does or does not move to the leader when a follower has forwarded one of its writes. Moving
+     * is the default, and saves each later write two messages. Turn it off for a client that should stay with a nearby
+     * node, or whose node keeps state for it.
+     */
+    public NetClientOptions withFollowLeader(boolean follows) {
+        return new NetClientOptions(credentials, attemptTimeout, follows);
+    }
+
+    /** Returns whether the client {@linkplain #withFollowLeader moves to the leader}. */
+    public boolean followsLeader() {
+        return followsLeader;
     }
 
     /** Returns the credentials, which are {@link ClientCredentials#NONE} unless others were set. */

@@ -8,6 +8,7 @@ import dev.gyre.core.StorageException;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RaftSettings;
+import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.group.Group;
 import dev.gyre.raft.group.MembershipEditor;
@@ -168,7 +169,16 @@ public final class RaftService<E> {
      *     event follows in that case
      */
     public void propose(E entry) {
+        recommendLeader();
         group.propose(entry);
+    }
+
+    /** A node with several groups has no single leader, so its clients are left where they are. */
+    private void recommendLeader() {
+        var leadership = group.leadership();
+        if (leadership.role() != RoleName.LEADER && multiplexer.hasOneGroup()) {
+            leadership.leader().ifPresent(node.peers()::recommendNode);
+        }
     }
 
     /**
@@ -186,6 +196,7 @@ public final class RaftService<E> {
      * @throws IllegalArgumentException if the codec cannot encode the value, or cannot decode what it has encoded
      */
     public Promise<Long> submit(E entry) {
+        recommendLeader();
         return node.guarded(group.submit(entry));
     }
 

@@ -11,10 +11,11 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a record that can be read and written without Jackson: its components are strings, integers, booleans or
- * scalar JSON nodes, and it has no Jackson annotations.
+ * Describes a record that can be read and written without Jackson: its components are strings, integers, booleans, byte
+ * arrays or scalar JSON nodes, and it has no Jackson annotations.
  *
  * <p>Most messages are such records. For them, creating a Jackson parser or generator per message would cost more than
  * all other work of the node.
@@ -30,6 +31,7 @@ final class FlatRecord {
         INT,
         OPTIONAL_LONG,
         BOOLEAN,
+        BYTES,
         /** A {@link JsonNode}. The fast path handles only strings and integers. */
         TREE
     }
@@ -86,6 +88,9 @@ final class FlatRecord {
         if (type == OptionalLong.class) {
             return Optional.of(Kind.OPTIONAL_LONG);
         }
+        if (type == byte[].class) {
+            return Optional.of(Kind.BYTES);
+        }
         if (type == JsonNode.class) {
             return Optional.of(Kind.TREE);
         }
@@ -140,9 +145,14 @@ final class FlatRecord {
         return kinds[component];
     }
 
-    /** Returns the value of a component of {@code payload}. */
-    Object value(Object payload, int component) throws ReflectiveOperationException {
-        return accessors[component].invoke(payload);
+    /** Returns the values of the components of {@code payload}. */
+    @Nullable
+    Object[] values(Object payload) throws ReflectiveOperationException {
+        var values = new @Nullable Object[accessors.length];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = accessors[i].invoke(payload);
+        }
+        return values;
     }
 
     /** Creates a record from the values of its components. */

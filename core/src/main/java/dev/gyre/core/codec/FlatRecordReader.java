@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +19,7 @@ final class FlatRecordReader {
     private static final int MAX_LONG_DIGITS = 18;
 
     private static final int MAX_INT_DIGITS = 9;
+    private static final int BASE64_UNIT = 4;
 
     private static final byte[] TRUE = "true".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FALSE = "false".getBytes(StandardCharsets.US_ASCII);
@@ -101,6 +104,7 @@ final class FlatRecordReader {
                 yield value == null ? null : OptionalLong.of(value);
             }
             case BOOLEAN -> bool();
+            case BYTES -> bytes();
             case TREE -> tree();
         };
     }
@@ -123,22 +127,30 @@ final class FlatRecordReader {
         return end < 0 ? null : new String(json, from, end - from, StandardCharsets.ISO_8859_1);
     }
 
+    private byte @Nullable [] bytes() {
+        int from = at + 1;
+        int end = closingQuote();
+        if (end < 0 || (end - from) % BASE64_UNIT != 0) { // Jackson requires the padding
+            return null;
+        }
+        try {
+            return Base64.getDecoder().decode(Arrays.copyOfRange(json, from, end));
+        } catch (IllegalArgumentException e) {
+            return null;
+        }
+    }
+
     /** Skips an ASCII string without escapes and returns the index of its closing quote, or -1 for any other input. */
     private int closingQuote() {
         if (at >= to || json[at] != '"') {
             return -1;
         }
-        for (int i = at + 1; i < to; i++) {
-            byte b = json[i];
-            if (b == '"') {
-                at = i + 1;
-                return i;
-            }
-            if (b < ' ' || b == '\\') { // a control character, a non-ASCII byte, or an escape
-                return -1;
-            }
+        int end = PlainText.end(json, at + 1, to);
+        if (end == to || json[end] != '"') {
+            return -1;
         }
-        return -1;
+        at = end + 1;
+        return end;
     }
 
     private @Nullable Long number(int maxDigits) {

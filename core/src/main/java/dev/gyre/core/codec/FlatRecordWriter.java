@@ -1,21 +1,27 @@
 package dev.gyre.core.codec;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
-/** The fast path for writing a message whose payload is a {@link FlatRecord}. Not thread-safe. */
+/** The fast path for writing a {@link FlatRecord}, as a message or on its own. Not thread-safe. */
 final class FlatRecordWriter {
     private static final byte[] SRC = ascii("{\"src\":\"");
     private static final byte[] DEST = ascii("\",\"dest\":\"");
     private static final byte[] TYPE = ascii("\",\"body\":{\"type\":\"");
+    private static final byte[] BODY = ascii("{\"type\":\"");
     private static final byte[] MSG_ID = ascii("\"msg_id\":");
     private static final byte[] IN_REPLY_TO = ascii("\"in_reply_to\":");
     private static final byte[] TRUE = ascii("true");
     private static final byte[] FALSE = ascii("false");
     private static final byte[] END = ascii("}}\n");
+
+    private static final int MAX_EXPECTED_BYTES = 1 << 30;
 
     private final LineWriteBuffer out;
 
@@ -37,19 +43,63 @@ final class FlatRecordWriter {
         out.write('"');
         writeId(MSG_ID, header.msgId());
         writeId(IN_REPLY_TO, header.inReplyTo());
-        if (!isPlain) {
+        var values = isPlain ? valuesOf(flat, payload) : null;
+        if (values == null || !writeFields(flat, values)) {
             return false;
         }
-        try {
-            for (int i = 0; i < flat.size(); i++) {
-                if (!writeField(flat.name(i), flat.value(payload, i))) {
-                    return false;
-                }
-            }
-        } catch (ReflectiveOperationException e) {
-            return false; // an accessor that throws: Jackson reports that
-        }
         out.write(END);
+        return true;
+    }
+
+    /** Returns a record as a JSON object that begins with its type, or null if Jackson must write it instead. */
+    static byte @Nullable [] body(PayloadType<?> type, FlatRecord flat, Object record) {
+        var values = valuesOf(flat, record);
+        if (values == null) {
+            return null;
+        }
+        long size = (long) BODY.length + type.name().length() + "\"}".length();
+        for (int i = 0; i < values.length; i++) {
+            size += ",\"\":".length() + flat.name(i).length + expectedSize(values[i]);
+        }
+        var out = new LineWriteBuffer((int) Math.min(size, MAX_EXPECTED_BYTES));
+        out.write(BODY);
+        boolean isPlain = out.writePlain(type.name());
+        out.write('"');
+        if (!isPlain || !new FlatRecordWriter(out).writeFields(flat, values)) {
+            return null;
+        }
+        out.write('}');
+        return out.finish();
+    }
+
+    private static @Nullable Object @Nullable [] valuesOf(FlatRecord flat, Object record) {
+        try {
+            return flat.values(record);
+        } catch (ReflectiveOperationException e) {
+            return null; // an accessor that throws: Jackson reports that
+        }
+    }
+
+    /** Returns the length of a value as JSON. It is exact for the common kinds, which saves a copy of the result. */
+    private static long expectedSize(@Nullable Object value) {
+        if (value instanceof String text) {
+            return text.length() + 2L;
+        }
+        if (value instanceof Number number) {
+            return LineWriteBuffer.decimalLength(number.longValue());
+        }
+        if (value instanceof OptionalLong number) {
+            return LineWriteBuffer.decimalLength(number.orElse(0));
+        }
+        return value instanceof byte[] bytes ? 4 * Math.ceilDiv(bytes.length, 3L) + 2 : FALSE.length;
+    }
+
+    private boolean writeFields(FlatRecord flat, @Nullable Object[] values) {
+        for (int i = 0; i < values.length; i++) {
+            if (!writeField(flat.name(i), values[i])) {
+                return false;
+            }
+        }
         return true;
     }
 
@@ -61,26 +111,31 @@ final class FlatRecordWriter {
         }
     }
 
-    private boolean writeField(byte[] name, Object value) {
+    private boolean writeField(byte[] name, @Nullable Object value) {
         out.write(',');
         out.write('"');
         out.write(name);
         out.write('"');
         out.write(':');
-        return switch (value) {
-            case String text -> writeText(text);
-            case TextNode text -> writeText(text.textValue());
-            case OptionalLong number when number.isPresent() -> writeNumber(number.getAsLong());
-            case IntNode number -> writeNumber(number.longValue());
-            case LongNode number -> writeNumber(number.longValue());
-            case Long number -> writeNumber(number);
-            case Integer number -> writeNumber(number);
-            case Boolean bool -> {
-                out.write(bool ? TRUE : FALSE);
-                yield true;
-            }
-            case null, default -> false;
-        };
+        // A pattern switch would be linked at run time, which delays the first message of a process.
+        if (value instanceof String text) {
+            return writeText(text);
+        } else if (value instanceof Number number) {
+            return writeNumber(number.longValue());
+        } else if (value instanceof OptionalLong number) {
+            return number.isPresent() && writeNumber(number.getAsLong());
+        } else if (value instanceof Boolean bool) {
+            out.write(bool ? TRUE : FALSE);
+            return true;
+        } else if (value instanceof byte[] bytes) {
+            out.write('"');
+            out.write(Base64.getEncoder().encode(bytes));
+            out.write('"');
+            return true;
+        } else if (value instanceof TextNode text) {
+            return writeText(text.textValue());
+        }
+        return (value instanceof IntNode || value instanceof LongNode) && writeNumber(((JsonNode) value).longValue());
     }
 
     private boolean writeText(String text) {

@@ -238,12 +238,9 @@ final class IncomingHeaderScanner {
         throw new MalformedLine("the line ends inside a string");
     }
 
-    /**
-     * Returns the index of the next quote or backslash, or {@code to}. The loop uses no fields, so the JIT can remove
-     * its bounds checks.
-     */
+    /** Returns the index of the next quote or backslash, or {@code to}. */
     private static int quoteOrEscape(byte[] bytes, int from, int to) {
-        for (int i = from; i < to; i++) {
+        for (int i = PlainText.end(bytes, from, to); i < to; i++) {
             if (bytes[i] == '"' || bytes[i] == '\\') {
                 return i;
             }

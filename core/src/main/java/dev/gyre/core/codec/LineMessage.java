@@ -23,6 +23,32 @@ public final class LineMessage implements IncomingMessage {
         this.isTrusted = isTrusted;
     }
 
+    /**
+     * Returns a client's request whose header did not come as JSON.
+     *
+     * @param body a JSON object, which must not be changed afterwards
+     * @param number the position of the request on its connection, starting at 1
+     * @param types the protocol with which to bind the payload now, or null to bind it on demand
+     */
+    public static LineMessage ofRequest(
+            String src,
+            String dest,
+            String type,
+            long msgId,
+            byte[] body,
+            long number,
+            @Nullable PayloadTypes<?> types) {
+        var header = new IncomingHeader(
+                number, src, dest, type, OptionalLong.of(msgId), OptionalLong.empty(), 0, body.length);
+        var message = new LineMessage(header, false);
+        if (types != null) {
+            message.bind(body, types);
+        } else {
+            message.body = body;
+        }
+        return message;
+    }
+
     private <M> M read(PayloadTypes<M> types, byte[] json, int from) throws MalformedPayload {
         var type = isTrusted ? types.named(type()) : null;
         if (type == null) {

@@ -10,13 +10,20 @@ public final class LineWriteBuffer extends OutputStream {
     /** The capacity retained after draining, so that a burst of large lines does not hold memory forever. */
     private static final int KEPT_BYTES = 1 << 18;
 
-    /** Numbers with up to this many digits are written without allocating a string. */
-    private static final int SHORT_DECIMAL_DIGITS = 18;
-
+    /** Numbers up to this one are written without allocating a string. */
     private static final long MAX_SHORT_DECIMAL = 999_999_999_999_999_999L;
 
-    private byte[] bytes = new byte[1 << 12];
+    private byte[] bytes;
     private int size;
+
+    /** Creates a buffer with room for a few typical lines. */
+    public LineWriteBuffer() {
+        this(1 << 12);
+    }
+
+    LineWriteBuffer(int capacity) {
+        bytes = new byte[capacity];
+    }
 
     @Override
     public void write(int b) {
@@ -42,11 +49,10 @@ public final class LineWriteBuffer extends OutputStream {
         int length = text.length();
         ensure(length);
         text.getBytes(0, length, bytes, size);
-        for (int i = 0; i < length; i++) {
-            char c = text.charAt(i);
-            if (c < ' ' || c >= 0x7f || c == '"' || c == '\\') {
-                return false;
-            }
+        // The copy has only the low byte of each character. Comparing it is faster than a loop over the characters.
+        if (PlainText.end(bytes, size, size + length) < size + length
+                || !text.equals(new String(bytes, size, length, StandardCharsets.ISO_8859_1))) {
+            return false;
         }
         size += length;
         return true;
@@ -58,17 +64,26 @@ public final class LineWriteBuffer extends OutputStream {
             write(Long.toString(number).getBytes(StandardCharsets.US_ASCII));
             return;
         }
-        ensure(SHORT_DECIMAL_DIGITS);
-        int digits = 1;
-        for (long power = 10; power <= number; power *= 10) {
-            digits++;
-        }
+        int digits = decimalLength(number);
+        ensure(digits);
         long rest = number;
         for (int i = size + digits - 1; i >= size; i--) {
             bytes[i] = (byte) ('0' + rest % 10);
             rest /= 10;
         }
         size += digits;
+    }
+
+    /** Returns the number of bytes that {@link #writeDecimal} writes. */
+    static int decimalLength(long number) {
+        if (number < 0 || number > MAX_SHORT_DECIMAL) {
+            return Long.toString(number).length();
+        }
+        int digits = 1;
+        for (long power = 10; power <= number; power *= 10) {
+            digits++;
+        }
+        return digits;
     }
 
     /** Returns the number of buffered bytes. */
@@ -96,6 +111,11 @@ public final class LineWriteBuffer extends OutputStream {
         var drained = Arrays.copyOf(bytes, size);
         size = 0;
         return drained;
+    }
+
+    /** Returns the buffered bytes, without a copy if they fill the buffer. The buffer must not be used afterwards. */
+    byte[] finish() {
+        return size == bytes.length ? bytes : drain();
     }
 
     private void ensure(int more) {

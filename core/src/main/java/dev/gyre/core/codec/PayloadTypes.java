@@ -189,10 +189,8 @@ public final class PayloadTypes<M> {
      * @param type the wire name of the payload
      */
     public M convert(String type, Object foreign) throws MalformedPayload {
-        var own = require(type);
         try {
-            var json = TrustedJson.write(foreign);
-            return TrustedJson.read(own, json, 0, json.length);
+            return readTrusted(type, TrustedJson.write(foreign));
         } catch (IOException e) {
             throw new MalformedPayload("invalid \"" + type + "\": " + TrustedJson.explain(e));
         }
@@ -201,6 +199,15 @@ public final class PayloadTypes<M> {
     /** Reads a payload from a range of bytes that holds JSON. */
     public M read(String type, byte[] json, int from, int length) throws MalformedPayload {
         return require(type).read(json, from, length);
+    }
+
+    /** Reads a payload from a node, to which the limits for clients do not apply; see {@link TrustedJson}. */
+    public M readTrusted(String type, byte[] json) throws MalformedPayload {
+        try {
+            return TrustedJson.read(require(type), json, 0, json.length);
+        } catch (IOException e) {
+            throw new MalformedPayload("invalid \"" + type + "\": " + TrustedJson.explain(e));
+        }
     }
 
     private PayloadType<? extends M> require(String type) throws MalformedPayload {

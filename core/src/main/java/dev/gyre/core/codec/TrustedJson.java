@@ -21,6 +21,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes JSON that Gyre itself produces: entries, snapshots, and messages from other nodes. Whatever is
@@ -120,6 +121,26 @@ public final class TrustedJson {
     /** Reads a tree in which no number is rounded, so that it can be converted to a record later. */
     public static JsonNode readTree(byte[] json) throws IOException {
         return read(json, 0, json.length, in -> Json.MAPPER.readValue(new ExactNumbers(in), JsonNode.class));
+    }
+
+    /** Returns a record as a JSON object that begins with its {@code type}, like the body of a message. */
+    public static byte[] writeBody(PayloadType<?> type, Object record) throws IOException {
+        var flat = writeIfFlat(type, record);
+        return flat != null
+                ? flat
+                : write(ByteArrayBuilder::new, out -> {
+                            out.writeStartObject();
+                            out.writeStringField(PayloadType.FIELD, type.name());
+                            writeFields(type, record, out);
+                            out.writeEndObject();
+                        })
+                        .toByteArray();
+    }
+
+    /** Returns what {@link #writeBody} does if that is possible without Jackson, and otherwise null. */
+    public static byte @Nullable [] writeIfFlat(PayloadType<?> type, Object record) {
+        var flat = type.flat();
+        return flat.isPresent() ? FlatRecordWriter.body(type, flat.get(), record) : null;
     }
 
     /** Returns a value as JSON in UTF-8. */

@@ -100,7 +100,10 @@ public final class JsonRecords<R> {
      * @throws IllegalArgumentException if it is not one of this codec's records, or cannot be written
      */
     public byte[] encode(R value) {
-        return write(value, ByteArrayBuilder::new, out -> {}).toByteArray();
+        var flat = TrustedJson.writeIfFlat(types.of(value), value);
+        return flat != null
+                ? flat
+                : write(value, ByteArrayBuilder::new, out -> {}).toByteArray();
     }
 
     /**

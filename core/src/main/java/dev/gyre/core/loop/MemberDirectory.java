@@ -1,22 +1,28 @@
 package dev.gyre.core.loop;
 
+import dev.gyre.core.Message;
 import dev.gyre.core.PeerDirectory;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Tracks membership in the same way on every host, and leaves addresses to the host's own directory. */
 final class MemberDirectory implements PeerDirectory {
     private final HostPort port;
+    private final Supplier<@Nullable Message<?>> request;
     private final Map<String, List<String>> membersByGroup = new HashMap<>();
 
     /** The number of groups that list each member. */
     private final Map<String, Integer> listings = new HashMap<>();
 
-    MemberDirectory(HostPort port) {
+    /** @param request returns the request that the node is serving, if any */
+    MemberDirectory(HostPort port, Supplier<@Nullable Message<?>> request) {
         this.port = port;
+        this.request = request;
     }
 
     @Override
@@ -37,6 +43,14 @@ final class MemberDirectory implements PeerDirectory {
     @Override
     public void introduce(String node, String address) {
         port.peers().introduce(node, address);
+    }
+
+    @Override
+    public void recommendNode(String node) {
+        var current = request.get();
+        if (current != null) {
+            port.recommend(current.src(), node);
+        }
     }
 
     @Override

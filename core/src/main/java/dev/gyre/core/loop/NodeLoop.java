@@ -95,7 +95,7 @@ public final class NodeLoop {
 
     NodeLoop(HostPort port, String nodeId, List<String> nodeIds, List<String> arguments, Logger log) {
         this.port = port;
-        this.members = new MemberDirectory(port);
+        this.members = new MemberDirectory(port, this::current);
         this.nodeId = nodeId;
         this.nodeIds = List.copyOf(nodeIds);
         this.arguments = List.copyOf(arguments);
@@ -291,12 +291,14 @@ public final class NodeLoop {
     }
 
     /** Returns the request that the node is serving, if any. */
-    @Nullable Message<?> current() {
+    @Nullable
+    Message<?> current() {
         return current;
     }
 
     /** Returns the sender of the request that the node is serving, if any. */
-    @Nullable Principal currentSender() {
+    @Nullable
+    Principal currentSender() {
         return currentSender;
     }
 

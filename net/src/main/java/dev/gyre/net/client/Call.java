@@ -8,21 +8,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one request, from its first attempt to its outcome. For the client's event loop. */
 final class Call<M> {
     private final CompletableFuture<Outcome<M>> result = new CompletableFuture<>();
+    private final String type;
     private final byte[] json;
-
+    private final Duration timeout;
     private final boolean isRepeatable;
     private final List<Attempt> open = new ArrayList<>(1);
 
     /** The attempt that the call is waiting for. Earlier ones have timed out, but their replies are still accepted. */
     private @Nullable Attempt awaited;
 
-    private @Nullable Future<?> attemptTimer;
+    private LazyTimers.@Nullable Timer expiry;
+    private LazyTimers.@Nullable Timer attemptTimer;
     private Duration attemptTimeout;
     private @Nullable String refusal;
 
@@ -31,7 +32,11 @@ final class Call<M> {
 
     private boolean wasRedirectedImmediately;
 
-    Call(byte[] json, boolean isRepeatable, Duration attemptTimeout) {
+    private boolean isFinished;
+
+    Call(String type, byte[] json, boolean isRepeatable, Duration timeout, Duration attemptTimeout) {
+        this.type = type;
+        this.timeout = timeout;
         this.json = json;
         this.isRepeatable = isRepeatable;
         this.attemptTimeout = attemptTimeout;
@@ -39,6 +44,32 @@ final class Call<M> {
 
     CompletableFuture<Outcome<M>> result() {
         return result;
+    }
+
+    /** Records the timer that ends the call when its {@link #timeout} has passed. */
+    void started(LazyTimers.Timer timer) {
+        expiry = timer;
+    }
+
+    /** Returns whether the call has an outcome. Its future does not tell, because the application may cancel that. */
+    boolean isFinished() {
+        return isFinished;
+    }
+
+    void finish(Outcome<M> outcome) {
+        isFinished = true;
+        if (expiry != null) {
+            expiry.cancel();
+        }
+        result.complete(outcome);
+    }
+
+    Duration timeout() {
+        return timeout;
+    }
+
+    String type() {
+        return type;
     }
 
     /** Returns the request as a JSON object without {@code msg_id}. */
@@ -55,11 +86,11 @@ final class Call<M> {
     }
 
     List<Attempt> openAttempts() {
-        return List.copyOf(open);
+        return open.isEmpty() ? List.of() : List.copyOf(open);
     }
 
     /** Records an attempt, and the timer that limits it if the request can be repeated. */
-    void sent(Attempt attempt, @Nullable Future<?> timer) {
+    void sent(Attempt attempt, LazyTimers.@Nullable Timer timer) {
         open.add(attempt);
         awaited = attempt;
         attemptTimer = timer;
@@ -79,7 +110,7 @@ final class Call<M> {
         }
         awaited = null;
         if (attemptTimer != null) {
-            attemptTimer.cancel(false);
+            attemptTimer.cancel();
         }
         return true;
     }

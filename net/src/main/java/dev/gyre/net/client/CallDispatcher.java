@@ -1,12 +1,9 @@
 package dev.gyre.net.client;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.ErrorBody;
-import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.codec.TrustedJson;
@@ -20,19 +17,20 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.Future;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
@@ -43,6 +41,9 @@ import java.util.regex.Pattern;
  * attempt that is lost, times out or fails with an indefinite error may have had an effect, so only a repeatable call
  * is retried after that. The {@link Call} remembers which of these has happened, and derives the outcome from it when
  * time runs out.
+ *
+ * <p>New calls reach the event loop through a queue. One task takes all that have accumulated there, and they leave in
+ * one write, so the cost of a wake-up and of a system call is shared whenever there is load.
  *
  * <p>{@link #start} and {@link #close} may be called from any thread. Everything else runs on the client's event loop.
  *
@@ -69,8 +70,18 @@ public final class CallDispatcher<M> implements AutoCloseable {
     private final EventLoopGroup thread;
     private final EventLoop loop;
     private final NodeRouter router;
-    private final Set<Call<M>> unfinished = ConcurrentHashMap.newKeySet();
+    private final LazyTimers timers;
+    private final boolean followsLeader;
+    private final AtomicInteger unfinishedCount = new AtomicInteger();
     private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    /** The calls that the event loop has not seen yet. */
+    private final Queue<Call<M>> submitted = new ConcurrentLinkedQueue<>();
+
+    private final AtomicBoolean isTakeScheduled = new AtomicBoolean();
+
+    /** The unfinished calls that the event loop has taken. */
+    private final Set<Call<M>> taken = new LinkedHashSet<>();
 
     /** The calls that wait for a responsive node. */
     private final SequencedSet<Call<M>> unsent = new LinkedHashSet<>();
@@ -82,6 +93,8 @@ public final class CallDispatcher<M> implements AutoCloseable {
         this.thread = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory("gyre-client", true), NioIoHandler.newFactory());
         this.loop = thread.next();
+        this.timers = new LazyTimers(loop);
+        this.followsLeader = options.followsLeader();
         var config = new NodeConnection.Config(
                 loop, options.credentials(), attemptTimeout.multipliedBy(PROBE_TIMEOUT_FACTOR));
         var events = new ConnectionEvents();
@@ -112,45 +125,51 @@ public final class CallDispatcher<M> implements AutoCloseable {
                     "the \"" + type + "\" request is too large: it has " + json.length
                             + " bytes as JSON, and a node accepts lines of at most " + ClientProtocol.MAX_LINE_BYTES);
         }
-        if (unfinished.size() >= MAX_CALLS) {
+        if (unfinishedCount.incrementAndGet() > MAX_CALLS) {
+            unfinishedCount.decrementAndGet();
             return failed(ErrorCode.TEMPORARILY_UNAVAILABLE, MAX_CALLS + " calls of this client are already waiting");
         }
-        var half = timeout.dividedBy(2).plusNanos(1); // leaves time for a second attempt
-        var call = new Call<M>(json, isRepeatable, half.compareTo(attemptTimeout) < 0 ? half : attemptTimeout);
-        unfinished.add(call);
-        if (isClosed.get()) {
-            unfinished.remove(call);
+        var call = new Call<M>(type, json, isRepeatable, timeout, firstAttemptTimeout(timeout));
+        submitted.add(call);
+        // If the client is still open now, the task that closes it will find the call.
+        if (isClosed.get() && submitted.remove(call)) {
+            unfinishedCount.decrementAndGet();
             return failed(ErrorCode.TEMPORARILY_UNAVAILABLE, CLOSED);
         }
-        try {
-            loop.execute(() -> {
-                var expiry = loop.schedule(() -> expire(call), nanos(timeout), TimeUnit.NANOSECONDS);
-                var unused = call.result().thenRun(() -> expiry.cancel(false));
-                send(call);
-            });
-        } catch (RejectedExecutionException e) {
-            return failed(ErrorCode.TEMPORARILY_UNAVAILABLE, CLOSED);
+        if (!isTakeScheduled.get() && !isTakeScheduled.getAndSet(true)) {
+            try {
+                loop.execute(this::takeSubmitted);
+            } catch (RejectedExecutionException e) {
+                // The client has closed meanwhile, which has finished the call.
+            }
         }
-        return call.result().copy();
+        return call.result();
     }
 
-    private static long nanos(Duration time) {
-        return TimeUnit.NANOSECONDS.convert(time); // saturates, unlike toNanos
+    /** Leaves time for a second attempt. */
+    private Duration firstAttemptTimeout(Duration timeout) {
+        long half = TimeUnit.NANOSECONDS.convert(timeout) / 2 + 1; // saturates, unlike toNanos
+        return half < attemptTimeout.toNanos() ? Duration.ofNanos(half) : attemptTimeout;
     }
 
     private byte[] serialize(M request) {
         var type = types.of(request);
         try {
-            return TrustedJson.write(ByteArrayOutputStream::new, out -> {
-                        out.writeStartObject();
-                        out.writeStringField("type", type.name());
-                        TrustedJson.writeFields(type, request, out);
-                        out.writeEndObject();
-                    })
-                    .toByteArray();
+            return TrustedJson.writeBody(type, request);
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "the \"" + type.name() + "\" request cannot be serialized: " + TrustedJson.explain(e), e);
+        }
+    }
+
+    /** Takes the new calls. None of them finishes meanwhile, so there are at most {@link #MAX_CALLS}. */
+    private void takeSubmitted() {
+        isTakeScheduled.set(false);
+        for (var next = submitted.poll(); next != null; next = submitted.poll()) {
+            var call = next;
+            taken.add(call);
+            call.started(timers.after(call.timeout(), () -> expire(call)));
+            send(call);
         }
     }
 
@@ -159,7 +178,13 @@ public final class CallDispatcher<M> implements AutoCloseable {
     }
 
     private void send(Call<M> call) {
-        if (!call.result().isDone()) {
+        if (call.isFinished()) {
+            return;
+        }
+        var connection = unsent.isEmpty() && !isClosed.get() ? router.find() : Optional.<NodeConnection>empty();
+        if (connection.isPresent()) {
+            send(call, connection.get());
+        } else {
             unsent.add(call);
             sendUnsent();
         }
@@ -175,19 +200,22 @@ public final class CallDispatcher<M> implements AutoCloseable {
             if (connection.isEmpty()) {
                 return;
             }
-            var call = unsent.removeFirst();
-            var attempt = connection.get().send(call.json(), new AttemptEvents(call));
-            call.sent(attempt, call.isRepeatable() ? startAttemptTimer(call, attempt) : null);
+            send(unsent.removeFirst(), connection.get());
         }
     }
 
-    private Future<?> startAttemptTimer(Call<M> call, Attempt attempt) {
+    private void send(Call<M> call, NodeConnection connection) {
+        var attempt = connection.send(call.type(), call.json(), new AttemptEvents(call));
+        call.sent(attempt, call.isRepeatable() ? startAttemptTimer(call, attempt) : null);
+    }
+
+    private LazyTimers.Timer startAttemptTimer(Call<M> call, Attempt attempt) {
         Runnable retry = () -> {
             call.attemptTimedOut();
             router.leave(attempt.connection());
             send(call);
         };
-        return loop.schedule(retry, nanos(call.attemptTimeout()), TimeUnit.NANOSECONDS);
+        return timers.after(call.attemptTimeout(), retry);
     }
 
     private void expire(Call<M> call) {
@@ -197,13 +225,16 @@ public final class CallDispatcher<M> implements AutoCloseable {
     }
 
     private void finish(Call<M> call, Outcome<M> outcome) {
+        if (!taken.remove(call)) {
+            return;
+        }
         unsent.remove(call);
-        unfinished.remove(call);
+        unfinishedCount.decrementAndGet();
         for (var attempt : call.openAttempts()) {
             var unused = call.ended(attempt);
             attempt.connection().abandon(attempt);
         }
-        call.result().complete(outcome);
+        call.finish(outcome);
     }
 
     /** Completes all unfinished calls, and stops the event loop. Waits for it unless called on it. */
@@ -213,7 +244,8 @@ public final class CallDispatcher<M> implements AutoCloseable {
             return;
         }
         loop.execute(() -> {
-            List.copyOf(unfinished).forEach(call -> finish(call, call.outcomeWithoutReply(CLOSED)));
+            takeSubmitted();
+            List.copyOf(taken).forEach(call -> finish(call, call.outcomeWithoutReply(CLOSED)));
             router.close();
         });
         var terminated = thread.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS);
@@ -232,6 +264,13 @@ public final class CallDispatcher<M> implements AutoCloseable {
         public void closed(NodeConnection connection, String reason, boolean wasInUse) {
             if (wasInUse && !isClosed.get()) {
                 router.failed(connection, reason);
+            }
+        }
+
+        @Override
+        public void recommended(NodeConnection from, String nodeId) {
+            if (followsLeader) {
+                router.prefer(from, nodeId);
             }
         }
 
@@ -263,11 +302,11 @@ public final class CallDispatcher<M> implements AutoCloseable {
         }
 
         @Override
-        public void replied(Attempt attempt, JsonNode body) {
+        public void replied(Attempt attempt, String type, byte[] body) {
             Outcome<M> outcome;
             try {
-                outcome = parse(body);
-            } catch (MalformedPayload | JsonProcessingException | IllegalArgumentException e) {
+                outcome = parse(type, body);
+            } catch (MalformedPayload | IllegalArgumentException e) {
                 var error = new RpcError(ErrorCode.CRASH, "the reply is unreadable: " + e.getMessage());
                 finish(call, new Outcome.Unknown<>(error));
                 return;
@@ -280,15 +319,15 @@ public final class CallDispatcher<M> implements AutoCloseable {
                 router.leave(attempt.connection()); // the node may be cut off from the others
                 inDoubt(attempt, error);
             } else {
+                var unused = call.ended(attempt);
                 finish(call, outcome);
             }
         }
 
-        private Outcome<M> parse(JsonNode body) throws MalformedPayload, JsonProcessingException {
-            var type = body.path("type").asText();
+        private Outcome<M> parse(String type, byte[] body) throws MalformedPayload {
             return type.equals(ErrorBody.TYPE)
-                    ? Outcome.of(Json.MAPPER.treeToValue(body, ErrorBody.class).toError())
-                    : new Outcome.Ok<>(types.convert(type, body));
+                    ? Outcome.of(ErrorBody.TYPES.readTrusted(type, body).toError())
+                    : new Outcome.Ok<>(types.readTrusted(type, body));
         }
 
         private void inDoubt(Attempt attempt, RpcError error) {

@@ -10,12 +10,12 @@ import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.Address;
 import dev.gyre.net.channel.Channels;
+import dev.gyre.net.gateway.ClientFrame;
 import dev.gyre.net.gateway.ClientProtocol;
 import dev.gyre.net.gateway.HostRequest;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  * process. Requests are therefore sent only while the node is <em>responsive</em>, which means that it has sent
  * something a moment ago. Otherwise the client {@linkplain #probe probes} it first. An older node answers the probe
  * with an error, which proves just as well that it is running.
+ *
+ * <p>The answer to the probe also says whether the node reads {@link ClientFrame}s. If not, requests are sent as JSON
+ * lines. Either way they are collected in a batch, which is written when the event loop has run its current tasks.
  */
 final class NodeConnection {
 
@@ -55,7 +58,8 @@ final class NodeConnection {
     /** How long a node counts as responsive. A busy client never probes, and an idle one can afford the round trip. */
     private static final long RESPONSIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private static final byte[] LINE_BREAK = {'\n'};
+    /** A batch of this size is written immediately, so that the node can start on it. */
+    private static final int FULL_BATCH_BYTES = 1 << 16;
 
     /** One transmission of a request. It is open until it is answered or abandoned, or its connection closes. */
     record Attempt(NodeConnection connection, long msgId) {}
@@ -72,6 +76,9 @@ final class NodeConnection {
          */
         void closed(NodeConnection connection, String reason, boolean wasInUse);
 
+        /** The node has said that the one with this id would serve the client faster. */
+        void recommended(NodeConnection from, String nodeId);
+
         /** The node does not accept the client's credentials. */
         void credentialsRejected(RpcError error);
     }
@@ -81,7 +88,8 @@ final class NodeConnection {
         /** Returns whether the request can be sent again, so that a silent connection may be given up. */
         boolean isRepeatable();
 
-        void replied(Attempt attempt, JsonNode body);
+        /** A reply has arrived, with a JSON object as its body. */
+        void replied(Attempt attempt, String type, byte[] body);
 
         /** The connection has closed before the reply arrived. */
         void lost(Attempt attempt, String reason);
@@ -104,6 +112,13 @@ final class NodeConnection {
     /** Present while a probe is unanswered. */
     private @Nullable Future<?> probeTimer;
 
+    /** The requests that have not been written yet. */
+    private @Nullable ByteBuf batch;
+
+    /** The initial capacity of the next batch, which is likely to be as large. */
+    private int lastBatchBytes;
+
+    private boolean usesFrames;
     private long lastId;
     private long authenticationId = -1;
     private long probeId = -1;
@@ -159,6 +174,7 @@ final class NodeConnection {
         var connecting = new Bootstrap()
                 .group(config.loop())
                 .channel(NioSocketChannel.class)
+                .option(ChannelOption.ALLOCATOR, Channels.ALLOCATOR)
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0) // the probe has a timeout
                 .handler(new ChannelInitializer<>() {
@@ -167,15 +183,14 @@ final class NodeConnection {
                         config.credentials()
                                 .newEngine(address.host(), address.port())
                                 .ifPresent(engine -> created.pipeline().addLast(secure(engine)));
-                        // An older node sends replies that are longer than the requests it accepts.
-                        var lines = new LineBasedFrameDecoder(Math.toIntExact(ClientProtocol.MAX_QUEUED_BYTES));
-                        created.pipeline().addLast(lines, new Replies());
+                        created.pipeline().addLast(new ReplyDecoder(), new Replies());
                     }
                 })
                 .connect(ip, address.port());
         var created = connecting.channel();
         channel = created;
         isPingUnknown = false;
+        usesFrames = false;
         connecting.addListener((ChannelFuture connected) -> {
             if (connected.isSuccess()) {
                 config.credentials().token().ifPresent(token -> authenticate(created, token));
@@ -228,15 +243,35 @@ final class NodeConnection {
      *
      * @param json a JSON object without {@code msg_id}
      */
-    Attempt send(byte[] json, ReplyHandler handler) {
+    Attempt send(String type, byte[] json, ReplyHandler handler) {
         var attempt = new Attempt(this, ++lastId);
         open.put(attempt.msgId(), handler);
-        var line = Unpooled.wrappedBuffer(
-                Unpooled.wrappedBuffer(idField(attempt.msgId())),
-                Unpooled.wrappedBuffer(json, 1, json.length - 1),
-                Unpooled.wrappedBuffer(LINE_BREAK));
-        Channels.send(Objects.requireNonNull(channel), line);
+        var out = batch;
+        if (out == null) {
+            out = Channels.ALLOCATOR.ioBuffer(lastBatchBytes);
+            batch = out;
+            config.loop().execute(this::flush);
+        }
+        if (usesFrames && ClientFrame.supports(type)) {
+            new ClientFrame(attempt.msgId(), type, json).writeTo(out);
+        } else {
+            out.writeBytes(idField(attempt.msgId()))
+                    .writeBytes(json, 1, json.length - 1)
+                    .writeByte('\n');
+        }
+        if (out.readableBytes() >= FULL_BATCH_BYTES) {
+            flush();
+        }
         return attempt;
+    }
+
+    private void flush() {
+        var full = batch;
+        if (full != null) {
+            batch = null;
+            lastBatchBytes = Math.min(full.readableBytes(), 2 * FULL_BATCH_BYTES);
+            Channels.send(Objects.requireNonNull(channel), full);
+        }
     }
 
     /** Stops waiting for a reply. If no other reply is due, the connection closes, which discards any unsent bytes. */
@@ -267,6 +302,10 @@ final class NodeConnection {
         boolean wasInUse = endProbe() || !open.isEmpty();
         channel = null;
         hasAnswered = false;
+        if (batch != null) {
+            batch.release();
+            batch = null;
+        }
         var lost = new LinkedHashMap<>(open);
         open.clear();
         if (closing.isOpen()) {
@@ -286,18 +325,20 @@ final class NodeConnection {
         return timer != null;
     }
 
-    private void receive(JsonNode message) {
+    private void receive(JsonNode message) throws IOException {
         var body = message.path("body");
         long id = body.path("in_reply_to").asLong();
-        int code = body.path("type").asText().equals(ErrorBody.TYPE)
-                ? body.path("code").asInt(-1)
-                : -1;
+        var type = body.path("type").asText();
+        int code = type.equals(ErrorBody.TYPE) ? body.path("code").asInt(-1) : -1;
         if (id == authenticationId || id == 0) {
-            // Only errors matter here; a message that the service has pushed is ignored. An older node does not
-            // know how to authenticate, and admits every client.
+            // A message that the service has pushed is ignored. An older node does not know how to authenticate, and
+            // admits every client.
             if (code >= 0 && code != ErrorCode.NOT_SUPPORTED.value()) {
                 connectionRefused(
                         new RpcError(new ErrorCode(code), body.path("text").asText()));
+            } else if (type.equals(ClientProtocol.REDIRECT)) {
+                listener.recommended(
+                        this, body.path(ClientProtocol.REDIRECT_FIELD).asText());
             }
             return;
         }
@@ -307,12 +348,17 @@ final class NodeConnection {
         }
         nodeId = message.path("src").asText(nodeId);
         isPingUnknown |= id == probeId && code == ErrorCode.NOT_SUPPORTED.value();
+        usesFrames |= id == probeId && body.path(ClientProtocol.FRAMES_FIELD).asInt() >= ClientFrame.VERSION;
+        receive(id, type, TrustedJson.write(body));
+    }
+
+    private void receive(long id, String type, byte[] body) {
         hasAnswered = true;
         heardNanos = System.nanoTime();
         var handler = open.remove(id);
         boolean wasProbing = endProbe();
         if (handler != null) {
-            handler.replied(new Attempt(this, id), body);
+            handler.replied(new Attempt(this, id), type, body);
         }
         if (isRetired) {
             retire();
@@ -338,23 +384,37 @@ final class NodeConnection {
                 : address + " (" + literal + ")";
     }
 
-    private final class Replies extends SimpleChannelInboundHandler<ByteBuf> {
+    /** Splits the input into frames and lines. */
+    private final class ReplyDecoder extends LineBasedFrameDecoder {
+        ReplyDecoder() {
+            // An older node sends replies that are longer than the requests it accepts.
+            super(Math.toIntExact(ClientProtocol.MAX_QUEUED_BYTES));
+        }
+
         @Override
-        protected void channelRead0(ChannelHandlerContext context, ByteBuf line) {
+        protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
+            return usesFrames && ClientFrame.isNext(in) ? ClientFrame.read(in) : super.decode(context, in);
+        }
+    }
+
+    private final class Replies extends SimpleChannelInboundHandler<Object> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, Object reply) {
             if (!context.channel().equals(channel)) {
                 return;
             }
-            JsonNode message;
+            if (reply instanceof ClientFrame frame) {
+                receive(frame.id(), frame.type(), frame.body());
+                return;
+            }
             try {
-                message = TrustedJson.readTree(ByteBufUtil.getBytes(line));
+                receive(TrustedJson.readTree(ByteBufUtil.getBytes((ByteBuf) reply)));
             } catch (IOException e) {
                 close(
                         hasAnswered
                                 ? "a reply is unreadable: " + e.getMessage()
                                 : "it does not answer in JSON; use the address of the node's --listen, not of --http");
-                return;
             }
-            receive(message);
         }
 
         @Override

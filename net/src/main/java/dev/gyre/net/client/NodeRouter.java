@@ -23,12 +23,18 @@ import org.jspecify.annotations.Nullable;
  * addresses in turn, and takes the least recently chosen IP address of each name. A lookup or a probe that takes too
  * long is not cancelled: the router also tries the next address, and takes whichever node answers first. A frozen node
  * therefore costs little time, and a slow network still works.
+ *
+ * <p>If the current node {@linkplain #prefer recommends} another, the router looks for that one in the background, and
+ * changes over only when it has answered. Requests never wait for a node that may be unreachable from here.
  */
 final class NodeRouter implements AutoCloseable {
     private static final long MIN_PAUSE_MILLIS = 50;
 
     /** Limits the rate of connections to a cluster that is down, without delaying its clients much when it is back. */
     private static final long MAX_PAUSE_MILLIS = 400;
+
+    /** How long to ignore further recommendations of a node that may not be among the client's addresses. */
+    private static final long SEARCH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** One of the addresses that the client was given. */
     private static final class Target {
@@ -62,6 +68,11 @@ final class NodeRouter implements AutoCloseable {
     /** Present while the router waits for a lookup, a probe or the end of a pause. */
     private @Nullable Future<?> timer;
 
+    /** The id of the node to change to as soon as it answers a probe. */
+    private @Nullable String preferred;
+
+    private @Nullable String searched;
+    private long searchedNanos;
     private int nextTarget;
     private int failuresInRound;
     private long pauseMillis = MIN_PAUSE_MILLIS;
@@ -158,6 +169,7 @@ final class NodeRouter implements AutoCloseable {
 
     private void choose(@Nullable NodeConnection connection) {
         current = connection;
+        preferred = null;
         resolving = null;
         if (timer != null) {
             timer.cancel(false);
@@ -191,7 +203,7 @@ final class NodeRouter implements AutoCloseable {
 
     /** Takes a node that has answered a probe, unless another one has answered first. */
     void responsive(NodeConnection connection) {
-        if (connection.equals(current) || timer != null) {
+        if (connection.equals(current) || timer != null || connection.nodeId().equals(preferred)) {
             choose(connection);
             failures.clear();
             failuresInRound = 0;
@@ -219,15 +231,48 @@ final class NodeRouter implements AutoCloseable {
     /** Sends later requests to the node with this id, or, if its address is not known yet, to the next one. */
     void redirect(NodeConnection from, String nodeId) {
         leave(from);
-        targets.stream()
+        named(nodeId).filter(named -> current == null).ifPresent(named -> {
+            choose(named);
+            loop.execute(onChange);
+        });
+    }
+
+    /** Starts to look for the node that the current one has recommended. */
+    void prefer(NodeConnection from, String nodeId) {
+        if (!from.equals(current)) {
+            return;
+        }
+        preferred = nodeId;
+        named(nodeId).ifPresent(NodeConnection::probe);
+        long now = System.nanoTime();
+        if (named(nodeId).isEmpty() && (!nodeId.equals(searched) || now - searchedNanos >= SEARCH_INTERVAL_NANOS)) {
+            searched = nodeId;
+            searchedNanos = now;
+            targets.forEach(this::identify);
+        }
+    }
+
+    /** Probes the other nodes at an address, whose answers reveal their ids. */
+    private void identify(Target target) {
+        var unused = resolver.lookUp(target.address.host())
+                .thenAcceptAsync(
+                        found -> {
+                            if (preferred != null && !found.isEmpty()) {
+                                update(target, found);
+                                target.connections.values().stream()
+                                        .filter(connection -> !connection.equals(current))
+                                        .toList()
+                                        .forEach(NodeConnection::probe);
+                            }
+                        },
+                        loop);
+    }
+
+    private Optional<NodeConnection> named(String nodeId) {
+        return targets.stream()
                 .flatMap(target -> target.connections.values().stream())
                 .filter(connection -> connection.nodeId().equals(nodeId))
-                .findFirst()
-                .filter(named -> current == null)
-                .ifPresent(named -> {
-                    choose(named);
-                    loop.execute(onChange);
-                });
+                .findFirst();
     }
 
     /** Explains why no node is responsive. */

@@ -67,7 +67,8 @@ public final class ClientGateway {
     }
 
     /** Returns the queue of a client, or null if it has disconnected or belongs to another node. */
-    @Nullable ClientQueue queueOf(ClientId client) {
+    @Nullable
+    ClientQueue queueOf(ClientId client) {
         return client.node().equals(nodeId) ? queues.get(client.connection()) : null;
     }
 
@@ -86,10 +87,16 @@ public final class ClientGateway {
         return inbox.protocolOf(type) != null;
     }
 
+    /** Parses the frame of a trusted client. */
+    LineMessage read(ClientFrame frame, long number) {
+        var type = frame.type();
+        return LineMessage.ofRequest(
+                ClientId.DEFAULT_NAME, nodeId, type, frame.id(), frame.body(), number, inbox.protocolOf(type));
+    }
+
     /** Passes a message to the node, and returns the error for the client if the inbox refuses it. */
-    Optional<RpcError> submit(
-            ClientId sender, Principal principal, LineMessage message, int bytes, ReadThrottle throttle) {
-        boolean isAccepted = inbox.offer(new ClientMessage(sender.qualified(), principal, message), bytes, throttle);
+    Optional<RpcError> submit(ClientMessage message, int bytes, ReadThrottle throttle) {
+        boolean isAccepted = inbox.offer(message, bytes, throttle);
         return isAccepted ? Optional.empty() : Optional.of(inbox.refusal());
     }
 
@@ -101,7 +108,10 @@ public final class ClientGateway {
     public Optional<RpcError> submitBody(long connection, Principal principal, ByteBuf body) throws MalformedLine {
         var message = parser().readBody(body, NodeSecurity.isTrusted(principal));
         var sender = new ClientId(ClientId.DEFAULT_NAME, connection, nodeId);
-        return submit(sender, principal, message, body.readableBytes(), ReadThrottle.none());
+        return submit(
+                new ClientMessage(sender.qualified(), principal, message, false),
+                body.readableBytes(),
+                ReadThrottle.none());
     }
 
     /** Returns the error for a client that exceeds the connection limit. */

@@ -13,8 +13,10 @@ import java.util.OptionalLong;
  *
  * @param src a {@linkplain ClientId#qualified qualified} client id
  * @param principal the identity that the connection has authenticated
+ * @param offersFrames whether this is a ping, after which the connection accepts frames
  */
-record ClientMessage(String src, Principal principal, LineMessage line) implements IncomingMessage {
+record ClientMessage(String src, Principal principal, LineMessage line, boolean offersFrames)
+        implements IncomingMessage {
     @Override
     public String dest() {
         return line.dest();

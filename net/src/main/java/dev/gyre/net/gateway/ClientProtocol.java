@@ -2,7 +2,7 @@ package dev.gyre.net.gateway;
 
 import dev.gyre.core.host.StdioHost;
 
-/** The size limits of the client protocol, which both of its ends observe. */
+/** The limits and names of the client protocol, which both of its ends observe. */
 public final class ClientProtocol {
     /** The limit of a line or an HTTP request body. It is the same as on standard input. */
     public static final int MAX_LINE_BYTES = StdioHost.MAX_LINE_BYTES;
@@ -12,6 +12,15 @@ public final class ClientProtocol {
 
     /** The replies that may wait for one client: two of the longest. A client that is further behind is not reading. */
     public static final long MAX_QUEUED_BYTES = 2L * MAX_LINE_BYTES;
+
+    /** The field in the answer to a ping that has the newest version of {@link ClientFrame} that the node reads. */
+    public static final String FRAMES_FIELD = "frames";
+
+    /** The type of the message in which a node recommends another to a client that uses frames. */
+    public static final String REDIRECT = "gyre_redirect";
+
+    /** The field of that message which has the other node's id. */
+    public static final String REDIRECT_FIELD = "node";
 
     private ClientProtocol() {}
 }

@@ -28,9 +28,17 @@ public enum HostRequest {
 
     /** Returns the line that confirms such a request. */
     byte[] confirmation(String node, String client, OptionalLong msgId) {
+        return confirmation(node, client, msgId, false);
+    }
+
+    /** Returns a confirmation that may also tell the client that it can send {@link ClientFrame}s. */
+    byte[] confirmation(String node, String client, OptionalLong msgId, boolean offersFrames) {
         var message = Json.MAPPER.createObjectNode().put("src", node).put("dest", client);
         var body = message.putObject("body").put("type", type + "_ok");
         msgId.ifPresent(id -> body.put("in_reply_to", id));
+        if (offersFrames) {
+            body.put(ClientProtocol.FRAMES_FIELD, ClientFrame.VERSION);
+        }
         return (message + "\n").getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -3,11 +3,16 @@ package dev.gyre.net.gateway;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.IncomingMessage;
+import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.LineEncoder;
 import dev.gyre.core.codec.LineWriteBuffer;
+import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.net.channel.ConnectionLog;
 import dev.gyre.net.channel.SendQueue;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -36,26 +41,60 @@ public final class ReplyWriter {
      */
     public <M> @Nullable SendQueue write(
             ClientId client, OptionalLong msgId, OptionalLong inReplyTo, M payload, PayloadTypes<M> types) {
+        var queue = gateway.queueOf(client);
+        var type = types.of(payload);
+        boolean isPlainReply = inReplyTo.isPresent() && msgId.isEmpty();
+        if (queue != null && queue.usesFrames() && isPlainReply && ClientFrame.supports(type.name())) {
+            var body = bodyOf(type, payload);
+            if (body.length <= queue.maxMessageBytes()) {
+                queue.append(new ClientFrame(inReplyTo.getAsLong(), type.name(), body));
+            } else {
+                refuseTooLarge(queue, client, inReplyTo, type, body.length);
+            }
+            return queue;
+        }
         encoder.encode(nodeId, client.name(), msgId, inReplyTo, payload, types);
         var line = lines.drain();
-        var queue = gateway.queueOf(client);
-        if (queue == null) {
-            return null;
+        if (queue != null && line.length - 1 <= queue.maxMessageBytes()) {
+            queue.append(line, inReplyTo.isPresent());
+        } else if (queue != null) {
+            refuseTooLarge(queue, client, inReplyTo, type, line.length - 1);
         }
-        if (line.length - 1 > queue.maxMessageBytes()) {
-            var text = "a \"" + types.of(payload).name() + "\" message of " + (line.length - 1)
-                    + " bytes is too large: a client can receive at most " + queue.maxMessageBytes();
-            if (inReplyTo.isEmpty()) {
-                throw new IllegalArgumentException(text);
-            }
-            // The request has been executed, so the error must not be a definite one.
-            log.warn("cannot reply to a client: " + text);
-            var error = new ErrorBody(ErrorCode.CRASH.value(), "the reply cannot be sent: " + text);
-            encoder.encode(nodeId, client.name(), OptionalLong.empty(), inReplyTo, error, ErrorBody.TYPES);
-            line = lines.drain();
-        }
-        queue.append(line, inReplyTo.isPresent());
         return queue;
+    }
+
+    private static byte[] bodyOf(PayloadType<?> type, Object payload) {
+        try {
+            return TrustedJson.writeBody(type, payload);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "a \"" + type.name() + "\" reply cannot be written: " + TrustedJson.explain(e), e);
+        }
+    }
+
+    private void refuseTooLarge(
+            ClientQueue queue, ClientId client, OptionalLong inReplyTo, PayloadType<?> type, int bytes) {
+        var text = "a \"" + type.name() + "\" message of " + bytes
+                + " bytes is too large: a client can receive at most " + queue.maxMessageBytes();
+        if (inReplyTo.isEmpty()) {
+            throw new IllegalArgumentException(text);
+        }
+        // The request has been executed, so the error must not be a definite one.
+        log.warn("cannot reply to a client: " + text);
+        var error = new ErrorBody(ErrorCode.CRASH.value(), "the reply cannot be sent: " + text);
+        encoder.encode(nodeId, client.name(), OptionalLong.empty(), inReplyTo, error, ErrorBody.TYPES);
+        queue.append(lines.drain(), true);
+    }
+
+    /** Recommends another node to a client, unless the client cannot use that advice or has just received it. */
+    public void redirect(ClientId client, String node) {
+        var queue = gateway.queueOf(client);
+        if (queue != null && queue.isRedirectDue()) {
+            var message = Json.MAPPER.createObjectNode().put("src", nodeId).put("dest", client.name());
+            message.putObject("body").put("type", ClientProtocol.REDIRECT).put(ClientProtocol.REDIRECT_FIELD, node);
+            queue.append((message + "\n").getBytes(StandardCharsets.UTF_8), false);
+            queue.flush();
+        }
     }
 
     /**
@@ -63,14 +102,14 @@ public final class ReplyWriter {
      * answered here rather than by the network threads, so that the answer proves that the node's thread is running.
      */
     public boolean answerIfPing(IncomingMessage message) {
-        if (!(message instanceof ClientMessage) || !HostRequest.PING.is(message.type())) {
+        if (!(message instanceof ClientMessage request) || !HostRequest.PING.is(message.type())) {
             return false;
         }
         var client = ClientId.parse(message.src()).orElseThrow();
         var queue = gateway.queueOf(client);
         if (queue != null) {
             queue.append(
-                    HostRequest.PING.confirmation(nodeId, client.name(), message.msgId()),
+                    HostRequest.PING.confirmation(nodeId, client.name(), message.msgId(), request.offersFrames()),
                     message.msgId().isPresent());
             queue.flush();
         }

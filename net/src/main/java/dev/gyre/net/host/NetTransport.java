@@ -16,6 +16,7 @@ import dev.gyre.net.peer.LoopbackLink;
 import dev.gyre.net.peer.PeerLinks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,11 @@ final class NetTransport implements Transport {
 
     /** The queues that have been written to in this turn. */
     private final List<SendQueue> unflushed = new ArrayList<>();
+
+    /** The client that was last addressed. Replies come in runs, so this saves parsing most ids. */
+    private String lastClientText = "";
+
+    private Optional<ClientId> lastClient = Optional.empty();
 
     NetTransport(String nodeId, NodeNetwork network, InProcessCalls<?> calls, NodeMonitor monitor) {
         this.nodeId = nodeId;
@@ -62,7 +68,7 @@ final class NetTransport implements Transport {
             calls.complete(inReplyTo, types.of(payload).name(), payload);
             return;
         }
-        var client = ClientId.parse(dest);
+        var client = clientOf(dest);
         if (client.isPresent()) {
             var queue = replies.write(client.get(), msgId, inReplyTo, payload, types);
             if (queue != null) {
@@ -75,6 +81,28 @@ final class NetTransport implements Transport {
             link.append(msgId, inReplyTo, payload, types);
             scheduleFlush(link);
         }
+    }
+
+    private Optional<ClientId> clientOf(String id) {
+        if (id.equals(lastClientText)) {
+            return lastClient;
+        }
+        var client = ClientId.parse(id);
+        if (client.isPresent()) {
+            lastClientText = id;
+            lastClient = client;
+        }
+        return client;
+    }
+
+    @Override
+    public void recommend(String client, String node) {
+        clientOf(client).ifPresent(id -> replies.redirect(id, node));
+    }
+
+    @Override
+    public boolean maySyncInline() {
+        return true;
     }
 
     private void scheduleFlush(SendQueue queue) {

@@ -10,8 +10,8 @@ import dev.gyre.net.channel.ConnectionLog;
 import dev.gyre.net.channel.ConnectionSlots;
 import dev.gyre.net.channel.Endpoint;
 import dev.gyre.net.channel.NodeInbox;
+import dev.gyre.net.gateway.ClientEndpoint;
 import dev.gyre.net.gateway.ClientGateway;
-import dev.gyre.net.gateway.LineEndpoint;
 import dev.gyre.net.gateway.ReplyWriter;
 import dev.gyre.net.http.HttpEndpoint;
 import dev.gyre.net.http.NodeReport;
@@ -47,6 +47,7 @@ final class NodeNetwork implements AutoCloseable {
     private final Ports.Port mainPort;
     private final Optional<Ports.Port> httpPort;
     private final Optional<Ports.Port> probePort;
+    private final PeerEventLoop peerLoop;
     private final NodeInbox inbox;
     private final ClientGateway clients;
     private final PeerLinks peers;
@@ -76,7 +77,7 @@ final class NodeNetwork implements AutoCloseable {
             ports.close();
             throw e;
         }
-        var peerLoop = new PeerEventLoop(nodeThread);
+        this.peerLoop = new PeerEventLoop(nodeThread);
         this.inbox = new NodeInbox(nodeId, peerLoop);
         this.clients = new ClientGateway(nodeId, inbox, slots);
         this.peers = new PeerLinks(settings, options, mainPort.address(), security, peerLoop);
@@ -85,7 +86,9 @@ final class NodeNetwork implements AutoCloseable {
     /** Starts to accept connections at all ports, and to connect to the peers. */
     void start(NodeReport report) {
         var main = ProtocolDetector.between(
-                new PeerEndpoint(peers, inbox, security, log), new LineEndpoint(clients, security, log), log);
+                new PeerEndpoint(peers, inbox, security, log),
+                new ClientEndpoint(clients, security, log, peerLoop),
+                log);
         accept(mainPort, true, main);
         // A browser that is asked for a certificate prompts its user, so HTTP asks only if one could be accepted.
         httpPort.ifPresent(

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * transmission itself.
  *
  * <p>As a consequence, a node whose service blocks stops sending heartbeats, and its peers close their connections.
- * Clients and HTTP are served by other threads.
+ * HTTP and all but a few busy clients are served by other threads.
  */
 public final class PeerEventLoop extends ManualIoEventLoop implements SocketPoller {
     /** How often a shutdown checks for channels of other event loops, whose closing does not wake this one. */

@@ -112,6 +112,11 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         return List.copyOf(groups.keySet());
     }
 
+    /** Returns whether the node has exactly one group. */
+    public boolean hasOneGroup() {
+        return groups.size() == 1;
+    }
+
     /** Returns the group with the given name, if there is one. */
     public Optional<Group<?>> find(String name) {
         return Optional.ofNullable(groups.get(name));

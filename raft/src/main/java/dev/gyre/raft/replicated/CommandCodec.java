@@ -46,8 +46,8 @@ final class CommandCodec<M> implements EntryCodec<Command<M>> {
         int client = 1;
         int clientEnd = endOfObject(bytes, client);
         int request = clientEnd + 1;
-        int requestEnd = endOfObject(bytes, request);
-        if (requestEnd != bytes.length - 1 || bytes[0] != '[' || bytes[clientEnd] != ',' || bytes[requestEnd] != ']') {
+        int requestEnd = bytes.length - 1;
+        if (request >= requestEnd || bytes[0] != '[' || bytes[clientEnd] != ',' || bytes[requestEnd] != ']') {
             throw new IllegalArgumentException(NOT_A_COMMAND);
         }
         return new Command<>(

@@ -65,6 +65,12 @@ final class BackgroundExecutor {
         pending++;
     }
 
+    /** Runs a task on the node's thread. Like a submitted one, it ends by calling {@link #finished}. */
+    void runHere(Runnable task) {
+        pending++;
+        task.run();
+    }
+
     /**
      * Runs {@code work} in the pool, and completes the returned promise on the node's thread.
      *

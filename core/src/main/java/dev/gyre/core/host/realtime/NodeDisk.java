@@ -27,6 +27,7 @@ final class NodeDisk implements AutoCloseable {
     private final String nodeId;
     private final StorageOpener opener;
     private final BackgroundExecutor syncer;
+    private final SyncScheduler syncs;
     private final BackgroundExecutor worker;
     private @Nullable Storage files;
 
@@ -40,14 +41,24 @@ final class NodeDisk implements AutoCloseable {
         this.nodeId = nodeId;
         this.opener = opener;
         this.syncer = new BackgroundExecutor(threads + "disk", 1, loop);
+        this.syncs = new SyncScheduler(syncer, System::nanoTime);
         this.worker = new BackgroundExecutor(threads + "files", WORK_THREADS, loop);
     }
 
     Storage storage() {
         if (files == null) {
-            files = opener.open(syncer::submit, syncer::finished);
+            files = opener.open(syncs::submit, syncer::finished);
         }
         return files;
+    }
+
+    /**
+     * Starts the sync that the turn has requested, if it has not started yet.
+     *
+     * @param isIdle whether the node has nothing else to do, and so may wait for a fast disk itself
+     */
+    void endTurn(boolean isIdle) {
+        syncs.endTurn(isIdle && !worker.isBusy());
     }
 
     /** See {@link StorageFile#background}. */
@@ -63,11 +74,12 @@ final class NodeDisk implements AutoCloseable {
 
     /** Returns whether there is a sync or a file operation that a graceful shutdown has to wait for. */
     boolean isBusy() {
-        return syncer.isBusy() || worker.isBusy();
+        return syncs.isBusy() || worker.isBusy();
     }
 
     @Override
     public void close() {
+        syncs.endTurn(false);
         boolean hasWorked = worker.closeAndWait();
         boolean hasSynced = syncer.closeAndWait();
         if (!hasWorked || !hasSynced) {

@@ -160,6 +160,7 @@ public final class RealTimeNode implements AutoCloseable {
             }
             transport.flush();
             inbox.fetch();
+            disk.endTurn(transport.maySyncInline() && inbox.isEmpty());
             if (taken > 0 || !inbox.isEmpty()) {
                 wasActive = true;
             } else if (shutdown == ShutdownPhase.DRAINING && !isBusy()) {
@@ -324,6 +325,11 @@ public final class RealTimeNode implements AutoCloseable {
         @Override
         public PeerDirectory peers() {
             return transport.peers();
+        }
+
+        @Override
+        public void recommend(String client, String node) {
+            transport.recommend(client, node);
         }
 
         @Override

@@ -5,6 +5,7 @@ import dev.gyre.core.Monitoring;
 import dev.gyre.core.PeerDirectory;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.loop.HostPort;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** The part of a real-time host that receives and sends messages. Its methods are called on the node's thread. */
 public interface Transport {
     /** Returns the next incoming message, usually from the node's {@link Inbox}, or null if there is none. */
-    @Nullable IncomingMessage poll();
+    @Nullable
+    IncomingMessage poll();
 
     /**
      * Sends a message, or buffers it until {@link #flush}, without waiting for the receiver.
@@ -62,6 +64,14 @@ public interface Transport {
     /** Returns the host's addresses of peers. The node's loop tracks membership itself. */
     default PeerDirectory peers() {
         return PeerDirectory.NONE;
+    }
+
+    /** See {@link HostPort#recommend}. */
+    default void recommend(String client, String node) {}
+
+    /** Returns whether the node may perform a sync on its own thread when it is idle and its disk is fast. */
+    default boolean maySyncInline() {
+        return false;
     }
 
     /** Returns the authorizer for requests of clients. */

@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits a client's input into lines, which it passes on as buffers. The last line needs no line break. A line that is
- * too long is skipped without being kept, and passed on as {@link TooLong}.
+ * too long is skipped without being kept, and passed on as {@link TooLong}. Once they are
+ * {@linkplain #acceptFrames accepted}, {@link ClientFrame}s may come between the lines.
  */
-final class RequestLineDecoder extends ByteToMessageDecoder {
+final class RequestDecoder extends ByteToMessageDecoder {
     /** How long the end of a skipped line is waited for; its {@code msg_id} may be there. */
     private static final long SKIP_SECONDS = 5;
 
@@ -30,19 +31,52 @@ final class RequestLineDecoder extends ByteToMessageDecoder {
     private record Skipping(MsgIdScanner scanner, Future<?> deadline) {}
 
     private final IntUnaryOperator maxLineBytes;
+    private boolean acceptsFrames;
     private int searchedBytes;
     private @Nullable Skipping skipping;
 
     /**
      * Creates a decoder that asks {@code maxLineBytes} for the limit of a line, given the length that it has so far.
      */
-    RequestLineDecoder(IntUnaryOperator maxLineBytes) {
+    RequestDecoder(IntUnaryOperator maxLineBytes) {
         this.maxLineBytes = maxLineBytes;
     }
 
-    /** Decodes at most one line, which is handled before the next call, and may change the limit. */
+    void acceptFrames() {
+        acceptsFrames = true;
+    }
+
+    /** Decodes at most one request, which is handled before the next call, and may change the limit. */
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        if (isAtFrame(in)) {
+            decodeFrame(in, out);
+        } else {
+            decodeLine(context, in, out);
+        }
+    }
+
+    private boolean isAtFrame(ByteBuf in) {
+        return acceptsFrames && skipping == null && ClientFrame.isNext(in);
+    }
+
+    private void decodeFrame(ByteBuf in, List<Object> out) {
+        if (in.readableBytes() < ClientFrame.HEADER_BYTES) {
+            return;
+        }
+        int length = ClientFrame.nextBodyBytes(in);
+        if (length > maxLineBytes.applyAsInt(length)) {
+            out.add(new TooLong(OptionalLong.of(ClientFrame.nextId(in)), false));
+            in.skipBytes(in.readableBytes());
+            return;
+        }
+        var frame = ClientFrame.read(in);
+        if (frame != null) {
+            out.add(frame);
+        }
+    }
+
+    private void decodeLine(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         int end = in.indexOf(in.readerIndex() + searchedBytes, in.writerIndex(), (byte) '\n');
         int length = end < 0 ? in.readableBytes() : end - in.readerIndex();
         if (skipping == null && length > maxLineBytes.applyAsInt(length)) {
@@ -67,7 +101,7 @@ final class RequestLineDecoder extends ByteToMessageDecoder {
     @Override
     protected void decodeLast(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
         endSkipping(out);
-        if (in.isReadable()) {
+        if (in.isReadable() && !isAtFrame(in)) {
             searchedBytes = 0;
             out.add(in.readRetainedSlice(in.readableBytes()));
         }

@@ -4,9 +4,16 @@ import dev.gyre.net.channel.Channels;
 import dev.gyre.net.channel.ConnectionLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** The outgoing messages for a client that is connected with JSON lines. */
-final class LineReplyQueue extends ClientQueue {
+/**
+ * The outgoing messages for a client that is connected to the main port.
+ *
+ * <p>The channel may {@linkplain ThreadPlacement move} between event loops, so tasks that are given to its current loop
+ * could overtake each other. Writes therefore wait in a queue of their own, which only the channel's loop drains.
+ */
+final class ReplyQueue extends ClientQueue {
     /** Observes the batches that are written to the channel. */
     interface Listener {
         /**
@@ -21,9 +28,13 @@ final class LineReplyQueue extends ClientQueue {
     private final Channel channel;
     private final Listener listener;
     private final ConnectionLog log;
+
+    /** Bounded by the limit on waiting bytes. */
+    private final Queue<Runnable> writes = new ConcurrentLinkedQueue<>();
+
     private int repliesInBatch;
 
-    LineReplyQueue(Channel channel, Listener listener, ConnectionLog log) {
+    ReplyQueue(Channel channel, Listener listener, ConnectionLog log) {
         this.channel = channel;
         this.listener = listener;
         this.log = log;
@@ -35,8 +46,8 @@ final class LineReplyQueue extends ClientQueue {
     }
 
     @Override
-    void append(byte[] line, boolean isReply) {
-        super.append(line, isReply);
+    void count(boolean isReply) {
+        super.count(isReply);
         if (isReply) {
             repliesInBatch++;
         }
@@ -46,10 +57,23 @@ final class LineReplyQueue extends ClientQueue {
     protected void send(ByteBuf batch, int messages) {
         int replies = repliesInBatch;
         repliesInBatch = 0;
-        channel.eventLoop().execute(() -> {
+        writes.add(() -> {
             write(channel, batch, messages);
             listener.sent(replies, messages - replies);
         });
+        drain();
+    }
+
+    /** Performs the waiting writes, unless the channel is between two event loops. Any thread may call this. */
+    void drain() {
+        var loop = channel.eventLoop();
+        if (!loop.inEventLoop()) {
+            loop.execute(this::drain);
+        } else if (channel.isRegistered() || !channel.isOpen()) {
+            for (var write = writes.poll(); write != null; write = writes.poll()) {
+                write.run();
+            }
+        }
     }
 
     @Override
@@ -72,6 +96,7 @@ final class LineReplyQueue extends ClientQueue {
 
     @Override
     public void close() {
-        Channels.closeAfterWrites(channel);
+        writes.add(() -> Channels.closeAfterWrites(channel));
+        drain();
     }
 }

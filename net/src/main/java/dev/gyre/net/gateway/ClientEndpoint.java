@@ -6,19 +6,18 @@ import dev.gyre.net.channel.ConnectionSlots;
 import dev.gyre.net.channel.Endpoint;
 import dev.gyre.net.security.NodeSecurity;
 import io.netty.channel.Channel;
-import io.netty.handler.timeout.IdleStateHandler;
-import java.util.concurrent.TimeUnit;
+import io.netty.channel.EventLoop;
 
-/** Serves clients that send JSON lines. */
-public final class LineEndpoint implements Endpoint {
-    /** A client that has read nothing for this long, although replies are waiting, is disconnected. */
-    private static final long WRITE_TIMEOUT_SECONDS = 10;
-
+/** Serves the clients at the main port. */
+public final class ClientEndpoint implements Endpoint {
     private final ClientGateway gateway;
     private final NodeSecurity security;
     private final ConnectionLog log;
+    private final ThreadPlacement.Seats seats;
 
-    public LineEndpoint(ClientGateway gateway, NodeSecurity security, ConnectionLog log) {
+    /** @param nodeLoop the event loop that the node's thread runs */
+    public ClientEndpoint(ClientGateway gateway, NodeSecurity security, ConnectionLog log, EventLoop nodeLoop) {
+        this.seats = new ThreadPlacement.Seats(nodeLoop);
         this.gateway = gateway;
         this.security = security;
         this.log = log;
@@ -26,11 +25,8 @@ public final class LineEndpoint implements Endpoint {
 
     @Override
     public void serve(Channel channel, ConnectionSlots.Slot slot, boolean lacksTls) {
-        var handler = new LineHandler(gateway, security, log, slot, channel);
-        channel.pipeline()
-                .addLast(new RequestLineDecoder(handler::maxLineBytes))
-                .addLast(new IdleStateHandler(true, 0, WRITE_TIMEOUT_SECONDS, 0, TimeUnit.SECONDS))
-                .addLast(handler);
+        var handler = new ClientHandler(gateway, security, log, slot, seats, channel);
+        channel.pipeline().addLast(handler.decoder()).addLast(ClientHandler.NAME, handler);
         if (lacksTls) {
             handler.reject(
                     ErrorCode.MALFORMED_REQUEST,

@@ -21,6 +21,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
@@ -28,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves one client that sends JSON lines, on the channel's event loop.
+ * Serves one client that sends JSON lines or frames, on the channel's event loop.
  *
  * <p>The connection is pending until its client is trusted: because of its certificate, because of a token, or because
  * the node has no client authentication. It is then admitted as soon as there is room. Until then, its lines must be
@@ -37,7 +38,12 @@ import org.jspecify.annotations.Nullable;
  * <p>A rejected connection is not closed immediately. The client may have pipelined requests, and would not know
  * whether they were executed, so each line is answered with the same definite error for a moment longer.
  */
-final class LineHandler extends SimpleChannelInboundHandler<Object> {
+final class ClientHandler extends SimpleChannelInboundHandler<Object> implements ThreadPlacement.Listener {
+    /** The handler's name in the pipeline. */
+    static final String NAME = "client";
+
+    /** A client that has read nothing for this long, although replies are waiting, is disconnected. */
+    private static final long WRITE_TIMEOUT_SECONDS = 10;
 
     /** The number of ticks for which a rejected connection stays open; the first may come immediately. */
     private static final int REJECTED_TICKS = 2;
@@ -48,11 +54,18 @@ final class LineHandler extends SimpleChannelInboundHandler<Object> {
     private final ConnectionSlots.Slot slot;
     private final Channel channel;
     private final String nodeId;
-    private final LineReplyQueue replies;
+    private final ReplyQueue replies;
     private final long connection;
     private final ReadThrottle throttle;
     private final ClientActivity activity;
+    private final ThreadPlacement placement;
+    private final RequestDecoder decoder = new RequestDecoder(this::maxLineBytes);
     private @Nullable Future<?> ticks;
+
+    /** The client's latest name, and its id under that name. Few clients use more than one. */
+    private String name = "";
+
+    private String id = "";
     private long lineNumber;
     private Optional<String> token = Optional.empty();
     private Authentication authentication;
@@ -61,11 +74,12 @@ final class LineHandler extends SimpleChannelInboundHandler<Object> {
     private int rejectedTicks;
     private boolean isClosing;
 
-    LineHandler(
+    ClientHandler(
             ClientGateway gateway,
             NodeSecurity security,
             ConnectionLog log,
             ConnectionSlots.Slot slot,
+            ThreadPlacement.Seats seats,
             Channel channel) {
         this.gateway = gateway;
         this.security = security;
@@ -73,31 +87,62 @@ final class LineHandler extends SimpleChannelInboundHandler<Object> {
         this.slot = slot;
         this.channel = channel;
         this.nodeId = gateway.nodeId();
-        this.replies = new LineReplyQueue(channel, this::sent, log);
+        this.replies = new ReplyQueue(channel, this::sent, log);
         this.connection = gateway.register(replies);
         this.throttle = new ReadThrottle(channel);
         this.activity = new ClientActivity(slot.limits().idleTimeout());
+        this.placement = new ThreadPlacement(channel, seats, this);
         this.authentication = security.authenticateClient(token, channel);
+    }
+
+    /** Returns the handler that must precede this one. */
+    RequestDecoder decoder() {
+        return decoder;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         slot.keepWhile(activity::hasOpenRequests);
-        long tick = ClientActivity.TICK.toNanos();
-        ticks = context.executor().scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.NANOSECONDS);
+        startTimers();
         channel.closeFuture().addListener(closed -> closed());
     }
 
-    private void closed() {
-        gateway.unregister(connection);
+    private void startTimers() {
+        long tick = ClientActivity.TICK.toNanos();
+        ticks = channel.eventLoop().scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.NANOSECONDS);
+        channel.pipeline()
+                .addBefore(NAME, null, new IdleStateHandler(true, 0, WRITE_TIMEOUT_SECONDS, 0, TimeUnit.SECONDS));
+    }
+
+    private void stopTicks() {
         if (ticks != null) {
             ticks.cancel(false);
         }
     }
 
+    @Override
+    public void leaving() {
+        stopTicks();
+        channel.pipeline().remove(IdleStateHandler.class);
+    }
+
+    @Override
+    public void arrived() {
+        startTimers();
+        replies.drain();
+        channel.flush(); // the former event loop may have been waiting for room in the socket
+    }
+
+    private void closed() {
+        gateway.unregister(connection);
+        placement.vacate();
+        stopTicks();
+        replies.drain(); // releases what was queued during a move
+    }
+
     /** Returns the limit for a line that has this length so far. Only an admitted client may hold a long one. */
-    int maxLineBytes(int length) {
+    private int maxLineBytes(int length) {
         activity.received();
         if (length > ClientProtocol.MAX_UNTRUSTED_BYTES) {
             admitIfTrusted();
@@ -121,8 +166,10 @@ final class LineHandler extends SimpleChannelInboundHandler<Object> {
         if (isClosing || !channel.isActive()) {
             return;
         }
-        if (next instanceof RequestLineDecoder.TooLong line) {
+        if (next instanceof RequestDecoder.TooLong line) {
             refuseTooLong(line);
+        } else if (next instanceof ClientFrame frame) {
+            read(frame);
         } else if (next instanceof ByteBuf line && !RequestParser.isBlank(line)) {
             admitIfTrusted();
             if (rejection != null) {
@@ -133,6 +180,16 @@ final class LineHandler extends SimpleChannelInboundHandler<Object> {
             } else {
                 read(line);
             }
+        }
+    }
+
+    /** Reads a frame, which only a client that has been admitted can send. */
+    private void read(ClientFrame frame) {
+        replies.useFrames();
+        if (rejection != null) {
+            sendError(ClientId.DEFAULT_NAME, OptionalLong.of(frame.id()), rejection);
+        } else {
+            request(gateway.read(frame, lineNumber), frame.body().length);
         }
     }
 
@@ -209,16 +266,30 @@ final class LineHandler extends SimpleChannelInboundHandler<Object> {
             sendError(message.src(), message.msgId(), notAdmitted());
             return;
         }
-        var sender = new ClientId(message.src(), connection, nodeId);
-        var refusal = gateway.submit(sender, principal, message, bytes, throttle);
+        boolean offersFrames = isAdmitted && HostRequest.PING.is(message.type());
+        if (offersFrames) {
+            decoder.acceptFrames();
+        }
+        var refusal = gateway.submit(
+                new ClientMessage(idOf(message.src()), principal, message, offersFrames), bytes, throttle);
         if (refusal.isPresent()) {
             sendError(message.src(), message.msgId(), refusal.get());
         } else if (message.inReplyTo().isEmpty()) {
             activity.requested(message.msgId().isPresent());
-            if (!isAdmitted) {
+            if (isAdmitted) {
+                placement.requested();
+            } else {
                 slot.renew();
             }
         }
+    }
+
+    private String idOf(String clientName) {
+        if (!clientName.equals(name)) {
+            name = clientName;
+            id = new ClientId(name, connection, nodeId).qualified();
+        }
+        return id;
     }
 
     private RpcError notAdmitted() {
@@ -231,7 +302,7 @@ final class LineHandler extends SimpleChannelInboundHandler<Object> {
                         + " {\"type\":\"authenticate\",\"token\":\"...\"}) or a client certificate from its authority");
     }
 
-    private void refuseTooLong(RequestLineDecoder.TooLong line) {
+    private void refuseTooLong(RequestDecoder.TooLong line) {
         var error = rejection;
         if (error == null && isAdmitted) {
             error = new RpcError(
@@ -290,6 +361,8 @@ final class LineHandler extends SimpleChannelInboundHandler<Object> {
             activity.received(); // the client is not idle: this side has stopped reading
         } else if (activity.tick(slot.isNodeFull())) {
             close();
+        } else if (!isClosing) {
+            placement.tick();
         }
     }
 
