@@ -1,4 +1,4 @@
-/** Benchmarks over loopback TCP: one link, and a dataflow on two processes. */
+/** The benchmark of one link over loopback TCP. */
 @NullMarked
 package dev.gyre.bench.net;
 

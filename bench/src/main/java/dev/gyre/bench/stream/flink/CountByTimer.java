@@ -12,9 +12,9 @@ import org.apache.flink.util.Collector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tumbling count that avoids Flink's window operator, which looks up a window and a timer for every record. Each key
- * has one array, updated in place, with the end and the count of each open window. The first record of a window sets
- * its only timer.
+ * The second stage of a tumbling count, which adds up the counts of {@link PreCountOperator}s. It avoids Flink's window
+ * operator, which looks up a window and a timer for every record. Each key has one array, updated in place, with the end
+ * and the count of each open window. The first record of a window sets its only timer.
  */
 final class CountByTimer extends KeyedProcessFunction<Long, ReusableKeyValueEvent, Tuple3<Long, Long, Long>> {
     private static final long serialVersionUID = 1;
@@ -57,7 +57,7 @@ final class CountByTimer extends KeyedProcessFunction<Long, ReusableKeyValueEven
             }
             windows[at] = end;
         }
-        windows[at + 1]++;
+        windows[at + 1] += event.value;
     }
 
     @Override

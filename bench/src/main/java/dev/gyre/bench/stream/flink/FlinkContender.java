@@ -38,7 +38,7 @@ public final class FlinkContender {
     public static final StreamContender DATA_STREAM = new StreamContender(
             "flink",
             "Flink 2.3.0, DataStream, cluster in the JVM: object reuse, own serializer, mutable state on the heap, source that"
-                    + " emits batches, sink chained, windows by timers, checkpoints in memory, buffer time-out 1 ms for W6",
+                    + " emits batches, sink chained, windows pre-aggregated and by timers, checkpoints in memory, buffer time-out 1 ms for W6",
             FlinkContender::run);
 
     /** Our jobs, unchanged, on Flink. The table compares them with those that are written for it. */
@@ -64,7 +64,7 @@ public final class FlinkContender {
         environment.execute(workload.id());
     }
 
-    static Configuration configuration(Workload workload) {
+    private static Configuration configuration(Workload workload) {
         var configuration = new Configuration();
         configuration.set(PipelineOptions.OBJECT_REUSE, true);
         configuration.set(PipelineOptions.GENERIC_TYPES, false); // no silent fallback to a slow serializer
@@ -96,6 +96,7 @@ public final class FlinkContender {
 
     private static void windows(StreamExecutionEnvironment environment, long lengthMillis) {
         events(environment, true)
+                .transform("pre-count", EVENT_TYPE, new PreCountOperator(lengthMillis))
                 .keyBy(event -> event.key, Types.LONG)
                 .process(new CountByTimer(lengthMillis), WINDOW)
                 .sinkTo(new FlinkTallySink<>((tally, window) -> tally.window(window.f0, window.f1, window.f2)));

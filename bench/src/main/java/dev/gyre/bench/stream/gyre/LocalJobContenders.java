@@ -15,7 +15,7 @@ import java.util.Optional;
 public final class LocalJobContenders {
     static final long NANOS_PER_MILLI = 1_000_000;
 
-    private static final String SETTINGS = "LocalJob, two workers, snapshots in memory, rehearsed for W2";
+    private static final String SETTINGS = "LocalJob, two workers, snapshots in memory";
 
     /** With records that are objects. */
     public static final StreamContender OBJECTS =
@@ -36,7 +36,6 @@ public final class LocalJobContenders {
         var settings = LocalJob.Settings.workers(Feed.PARTITIONS);
         if (workload.hasSnapshots()) {
             settings = settings.snapshotEvery(Duration.ofMillis(Workload.SNAPSHOT_INTERVAL_MILLIS));
-            LocalJob.rehearse();
         }
         try (var running = LocalJob.start(isNumeric ? numbers() : job(workload), settings)) {
             running.await();

@@ -43,7 +43,7 @@ public final class JetCoreContender {
         }
     }
 
-    static Config config(Workload workload) {
+    private static Config config(Workload workload) {
         var config = new Config();
         config.setProperty("hazelcast.logging.type", "slf4j");
         config.setProperty("hazelcast.phone.home.enabled", "false");

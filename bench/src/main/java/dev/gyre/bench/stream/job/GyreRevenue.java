@@ -1,0 +1,76 @@
+package dev.gyre.bench.stream.job;
+
+import dev.gyre.formats.JsonLines;
+import dev.gyre.stream.ClusterJob;
+import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.Aggregate;
+import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.Keyed;
+import dev.gyre.stream.api.WindowResult;
+import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.io.FileSink;
+import dev.gyre.stream.io.TextFiles;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+
+/** The revenue per customer and minute, as a Gyre job. */
+public final class GyreRevenue {
+    record Order(long id, String customer, String country, long cents, long placedAt) {}
+
+    record Totals(long orders, long cents) {}
+
+    record Revenue(String customer, long minute, long orders, long cents) {}
+
+    private GyreRevenue() {}
+
+    private static Job job(Path input, Path output) {
+        Aggregate<Order, Totals, Totals> totals = Aggregate.of(
+                () -> new Totals(0, 0),
+                (sum, order) -> new Totals(sum.orders() + 1, sum.cents() + order.cents()),
+                (one, other) -> new Totals(one.orders() + other.orders(), one.cents() + other.cents()),
+                sum -> sum);
+        return Job.named(
+                "revenue",
+                flow -> flow.types(Order.class, Totals.class)
+                        .source("orders", TextFiles.in(input).as(JsonLines.of(Order.class)))
+                        .assignMillis(Order::placedAt)
+                        .maxOutOfOrderness(Orders.OUT_OF_ORDERNESS)
+                        .keyBy("customer", Order::customer)
+                        .window(Windows.tumbling(Orders.WINDOW))
+                        .aggregate("totals", totals)
+                        .entries()
+                        .map(GyreRevenue::revenue)
+                        .sink("revenue", FileSink.of(output, JsonLines.of(Revenue.class))));
+    }
+
+    private static Revenue revenue(Keyed<String, WindowResult<Totals>> entry) {
+        var window = entry.value();
+        return new Revenue(
+                entry.key(),
+                EventTime.instant(window.start()).toEpochMilli(),
+                window.value().orders(),
+                window.value().cents());
+    }
+
+    /**
+     * Runs the job. The arguments are the input folder, the output folder, the pause between snapshots and the number of
+     * workers. They are followed by the data folder of a {@link LocalJob}, or by the flags of a node of a cluster.
+     */
+    public static void main(String[] args) throws InterruptedException {
+        var job = job(Path.of(args[0]), Path.of(args[1]));
+        var pause = Duration.parse(args[2]);
+        int workers = Integer.parseInt(args[3]);
+        if (args[4].startsWith("--")) {
+            var settings = ClusterJob.Settings.workers(workers).snapshotEvery(pause);
+            ClusterJob.run(node -> job, settings, () -> 0, Arrays.copyOfRange(args, 4, args.length));
+        } else {
+            var settings =
+                    LocalJob.Settings.workers(workers).snapshotEvery(pause).durableIn(Path.of(args[4]));
+            try (var running = LocalJob.start(job, settings)) {
+                running.await();
+            }
+        }
+    }
+}

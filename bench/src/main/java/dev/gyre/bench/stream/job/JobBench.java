@@ -1,0 +1,190 @@
+package dev.gyre.bench.stream.job;
+
+import dev.gyre.bench.AbstractBenchCommand;
+import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.PairedRatio;
+import dev.gyre.bench.Scratch;
+import dev.gyre.bench.raft.ReplicaEndpoints;
+import dev.gyre.core.Outcome;
+import dev.gyre.net.NetClient;
+import dev.gyre.stream.node.JobControl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The {@code bench/run job} benchmark. Times an ordinary job from the start of its processes to its committed output. */
+@Command(
+        name = "bench/run job",
+        description = "Reads orders from files of JSON lines, sums them by customer in tumbling windows, and writes the"
+                + " results to files exactly once: as a LocalJob, as a ClusterJob on three processes, and on Flink.")
+public final class JobBench extends AbstractBenchCommand {
+    private static final int NODES = 3;
+    private static final double TARGET_AGAINST_FLINK = 5;
+    private static final double TARGET_OF_CLUSTER = 0.75;
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
+
+    enum Contender {
+        LOCAL,
+        CLUSTER,
+        FLINK;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    @Option(names = "--only", split = ",", description = "Contenders to run: local, cluster, flink (default: all).")
+    private List<Contender> contenders = List.of(Contender.values());
+
+    @Option(names = "--lines", description = "Lines of input (default: ${DEFAULT-VALUE}).")
+    private long lines = 20_000_000;
+
+    @Option(names = "--keys", description = "Customers; a window has twice as many lines (default: ${DEFAULT-VALUE}).")
+    private int keys = 1_000_000;
+
+    @Option(names = "--workers", description = "Parallelism of local and flink (default: the number of processors).")
+    private int workers = Runtime.getRuntime().availableProcessors();
+
+    @Option(names = "--snapshot-seconds", description = "Pause between two snapshots (default: ${DEFAULT-VALUE}).")
+    private int snapshotSeconds = 1;
+
+    @Option(names = "--rounds", description = "Runs per contender; contenders take turns (default: ${DEFAULT-VALUE}).")
+    private int rounds = 1;
+
+    @Option(names = "--jvm", paramLabel = "OPTION", description = "Options of each JVM (default: none).")
+    private List<String> options = List.of();
+
+    /** Runs the benchmark. */
+    public static void main(String[] args) {
+        new JobBench().runAndExit(args);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (lines < 1 || keys < 1 || workers < 1 || snapshotSeconds < 1 || rounds < 1) {
+            throw usageError("--lines, --keys, --workers, --snapshot-seconds and --rounds must be positive");
+        }
+        var orders = new Orders(lines, keys);
+        var rates = new EnumMap<Contender, List<Double>>(Contender.class);
+        try (var scratch = new Scratch()) {
+            System.out.printf("%s, %s; %,d lines, %,d keys%n", ChildJvm.machine(), scratch.fileSystem(), lines, keys);
+            for (int round = 0; round < rounds; round++) {
+                for (var contender : contenders) {
+                    var input = input(orders, scratch, parallelism(contender));
+                    var folder = scratch.next().toAbsolutePath();
+                    System.out.println("starting " + contender);
+                    var run = run(contender, input, folder);
+                    var difference = orders.check(folder.resolve("output"));
+                    if (difference.isPresent()) {
+                        System.out.println("!!! WRONG: " + contender + ": " + difference.get());
+                        return 1;
+                    }
+                    System.out.printf(
+                            "%-8s %6.1f s %6.1f s of CPU %,11.0f lines/s   output checked%s%n",
+                            contender, run.seconds, run.cpuSeconds, lines / run.seconds, run.remark);
+                    rates.computeIfAbsent(contender, absent -> new ArrayList<>())
+                            .add(lines / run.seconds);
+                    Scratch.delete(folder);
+                }
+            }
+        }
+        printRatio(rates, Contender.LOCAL, Contender.FLINK, TARGET_AGAINST_FLINK);
+        printRatio(rates, Contender.CLUSTER, Contender.LOCAL, TARGET_OF_CLUSTER);
+        return 0;
+    }
+
+    private int parallelism(Contender contender) {
+        return contender == Contender.CLUSTER ? NODES : workers;
+    }
+
+    /**
+     * Returns a folder with one file per worker. A task of Flink reads its files one after another, so that the records
+     * of a second file would be late.
+     */
+    private static Path input(Orders orders, Scratch scratch, int files) throws IOException {
+        var folder = scratch.dir().resolve("input-" + files).toAbsolutePath();
+        if (!Files.exists(folder)) {
+            System.out.println("writing the input as " + files + " files");
+            orders.write(folder, files);
+        }
+        return folder;
+    }
+
+    private record Run(double seconds, double cpuSeconds, String remark) {}
+
+    private Run run(Contender contender, Path input, Path folder) throws IOException, InterruptedException {
+        var arguments = List.of(
+                input.toString(),
+                Files.createDirectories(folder.resolve("output")).toString(),
+                Duration.ofSeconds(snapshotSeconds).toString(),
+                Integer.toString(parallelism(contender)));
+        var data = folder.resolve("data").toString();
+        try (var processes = new JobProcesses()) {
+            var remark = "";
+            if (contender == Contender.CLUSTER) {
+                remark = runCluster(processes, arguments, data);
+            } else {
+                var main = contender == Contender.FLINK ? FlinkRevenue.class : GyreRevenue.class;
+                processes.start(command(main, arguments, data));
+                processes.await(() -> false);
+            }
+            return new Run(processes.elapsed().toMillis() / 1e3, processes.cpu().toMillis() / 1e3, remark);
+        }
+    }
+
+    /** Runs the nodes until the job is complete, and returns a remark on how it went. */
+    private String runCluster(JobProcesses processes, List<String> arguments, String data)
+            throws IOException, InterruptedException {
+        var endpoints = ReplicaEndpoints.together();
+        for (int i = 0; i < NODES; i++) {
+            String[] flags = {
+                "--node", "n" + i, "--listen", endpoints.address(i), "--peers", endpoints.peers(), "--data-dir", data
+            };
+            processes.start(command(GyreRevenue.class, arguments, flags));
+        }
+        try (var client = NetClient.to(endpoints.address(0), JobControl.class)) {
+            processes.await(() -> status(client)
+                    .filter(status -> List.of("complete", "suspended").contains(status.phase()))
+                    .isPresent());
+            var last = status(client).orElseThrow(() -> new IOException("n0 does not report the job's status"));
+            if (!last.phase().equals("complete")) {
+                throw new IOException("the job has not completed: " + last);
+            }
+            return "; %d snapshots, generation %d, %d workers at the end"
+                    .formatted(
+                            last.snapshot(), last.generation(), last.workers().size());
+        }
+    }
+
+    /** Returns the status of the job, or nothing while the node does not answer, as at its start. */
+    private static Optional<JobControl.JobStatusOk> status(NetClient<JobControl> client) {
+        return client.ask(new JobControl.JobStatus(), STATUS_TIMEOUT).join()
+                        instanceof Outcome.Ok<JobControl>(JobControl.JobStatusOk status)
+                ? Optional.of(status)
+                : Optional.empty();
+    }
+
+    private ProcessBuilder command(Class<?> main, List<String> arguments, String... more) {
+        var all = new ArrayList<>(arguments);
+        all.addAll(List.of(more));
+        return ChildJvm.command(options, main, all);
+    }
+
+    private static void printRatio(Map<Contender, List<Double>> rates, Contender one, Contender other, double target) {
+        var ours = rates.get(one);
+        var others = rates.get(other);
+        if (ours != null && others != null) {
+            System.out.printf("%s / %s = %s; target %s%n", one, other, PairedRatio.of(ours, others), target);
+        }
+    }
+}
