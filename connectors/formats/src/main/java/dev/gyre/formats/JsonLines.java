@@ -14,6 +14,8 @@ import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.io.FileFormat;
 import dev.gyre.stream.io.OutputFormat;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The format of files that have one JSON value in each line, also known as NDJSON, for reading and writing.
@@ -32,24 +34,48 @@ import dev.gyre.stream.io.OutputFormat;
  *
  * <p>To write files, pass the format to {@link dev.gyre.stream.io.FileSink#of}. For other sinks, use {@link #line}.
  *
+ * <p>Files are read and written fastest with the default rules and a flat record: one without Jackson's annotations or
+ * methods named like those of a JavaBean, whose components are {@code long}, {@code int}, {@code double}, {@code boolean},
+ * {@code String}, {@code Instant}, {@code LocalDate}, enums, or {@code Optional}s of these.
+ *
  * <p>Instances are immutable and thread-safe.
  *
  * @param <T> the type of the records
  */
 public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
     private final Class<T> type;
-    private final ObjectReader reader;
-    private final ObjectWriter writer;
+    private final Optional<FlatRecord<T>> flat;
 
-    private JsonLines(Class<T> type, ObjectMapper mapper) {
+    /** Null until it is first needed if the rules are the default ones, because Jackson is slow to start. */
+    private volatile @Nullable Mapping mapping;
+
+    private record Mapping(ObjectReader reader, ObjectWriter writer) {
+        static Mapping of(Class<?> type, ObjectMapper mapper) {
+            return new Mapping(
+                    mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS),
+                    mapper.writer().without(SerializationFeature.INDENT_OUTPUT));
+        }
+    }
+
+    private JsonLines(Class<T> type, Optional<FlatRecord<T>> flat, @Nullable Mapping mapping) {
         this.type = type;
-        this.reader = mapper.readerFor(type).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-        this.writer = mapper.writer().without(SerializationFeature.INDENT_OUTPUT);
+        this.flat = flat;
+        this.mapping = mapping;
+    }
+
+    private Mapping mapping() {
+        var known = mapping;
+        if (known == null) {
+            known = Mapping.of(type, StrictJson.MAPPER);
+            mapping = known;
+        }
+        return known;
     }
 
     /** Returns the format of {@code type}, which may be any class that Jackson supports, including {@code JsonNode}. */
     public static <T> JsonLines<T> of(Class<T> type) {
-        return of(type, StrictJson.MAPPER);
+        var flat = FlatRecord.of(type);
+        return flat.isPresent() ? new JsonLines<>(type, flat, null) : of(type, StrictJson.MAPPER);
     }
 
     /**
@@ -57,7 +83,7 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
      * indented, and text after a value is always an error.
      */
     public static <T> JsonLines<T> of(Class<T> type, ObjectMapper mapper) {
-        return new JsonLines<>(type, mapper);
+        return new JsonLines<>(type, Optional.empty(), Mapping.of(type, mapper));
     }
 
     /** Returns a new mapper with the default rules, which may be changed and passed to {@link #of(Class, ObjectMapper)}. */
@@ -67,7 +93,18 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
 
     @Override
     public Parser<T> newParser() {
-        return this::parse;
+        if (flat.isEmpty()) {
+            return this::parse;
+        }
+        var reader = new FlatJsonReader<>(flat.get());
+        return (text, out) -> {
+            var record = reader.read(text.content());
+            if (record == null) {
+                parse(text, out);
+            } else {
+                out.emit(record);
+            }
+        };
     }
 
     private void parse(Text text, Output<T> out) {
@@ -77,7 +114,7 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
         }
         T record;
         try {
-            record = reader.readValue(line);
+            record = mapping().reader().readValue(line);
         } catch (InvalidDefinitionException e) {
             throw new IllegalArgumentException(type.getName() + " cannot be read from JSON: " + e.getMessage(), e);
         } catch (JsonProcessingException e) {
@@ -92,7 +129,7 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
     }
 
     private static String explain(String line, JsonProcessingException failure) {
-        var field = failure instanceof JsonMappingException mapping ? StrictJson.path(mapping) : "";
+        var field = failure instanceof JsonMappingException inField ? StrictJson.path(inField) : "";
         if (failure instanceof JsonEOFException || failure.getCause() instanceof JsonEOFException) {
             return "the line ends within a JSON value; each value must be complete and on one line";
         }
@@ -108,7 +145,18 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
 
     @Override
     public Encoder<T> newEncoder() {
-        return record -> (line(record) + "\n").getBytes(UTF_8);
+        if (flat.isEmpty()) {
+            return this::encode;
+        }
+        var writer = new FlatJsonWriter(flat.get());
+        return record -> {
+            var bytes = type.isInstance(record) ? writer.write(record) : null;
+            return bytes == null ? encode(record) : bytes;
+        };
+    }
+
+    private byte[] encode(T record) {
+        return (line(record) + "\n").getBytes(UTF_8);
     }
 
     /** Returns {@code .jsonl}. */
@@ -124,7 +172,7 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
      */
     public String line(T record) {
         try {
-            return writer.writeValueAsString(record);
+            return mapping().writer().writeValueAsString(record);
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
                     "a " + type.getName() + " cannot be written as JSON: " + e.getMessage(), e);

@@ -97,6 +97,11 @@ final class TimeSyntax {
     }
 
     Object parse(String text) {
+        var common = type == Instant.class && pattern.isEmpty() ? UtcTimestamps.parse(text) : null;
+        return common == null ? parseWithFormatter(text) : common;
+    }
+
+    private Object parseWithFormatter(String text) {
         try {
             var parsed = formatter.parse(pattern.isEmpty() ? withLetterT(text) : text);
             if (type == LocalDate.class) {
