@@ -12,7 +12,7 @@ public interface Client extends Writer, AutoCloseable {
     int leader() throws IOException, InterruptedException;
 
     /** Sends later writes to the given server, unless this client chooses by itself. No write may be open. */
-    default void prefer(int server) throws IOException {}
+    default void prefer(int server) throws IOException, InterruptedException {}
 
     /**
      * Checks that the state of the cluster is the result of the writes.

@@ -126,7 +126,9 @@ public abstract class ClientBench extends AbstractBenchCommand {
 
     private void run(Trial trial, Report report) throws IOException, InterruptedException {
         var name = trial.contender().name();
-        var command = ChildJvm.command(name, clientJvmOptions, trial);
+        var options = new ArrayList<>(trial.contender().clientJvmOptions());
+        options.addAll(clientJvmOptions);
+        var command = ChildJvm.command(name, options, trial);
         var words = command.command();
         int classPath = words.indexOf("-cp") + 1;
         words.set(classPath, trial.contender().classPath(words.get(classPath)));

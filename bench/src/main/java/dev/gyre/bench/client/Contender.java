@@ -2,6 +2,7 @@ package dev.gyre.bench.client;
 
 import java.io.IOException;
 import java.io.Serializable;
+import java.util.List;
 
 /** A system under comparison: its servers and one way to call them. It is serialized to the client's JVM. */
 public interface Contender extends Serializable {
@@ -11,6 +12,11 @@ public interface Contender extends Serializable {
     /** Returns the class path of the client's JVM, given that of the benchmarks. */
     default String classPath(String benchClassPath) {
         return benchClassPath;
+    }
+
+    /** Returns the options without which the client's JVM does not work. */
+    default List<String> clientJvmOptions() {
+        return List.of();
     }
 
     /** Returns the command that runs one server. */

@@ -5,7 +5,12 @@ import dev.gyre.bench.client.Contender;
 import dev.gyre.bench.client.Quantity;
 import dev.gyre.bench.client.Row;
 import dev.gyre.bench.client.Target;
+import dev.gyre.bench.Scratch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 
 /** The program {@code bench/run raft-client}. */
@@ -14,8 +19,10 @@ import picocli.CommandLine.Command;
         description = "Compares a counter on RaftService, called through a raw socket and through NetClient, with one"
                 + " on Aeron Cluster.")
 public final class RaftClientBench extends ClientBench {
+    private static final String AERON = "aeron-";
+    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final Suite SUITE = new Suite(
-            List.of("raw", "netclient"),
+            List.of("raw", "netclient", "aeron-backoff", "aeron-yield", "aeron-sleep"),
             List.of(Row.COLD_64, Row.WARM_64, Row.WARM_1024, Row.WARM_1, Row.FIXED_RATE),
             List.of(
                     new Target(Row.COLD_64, Quantity.RATE, "raw", "aeron", 1),
@@ -37,7 +44,13 @@ public final class RaftClientBench extends ClientBench {
     }
 
     @Override
-    protected Contender contender(String name) {
-        return new GyreCounter(name.equals("raw"));
+    protected Contender contender(String name) throws IOException {
+        if (!name.startsWith(AERON)) {
+            return new GyreCounter(name.equals("raw"));
+        }
+        var idle = AeronCounter.Idle.valueOf(name.substring(AERON.length()).toUpperCase(Locale.ROOT));
+        // Aeron keeps its buffers there by default. The folder is deleted when this process ends.
+        var buffers = Files.isDirectory(SHARED_MEMORY) ? new Scratch(SHARED_MEMORY) : new Scratch();
+        return new AeronCounter(idle, buffers.dir().toString());
     }
 }

@@ -18,9 +18,12 @@ final class KeyLedger {
     /** The number of keys, which is well above {@link LoadDriver#MAX_OPEN}. */
     static final int KEYS = 10_000;
 
+    /** The beginning of every key. */
+    static final String PREFIX = "key-";
+
     private static final long NONE = -1;
     private static final String[] NAMES =
-            IntStream.range(0, KEYS).mapToObj("key-%05d"::formatted).toArray(String[]::new);
+            IntStream.range(0, KEYS).mapToObj(key -> PREFIX + key).toArray(String[]::new);
 
     private final long[] acknowledged = new long[KEYS];
     private final long[] open = new long[KEYS];

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
         description = "Compares three kv servers with three etcd servers, each with default flags and its own client.")
 public final class KvBench extends ClientBench {
     private static final Suite SUITE = new Suite(
-            List.of("gyre"),
+            List.of("gyre", "etcd"),
             List.of(
                     Row.START,
                     Row.COLD_1,
@@ -39,6 +39,9 @@ public final class KvBench extends ClientBench {
     @Option(names = "--kv", description = "The launcher of kv, such as another checkout's. Default: maelstrom-bin/kv.")
     private Path launcher = Path.of("maelstrom-bin", "kv");
 
+    @Option(names = "--etcd", paramLabel = "FILE", description = "The etcd executable. Default: etcd on the PATH.")
+    private String etcd = "etcd";
+
     private KvBench() {
         super(SUITE);
     }
@@ -50,6 +53,17 @@ public final class KvBench extends ClientBench {
 
     @Override
     protected Contender contender(String name) throws IOException, InterruptedException {
-        return new GyreKv(launcher.toAbsolutePath().toString()).prepare();
+        if (name.equals("gyre")) {
+            return new GyreKv(launcher.toAbsolutePath().toString()).prepare();
+        }
+        var contender = new Etcd(etcd);
+        try {
+            System.out.println(contender.version());
+        } catch (IOException e) {
+            throw usageError(e.getMessage() + ". Install etcd, which is the package etcd-server on Debian and etcd on"
+                    + " conda-forge and Homebrew, and put it on the PATH or name it with --etcd FILE. To measure Gyre"
+                    + " alone, pass --contenders gyre.");
+        }
+        return contender;
     }
 }

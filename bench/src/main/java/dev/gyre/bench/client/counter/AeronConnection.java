@@ -1,0 +1,120 @@
+package dev.gyre.bench.client.counter;
+
+import dev.gyre.bench.Scratch;
+import dev.gyre.bench.client.Client;
+import dev.gyre.bench.client.Layout;
+import dev.gyre.bench.client.Payload;
+import dev.gyre.bench.raft.AppliedDigest;
+import io.aeron.Publication;
+import io.aeron.cluster.client.AeronCluster;
+import io.aeron.driver.MediaDriver;
+import io.aeron.driver.ThreadingMode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * An {@link AeronCluster} client with a media driver of its own, which reaches the leader over UDP. The load driver's
+ * thread sends the commands and polls for replies. The commands of one session are answered in order.
+ */
+final class AeronConnection implements Client {
+    private static final long POLL_NANOS = 1_000_000;
+
+    private record Write(long number, Completion completion) {}
+
+    private final Layout layout;
+    private final Path buffers;
+    private final IdleStrategy idle;
+    private final MediaDriver driver;
+    private final AeronCluster cluster;
+    private final UnsafeBuffer message = new UnsafeBuffer();
+
+    // The load driver bounds both queues.
+    private final Queue<Write> unsent = new ArrayDeque<>();
+    private final Queue<Completion> unanswered = new ArrayDeque<>();
+
+    AeronConnection(Layout layout, Path buffers, AeronCounter.Idle idle) {
+        this.layout = layout;
+        this.buffers = buffers;
+        this.idle = idle.strategy();
+        driver = MediaDriver.launch(AeronCounter.driver(buffers.resolve("client"))
+                .threadingMode(ThreadingMode.SHARED)
+                .sharedIdleStrategy(idle.strategy()));
+        cluster = AeronCluster.connect(new AeronCluster.Context()
+                .aeronDirectoryName(driver.aeronDirectoryName())
+                .ingressChannel(AeronCounter.channel(""))
+                .ingressEndpoints(Layout.join(",", member -> member + "=" + layout.address(member)))
+                .egressChannel(AeronCounter.channel("|endpoint=" + Layout.HOST + ":0"))
+                .isIngressExclusive(true)
+                .messageTimeoutNs(TIMEOUT.toNanos())
+                .egressListener((session, timestamp, buffer, offset, length, header) ->
+                        unanswered.remove().acknowledged()));
+    }
+
+    @Override
+    public void write(long number, Completion completion) {
+        unsent.add(new Write(number, completion));
+    }
+
+    @Override
+    public void idle(long nanos) {
+        long start = System.nanoTime();
+        do {
+            idle.idle(cluster.pollEgress() + send());
+        } while (System.nanoTime() - start < nanos);
+    }
+
+    private int send() {
+        int sent = 0;
+        while (!unsent.isEmpty() && offer(Payload.bytes(unsent.element().number()))) {
+            unanswered.add(unsent.remove().completion());
+            sent++;
+        }
+        return sent;
+    }
+
+    private boolean offer(byte[] bytes) {
+        message.wrap(bytes);
+        long result = cluster.offer(message, 0, bytes.length);
+        if (result < 0 && !AeronNode.isTemporary(result)) {
+            throw new IllegalStateException("the leader is lost: " + Publication.errorString(result));
+        }
+        return result >= 0;
+    }
+
+    @Override
+    public int leader() {
+        return cluster.leaderMemberId();
+    }
+
+    @Override
+    public void verify(long acknowledged, long sent) throws IOException {
+        long start = System.nanoTime();
+        boolean isRequested = false;
+        List<AppliedDigest> digests = new ArrayList<>();
+        while (digests.size() < Layout.SERVERS) {
+            isRequested = isRequested || offer(new byte[1]);
+            var file = AeronNode.digestFile(digests.size(), layout);
+            if (Files.exists(file)) {
+                digests.add(AppliedDigest.fromBytes(Files.readAllBytes(file)));
+            } else if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+                throw new IOException("member " + digests.size() + " has not applied the whole log after " + TIMEOUT);
+            }
+            idle(POLL_NANOS);
+        }
+        Digests.verify(digests, acknowledged, sent);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+        driver.close();
+        Scratch.delete(buffers);
+    }
+}

@@ -1,0 +1,94 @@
+package dev.gyre.bench.client.counter;
+
+import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.client.Client;
+import dev.gyre.bench.client.Contender;
+import dev.gyre.bench.client.Layout;
+import dev.gyre.bench.client.Servers;
+import io.aeron.driver.MediaDriver;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.IdleStrategy;
+import org.agrona.concurrent.SleepingIdleStrategy;
+import org.agrona.concurrent.YieldingIdleStrategy;
+
+/**
+ * Three {@link AeronNode}s and an {@link AeronConnection}, whose threads all wait for work in the same way.
+ *
+ * @param sharedMemory a folder in memory for the buffers of the media drivers
+ */
+record AeronCounter(Idle idle, String sharedMemory) implements Contender {
+    /** The option that Agrona, and so every process of Aeron, needs. */
+    private static final String OPENS = "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED";
+
+    /** The datagram size of Aeron's own settings for throughput. */
+    private static final int MTU_BYTES = 8 * 1024;
+
+    /** The size of socket buffers and flow control windows in those settings. */
+    private static final int WINDOW_BYTES = 2 * 1024 * 1024;
+
+    /** Aeron's threads poll for work. Which way to wait between polls is best depends on the load and the machine. */
+    enum Idle {
+        /** Aeron's default: spins, then yields, then sleeps for longer and longer. */
+        BACKOFF,
+        YIELD,
+        SLEEP;
+
+        IdleStrategy strategy() {
+            return switch (this) {
+                case BACKOFF -> new BackoffIdleStrategy();
+                case YIELD -> YieldingIdleStrategy.INSTANCE;
+                case SLEEP -> new SleepingIdleStrategy(Long.getLong("sl", 50), TimeUnit.MICROSECONDS);
+            };
+        }
+    }
+
+    @Override
+    public String name() {
+        return "aeron-" + idle.name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public List<String> clientJvmOptions() {
+        return List.of(OPENS);
+    }
+
+    @Override
+    public ProcessBuilder server(int index, Layout layout) {
+        var options = new ArrayList<>(layout.jvmOptions());
+        options.add(OPENS);
+        var arguments = new ArrayList<>(List.of(
+                Integer.toString(index), idle.name(), buffers(layout).toString(), layout.folder().toString()));
+        layout.ports().forEach(port -> arguments.add(port.toString()));
+        return ChildJvm.command(options, AeronNode.class, arguments);
+    }
+
+    @Override
+    public Client connect(Servers servers) {
+        return new AeronConnection(servers.layout(), buffers(servers.layout()), idle);
+    }
+
+    private Path buffers(Layout layout) {
+        return Path.of(sharedMemory).resolve(layout.folder().getFileName());
+    }
+
+    /** Returns the settings that the media drivers of the nodes and of the client share. */
+    static MediaDriver.Context driver(Path folder) {
+        return new MediaDriver.Context()
+                .aeronDirectoryName(folder.toString())
+                .termBufferSparseFile(true)
+                .mtuLength(MTU_BYTES)
+                .socketRcvbufLength(WINDOW_BYTES)
+                .socketSndbufLength(WINDOW_BYTES)
+                .initialWindowLength(WINDOW_BYTES);
+    }
+
+    /** Returns a UDP channel on the loopback interface, with further parameters such as {@code |endpoint=…}. */
+    static String channel(String parameters) {
+        return "aeron:udp?interface=" + Layout.HOST + parameters;
+    }
+}
