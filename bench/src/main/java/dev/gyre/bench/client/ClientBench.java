@@ -24,14 +24,19 @@ public abstract class ClientBench extends AbstractBenchCommand {
     @Option(names = "--rounds", description = "Trials of each contender; the median is printed. Default: 1.")
     private int rounds = 1;
 
-    @Option(names = "--seconds", description = "Length of each measured load. Default: 10.")
-    private int seconds = 10;
+    @Option(names = "--seconds", description = "Length of a warm row. Default: ${DEFAULT-VALUE}.")
+    private int seconds;
+
+    @Option(names = "--cold-seconds", description = "Length of a cold row. Default: 10.")
+    private int coldSeconds = 10;
 
     @Option(names = "--warm-up", description = "Seconds of load before the warm rows. Default: ${DEFAULT-VALUE}.")
     private int warmUp;
 
-    @Option(names = "--client-warm-up", description = "Seconds of load on a cluster that is discarded. Default: 5.")
-    private int clientWarmUp = 5;
+    @Option(
+            names = "--client-warm-up",
+            description = "Seconds of load on a cluster that is discarded. Default: ${DEFAULT-VALUE}.")
+    private int clientWarmUp;
 
     @Option(names = "--rate", description = "Writes per second at the fixed rate. Default: ${DEFAULT-VALUE}.")
     private int rate;
@@ -50,21 +55,21 @@ public abstract class ClientBench extends AbstractBenchCommand {
 
     private final Suite suite;
 
-    /**
-     * The contenders and rows that a program offers, and its defaults.
-     *
-     * @param warmUpSeconds the default length of the warm-up
-     * @param rate the default fixed rate, which every contender can sustain
-     */
-    public record Suite(List<String> contenders, List<Row> rows, List<Target> targets, int warmUpSeconds, int rate) {}
+    /** The contenders and rows that a program offers, and the ratios that it prints. */
+    public record Suite(List<String> contenders, List<Row> rows, List<Target> targets, Defaults defaults) {}
 
-    /** Creates a program that runs the whole suite unless its options say otherwise. */
+    /** The defaults of the options of the same names, chosen so that a run takes about five minutes. */
+    public record Defaults(List<String> contenders, int seconds, int warmUp, int clientWarmUp, int rate) {}
+
+    /** Creates a program that measures all rows of the suite unless its options say otherwise. */
     protected ClientBench(Suite suite) {
         this.suite = suite;
-        contenders = new ArrayList<>(suite.contenders());
+        contenders = new ArrayList<>(suite.defaults().contenders());
         rows = new ArrayList<>(suite.rows());
-        warmUp = suite.warmUpSeconds();
-        rate = suite.rate();
+        seconds = suite.defaults().seconds();
+        warmUp = suite.defaults().warmUp();
+        clientWarmUp = suite.defaults().clientWarmUp();
+        rate = suite.defaults().rate();
     }
 
     /** Returns the contender with one of the suite's names, ready to be started. */
@@ -84,8 +89,8 @@ public abstract class ClientBench extends AbstractBenchCommand {
             }
             System.out.println(ChildJvm.machine() + ", " + scratch.fileSystem());
             System.out.printf(
-                    "%d-byte writes; loads of %d s; warm after %d s more; fixed rate %,d/s; median of %d round(s)%n",
-                    Payload.BYTES, seconds, warmUp, rate, rounds);
+                    "%d-byte writes; cold: the first %d s; warm: %d s, after %d s of load; fixed rate: %,d/s; rounds: %d%n",
+                    Payload.BYTES, coldSeconds, seconds, warmUp, rate, rounds);
             for (int round = 1; round <= rounds; round++) {
                 for (var contender : round % 2 == 1 ? chosen : chosen.reversed()) {
                     System.err.printf("%s, round %d of %d%n", contender.name(), round, rounds);
@@ -105,11 +110,12 @@ public abstract class ClientBench extends AbstractBenchCommand {
     private Plan plan() {
         requireAmong("--contenders", contenders, suite.contenders());
         requireAmong("--rows", rows, suite.rows());
-        if (rounds < 1 || seconds < 1 || rate < 1 || starts < 1 || warmUp < 0 || clientWarmUp < 0) {
-            throw usageError("--rounds, --seconds, --rate and --starts must be positive, and no warm-up negative");
+        if (rounds < 1 || seconds < 1 || coldSeconds < 1 || rate < 1 || starts < 1 || warmUp < 0 || clientWarmUp < 0) {
+            throw usageError("lengths, counts and the rate must be positive, and a warm-up must not be negative");
         }
         return new Plan(
                 rows.stream().distinct().sorted().toList(),
+                Duration.ofSeconds(coldSeconds),
                 Duration.ofSeconds(seconds),
                 Duration.ofSeconds(warmUp),
                 Duration.ofSeconds(clientWarmUp),
@@ -132,7 +138,7 @@ public abstract class ClientBench extends AbstractBenchCommand {
         var words = command.command();
         int classPath = words.indexOf("-cp") + 1;
         words.set(classPath, trial.contender().classPath(words.get(classPath)));
-        long loadSeconds = (long) seconds * rows.size() + warmUp + clientWarmUp;
+        long loadSeconds = (long) Math.max(seconds, coldSeconds) * rows.size() + warmUp + clientWarmUp;
         var jvm = ChildJvm.run(command, PATIENCE.plusSeconds(loadSeconds).plus(Client.TIMEOUT.multipliedBy(starts)));
         if (jvm.status() == 0) {
             report.add(name, jvm.results(Sample.class));

@@ -83,7 +83,7 @@ final class ClusterRun {
             client.prefer(client.leader());
             load(row, plan, TRANSITION);
         }
-        measureLoad(row, () -> load(row, plan, plan.window()));
+        measureLoad(row, () -> load(row, plan, row.isCold() ? plan.coldWindow() : plan.window()));
     }
 
     private LoadDriver.Result load(Row row, Plan plan, Duration length) {
@@ -97,6 +97,9 @@ final class ClusterRun {
         long serverCpuBefore = servers.cpuNanos();
         var result = load.get();
         double serverNanos = (double) (servers.cpuNanos() - serverCpuBefore);
+        if (result.failed() > 0) {
+            System.err.println("    " + result.failed() + " writes failed, the last with " + driver.lastFailure());
+        }
         var latencies = result.latencies();
         add(row, Quantity.RATE, result.acknowledged() * 1e9 / result.nanos());
         add(row, Quantity.P50, latencies.getValueAtPercentile(50) / 1e6);

@@ -30,6 +30,7 @@ public final class LoadDriver {
     private final Thread thread = Thread.currentThread();
     private long sent;
     private long acknowledged;
+    private String lastFailure = "none";
 
     /**
      * The outcome of one period of load.
@@ -52,6 +53,11 @@ public final class LoadDriver {
     /** Returns the number of writes that have been acknowledged. */
     synchronized long acknowledged() {
         return acknowledged;
+    }
+
+    /** Returns the reason of the last write that failed. */
+    synchronized String lastFailure() {
+        return lastFailure;
     }
 
     /** Keeps a number of writes open. Each acknowledgement starts the next write, on the thread that reports it. */
@@ -111,7 +117,8 @@ public final class LoadDriver {
         long start = clock.getAsLong();
         while (!condition.getAsBoolean()) {
             if (clock.getAsLong() - start > 2 * Client.TIMEOUT.toNanos()) {
-                throw new IllegalStateException("the cluster has stopped acknowledging writes");
+                throw new IllegalStateException(
+                        "the cluster has stopped acknowledging writes; last failure: " + lastFailure());
             }
             writer.idle(TICK_NANOS);
         }
@@ -202,9 +209,8 @@ public final class LoadDriver {
                 synchronized (LoadDriver.this) {
                     record(clock.getAsLong());
                     open--;
-                    if (failed++ == 0) {
-                        System.err.println("    a write failed: " + reason);
-                    }
+                    failed++;
+                    lastFailure = reason;
                 }
             }
 

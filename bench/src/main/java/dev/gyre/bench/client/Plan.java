@@ -8,7 +8,8 @@ import java.util.List;
  * The settings of a {@link Trial}, which are the same for all contenders.
  *
  * @param rows the measurements, in their natural order
- * @param window the length of each measured load
+ * @param coldWindow the length of the load of a cold row
+ * @param window the length of the load of a warm row
  * @param warmUp the length of the load before the first warm row
  * @param clientWarmUp the length of the load on a cluster that serves only to warm up the client
  * @param rate the writes per second of {@link Row#FIXED_RATE}
@@ -17,6 +18,7 @@ import java.util.List;
  */
 record Plan(
         List<Row> rows,
+        Duration coldWindow,
         Duration window,
         Duration warmUp,
         Duration clientWarmUp,

@@ -2,7 +2,6 @@ package dev.gyre.bench.raft;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** Base class for the contenders' Raft groups. Operations are sent to the most recently observed leader. */
 public abstract class AbstractGroupUnderTest<R extends AbstractGroupUnderTest.Member> implements GroupUnderTest {
@@ -12,7 +11,6 @@ public abstract class AbstractGroupUnderTest<R extends AbstractGroupUnderTest.Me
     /** One replica. */
     public abstract static class Member {
         public final CountingStateMachine tally;
-        public volatile boolean isStopped;
 
         protected Member(int number) {
             tally = new CountingStateMachine(number);
@@ -23,10 +21,6 @@ public abstract class AbstractGroupUnderTest<R extends AbstractGroupUnderTest.Me
 
     /** Proposes an operation. If that shows that another leads, {@link #leader} is to be asked again. */
     protected abstract void propose(int target, byte[] value, Completion completion);
-
-    protected final Stream<R> alive() {
-        return replicas.stream().filter(replica -> !replica.isStopped);
-    }
 
     @Override
     public final void submit(byte[] value, Completion completion) {
@@ -40,12 +34,13 @@ public abstract class AbstractGroupUnderTest<R extends AbstractGroupUnderTest.Me
 
     @Override
     public final List<AppliedDigest> applied() {
-        return alive().map(replica -> replica.tally.applied()).toList();
+        return replicas.stream().map(replica -> replica.tally.applied()).toList();
     }
 
     @Override
     public int leader() {
-        leader = replicas.indexOf(alive().filter(this::leads).findFirst().orElse(null));
+        leader = replicas.indexOf(
+                replicas.stream().filter(this::leads).findFirst().orElse(null));
         return leader;
     }
 }

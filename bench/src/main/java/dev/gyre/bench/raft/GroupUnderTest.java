@@ -15,27 +15,11 @@ public interface GroupUnderTest extends AutoCloseable {
      */
     void submit(byte[] value, Completion completion);
 
-    /** What each replica that was not stopped has applied. */
+    /** What each replica has applied. */
     List<AppliedDigest> applied();
 
-    /** The number of the replica that leads and was not stopped, or -1. */
+    /** The number of the replica that leads, or -1. */
     int leader();
-
-    /**
-     * Stops a replica as a crash would: it sends nothing more that would tell the others. Returns at once.
-     *
-     * @param replica the number of the leader
-     */
-    void stopSilently(int replica);
-
-    /**
-     * Asks the leader to hand over to another replica and returns at once.
-     *
-     * @param from the number of the leader
-     * @return false if this Raft can never do that
-     * @throws IllegalStateException if it refused this time
-     */
-    boolean transferLeadership(int from) throws IOException;
 
     @Override
     void close() throws IOException;

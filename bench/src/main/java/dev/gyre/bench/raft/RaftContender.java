@@ -17,7 +17,6 @@ public record RaftContender(String name, String settings, Starter starter) {
          *
          * @param dir an empty folder for whatever it keeps; deleted by the caller
          */
-        GroupUnderTest start(DurabilityMode mode, TimeoutPreset timing, Path dir, ReplicaEndpoints placement)
-                throws Exception;
+        GroupUnderTest start(DurabilityMode mode, Path dir, ReplicaEndpoints placement) throws Exception;
     }
 }

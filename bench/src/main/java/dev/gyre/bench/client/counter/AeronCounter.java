@@ -22,14 +22,18 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  * @param sharedMemory a folder in memory for the buffers of the media drivers
  */
 record AeronCounter(Idle idle, String sharedMemory) implements Contender {
-    /** The option that Agrona, and so every process of Aeron, needs. */
-    private static final String OPENS = "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED";
+    /** The options of every process. Agrona needs the first, and the second is from Aeron's settings for throughput. */
+    private static final List<String> OPTIONS =
+            List.of("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-Dagrona.disable.bounds.checks=true");
 
-    /** The datagram size of Aeron's own settings for throughput. */
+    /** The datagram size in those settings. */
     private static final int MTU_BYTES = 8 * 1024;
 
     /** The size of socket buffers and flow control windows in those settings. */
     private static final int WINDOW_BYTES = 2 * 1024 * 1024;
+
+    /** About the shortest sleep that Linux offers. */
+    private static final int SLEEP_MICROS = 50;
 
     /** Aeron's threads poll for work. Which way to wait between polls is best depends on the load and the machine. */
     enum Idle {
@@ -42,7 +46,7 @@ record AeronCounter(Idle idle, String sharedMemory) implements Contender {
             return switch (this) {
                 case BACKOFF -> new BackoffIdleStrategy();
                 case YIELD -> YieldingIdleStrategy.INSTANCE;
-                case SLEEP -> new SleepingIdleStrategy(Long.getLong("sl", 50), TimeUnit.MICROSECONDS);
+                case SLEEP -> new SleepingIdleStrategy(SLEEP_MICROS, TimeUnit.MICROSECONDS);
             };
         }
     }
@@ -54,15 +58,18 @@ record AeronCounter(Idle idle, String sharedMemory) implements Contender {
 
     @Override
     public List<String> clientJvmOptions() {
-        return List.of(OPENS);
+        return OPTIONS;
     }
 
     @Override
     public ProcessBuilder server(int index, Layout layout) {
         var options = new ArrayList<>(layout.jvmOptions());
-        options.add(OPENS);
+        options.addAll(OPTIONS);
         var arguments = new ArrayList<>(List.of(
-                Integer.toString(index), idle.name(), buffers(layout).toString(), layout.folder().toString()));
+                Integer.toString(index),
+                idle.name(),
+                buffers(layout).toString(),
+                layout.folder().toString()));
         layout.ports().forEach(port -> arguments.add(port.toString()));
         return ChildJvm.command(options, AeronNode.class, arguments);
     }
@@ -80,7 +87,7 @@ record AeronCounter(Idle idle, String sharedMemory) implements Contender {
     static MediaDriver.Context driver(Path folder) {
         return new MediaDriver.Context()
                 .aeronDirectoryName(folder.toString())
-                .termBufferSparseFile(true)
+                .termBufferSparseFile(false)
                 .mtuLength(MTU_BYTES)
                 .socketRcvbufLength(WINDOW_BYTES)
                 .socketSndbufLength(WINDOW_BYTES)

@@ -66,9 +66,8 @@ public final class AeronNode implements ClusteredService {
         var data = layout.folder().resolve(Layout.id(index));
         var anyPort = AeronCounter.channel("|endpoint=" + Layout.HOST + ":0");
 
-        var driver = AeronCounter.driver(buffers)
-                .threadingMode(ThreadingMode.SHARED)
-                .sharedIdleStrategy(idle.strategy());
+        var driver =
+                AeronCounter.driver(buffers).threadingMode(ThreadingMode.SHARED).sharedIdleStrategy(idle.strategy());
         var archive = new Archive.Context()
                 .aeronDirectoryName(buffers.toString())
                 .archiveDir(data.resolve("archive").toFile())
@@ -152,7 +151,8 @@ public final class AeronNode implements ClusteredService {
 
     private void writeDigest() {
         try {
-            var partial = Files.write(Path.of(digestFile + ".new"), counter.applied().toBytes());
+            var partial =
+                    Files.write(Path.of(digestFile + ".new"), counter.applied().toBytes());
             Files.move(partial, digestFile, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,11 +1,11 @@
 package dev.gyre.bench.client.counter;
 
+import dev.gyre.bench.Scratch;
 import dev.gyre.bench.client.ClientBench;
 import dev.gyre.bench.client.Contender;
 import dev.gyre.bench.client.Quantity;
 import dev.gyre.bench.client.Row;
 import dev.gyre.bench.client.Target;
-import dev.gyre.bench.Scratch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +16,9 @@ import picocli.CommandLine.Command;
 /** The program {@code bench/run raft-client}. */
 @Command(
         name = "bench/run raft-client",
-        description = "Compares a counter on RaftService, called through a raw socket and through NetClient, with one"
-                + " on Aeron Cluster.")
+        description =
+                "Compares a counter on RaftService, called through a raw socket and through NetClient, with one"
+                        + " on Aeron Cluster. The contender aeron-backoff, with Aeron's default idle strategy, runs only on request.")
 public final class RaftClientBench extends ClientBench {
     private static final String AERON = "aeron-";
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
@@ -31,8 +32,12 @@ public final class RaftClientBench extends ClientBench {
                     new Target(Row.WARM_1024, Quantity.RATE, "raw", "aeron", 1.5),
                     new Target(Row.WARM_64, Quantity.RATE, "netclient", "raw", 0.9),
                     new Target(Row.WARM_1024, Quantity.RATE, "netclient", "raw", 0.9)),
-            30,
-            10_000);
+            new Defaults(
+                    List.of("raw", "netclient", "aeron-yield", "aeron-sleep"),
+                    /* seconds= */ 5,
+                    /* warmUp= */ 25,
+                    /* clientWarmUp= */ 5,
+                    /* rate= */ 10_000));
 
     private RaftClientBench() {
         super(SUITE);

@@ -33,8 +33,12 @@ public final class KvBench extends ClientBench {
                     new Target(Row.WARM_64, Quantity.RATE, "gyre", "etcd", 8),
                     new Target(Row.WARM_64, Quantity.P999, "gyre", "etcd", 1),
                     new Target(Row.MEMORY, Quantity.RSS, "gyre", "etcd", 1)),
-            30,
-            2_000);
+            new Defaults(
+                    List.of("gyre", "etcd"),
+                    /* seconds= */ 10,
+                    /* warmUp= */ 30,
+                    /* clientWarmUp= */ 25,
+                    /* rate= */ 2_000));
 
     @Option(names = "--kv", description = "The launcher of kv, such as another checkout's. Default: maelstrom-bin/kv.")
     private Path launcher = Path.of("maelstrom-bin", "kv");

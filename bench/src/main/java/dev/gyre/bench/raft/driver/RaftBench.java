@@ -8,7 +8,6 @@ import dev.gyre.bench.Scratch;
 import dev.gyre.bench.raft.CountingStateMachine;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.RaftContender;
-import dev.gyre.bench.raft.TimeoutPreset;
 import dev.gyre.bench.raft.gyre.GyreRaft;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,17 +21,9 @@ import picocli.CommandLine.Option;
 /** The {@code bench/run raft} benchmark. Measures three-replica groups of Gyre and of other Raft libraries in turn. */
 @Command(
         name = "bench/run raft",
-        description = "Compares Raft libraries: the throughput, latency and failover time of three replicas.")
+        description =
+                "Compares the logs of Raft libraries: throughput and latency of three replicas, without a client.")
 public final class RaftBench extends AbstractBenchCommand {
-    private static final int FAIL_OVER_PAYLOAD = 16;
-    private static final int FAIL_OVER_OUTSTANDING = 16;
-
-    /** The parts of the benchmark. */
-    enum Part {
-        LOAD,
-        FAIL_OVER
-    }
-
     /** How replicas reach each other. */
     enum Transport {
         LOCAL,
@@ -44,8 +35,9 @@ public final class RaftBench extends AbstractBenchCommand {
 
     @Option(
             names = "--transport",
-            description = "local: all replicas in one JVM (default); tcp: one JVM per replica, without the failover"
-                    + " part.")
+            description =
+                    "local: all replicas in one JVM, only for libraries that then pass messages by reference (default);"
+                            + " tcp: one JVM per replica.")
     private Transport transport = Transport.LOCAL;
 
     @Option(names = "--mode", split = ",", description = "Log storage: memory, durable (default: both).")
@@ -56,9 +48,6 @@ public final class RaftBench extends AbstractBenchCommand {
 
     @Option(names = "--outstanding", split = ",", description = "Operations in flight (default: 1024,64,1).")
     private List<Integer> outstandings = List.of(1_024, 64, 1);
-
-    @Option(names = "--part", split = ",", description = "Parts to run: load, fail_over (default: both).")
-    private List<Part> parts = List.of(Part.values());
 
     @Option(names = "--warm-up", description = "Warm-up time in seconds (default: 5).")
     private int warmUpSeconds = 5;
@@ -77,9 +66,6 @@ public final class RaftBench extends AbstractBenchCommand {
             description = "JVMs per contender and load setting. Contenders take turns, and the median is taken over"
                     + " the windows of all runs (default: 1).")
     private int runs = 1;
-
-    @Option(names = "--fail-overs", description = "Number of failovers of each kind (default: 5).")
-    private int failOvers = 5;
 
     @Option(names = "--heap", description = "-Xmx of each contender's JVM (default: 4g).")
     private String heap = "4g";
@@ -107,16 +93,13 @@ public final class RaftBench extends AbstractBenchCommand {
     }
 
     private List<RaftContender> contenders() {
-        for (var name : only) {
-            if (RaftContenders.named(name).isEmpty()) {
-                var names =
-                        RaftContenders.all().stream().map(RaftContender::name).toList();
-                throw usageError("No contender is called " + name + "; there are " + names);
-            }
+        var offered = transport == Transport.TCP ? RaftContenders.all() : RaftContenders.byReference();
+        var names = offered.stream().map(RaftContender::name).toList();
+        if (!names.containsAll(only)) {
+            throw usageError("--only must be among " + names + " with this --transport, but was " + only);
         }
-        return RaftContenders.all().stream()
+        return offered.stream()
                 .filter(contender -> only.isEmpty() || only.contains(contender.name()))
-                .filter(contender -> transport == Transport.TCP || !contender.equals(GyreRaft.WITH_TLS))
                 .toList();
     }
 
@@ -139,13 +122,8 @@ public final class RaftBench extends AbstractBenchCommand {
             }
             table.header(contenders, heap, scratch.fileSystem(), transport == Transport.TCP);
             boolean sound = true;
-            if (parts.contains(Part.LOAD)) {
-                for (var cells : cellsOfEachStart()) {
-                    sound &= rows(cells, contenders, scratch, table);
-                }
-            }
-            if (parts.contains(Part.FAIL_OVER) && transport == Transport.LOCAL) {
-                sound &= failOver(contenders, scratch, table);
+            for (var cells : cellsOfEachStart()) {
+                sound &= rows(cells, contenders, scratch, table);
             }
             return sound ? 0 : 1;
         }
@@ -177,9 +155,7 @@ public final class RaftBench extends AbstractBenchCommand {
         var found = new LinkedHashMap<String, List<RaftOutcome>>();
         for (int round = 1; round <= runs; round++) {
             for (var twins : measuredTogether(contenders)) {
-                var jobs = twins.stream()
-                        .map(name -> job(name, RaftRunSpec.Kind.LOAD, cells, TimeoutPreset.DEFAULT, scratch))
-                        .toList();
+                var jobs = twins.stream().map(name -> job(name, cells, scratch)).toList();
                 var outcomes = transport == Transport.TCP
                         ? launcher().runApart(jobs)
                         : launcher().runInTurn(jobs, round);
@@ -234,30 +210,6 @@ public final class RaftBench extends AbstractBenchCommand {
         table.endRow();
     }
 
-    private boolean failOver(List<RaftContender> contenders, Scratch scratch, RaftResultPrinter table)
-            throws IOException, InterruptedException {
-        var cells = List.of(new LoadParameters(DurabilityMode.MEMORY, FAIL_OVER_PAYLOAD, FAIL_OVER_OUTSTANDING));
-        boolean sound = true;
-        table.startFailOver();
-        for (var contender : contenders) {
-            for (var timing : TimeoutPreset.values()) {
-                var job = job(contender.name(), RaftRunSpec.Kind.FAIL_OVER, cells, timing, scratch);
-                sound &= trials(job, "silent, " + timing, table);
-            }
-            var job = job(contender.name(), RaftRunSpec.Kind.TRANSFER, cells, TimeoutPreset.DEFAULT, scratch);
-            sound &= trials(job, "transfer", table);
-        }
-        return sound;
-    }
-
-    /** Runs the fail-overs of a job and prints them. Returns whether all came to their end. */
-    private boolean trials(RaftRunSpec job, String title, RaftResultPrinter table)
-            throws IOException, InterruptedException {
-        var outcome = launcher().runInTurn(List.of(job), 1).getFirst();
-        table.addFailOver(job.contender(), title, outcome);
-        return outcome.error().isEmpty() && outcome.failedTrials().isEmpty();
-    }
-
     private RaftLauncher launcher() {
         var options = new ArrayList<>(jvmOptions);
         options.add("-Xmx" + heap);
@@ -268,20 +220,13 @@ public final class RaftBench extends AbstractBenchCommand {
         return new RaftLauncher(options, countsForces, log);
     }
 
-    private RaftRunSpec job(
-            String contender,
-            RaftRunSpec.Kind kind,
-            List<LoadParameters> cells,
-            TimeoutPreset timing,
-            Scratch scratch) {
+    private RaftRunSpec job(String contender, List<LoadParameters> cells, Scratch scratch) {
         return new RaftRunSpec(
                 contender,
-                kind,
                 cells,
-                timing,
                 Duration.ofSeconds(warmUpSeconds),
                 IntervalStats.length(seconds),
-                kind == RaftRunSpec.Kind.LOAD ? windows : failOvers,
+                windows,
                 scratch.next().toString());
     }
 }

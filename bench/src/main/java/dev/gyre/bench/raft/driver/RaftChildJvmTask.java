@@ -5,7 +5,6 @@ import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.GroupUnderTest;
 import dev.gyre.bench.raft.ReplicaEndpoints;
 import java.io.Serializable;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,37 +20,18 @@ import java.util.function.Supplier;
 record RaftChildJvmTask(RaftRunSpec job, ReplicaEndpoints placement, LoadTurns turns) implements ChildJvm.Task {
     private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(60);
 
-    /** A fail-over that did not come to its end. */
-    record FailedTrial(String message) implements Serializable {}
-
     @Override
     public void run(Consumer<Serializable> results) throws Exception {
-        if (job.kind() != RaftRunSpec.Kind.LOAD) {
-            for (int i = 0; i < job.times(); i++) {
-                trial(Files.createDirectories(Path.of(job.dir(), "trial-" + i)), results);
-            }
-        } else if (placement.isApart()) {
+        if (placement.isApart()) {
             loadApart(results);
         } else {
             loadTogether(results);
         }
     }
 
-    /** One fail-over, of a group of its own. If it fails, the next may not. */
-    private void trial(Path dir, Consumer<Serializable> results) throws Exception {
-        try (var group = start(dir, ReplicaEndpoints.together())) {
-            awaitLeader(group);
-            var failOver = new FailOverMeasurement(group, job);
-            failOver.warmUp();
-            results.accept(failOver.millis());
-        } catch (TimeoutException | IllegalStateException e) {
-            results.accept(new FailedTrial(String.valueOf(e.getMessage())));
-        }
-    }
-
     private GroupUnderTest start(Path dir, ReplicaEndpoints where) throws Exception {
         var contender = RaftContenders.named(job.contender()).orElseThrow();
-        return contender.starter().start(job.cell().mode(), job.timing(), dir, where);
+        return contender.starter().start(job.cell().mode(), dir, where);
     }
 
     private void loadTogether(Consumer<Serializable> results) throws Exception {
@@ -94,16 +74,14 @@ record RaftChildJvmTask(RaftRunSpec job, ReplicaEndpoints placement, LoadTurns t
         }
     }
 
-    /** Waits until a replica leads, and tells which. */
-    static int awaitLeader(GroupUnderTest group) throws InterruptedException, TimeoutException {
+    /** Waits until a replica leads. */
+    private static void awaitLeader(GroupUnderTest group) throws InterruptedException, TimeoutException {
         long deadline = System.nanoTime() + ELECTION_PATIENCE.toNanos();
-        int leader = group.leader();
-        for (; leader < 0; leader = group.leader()) {
+        while (group.leader() < 0) {
             if (System.nanoTime() > deadline) {
                 throw new TimeoutException("no leader within " + ELECTION_PATIENCE.toSeconds() + " s");
             }
             Thread.sleep(1);
         }
-        return leader;
     }
 }

@@ -5,7 +5,6 @@ import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.gyre.GyreRaft;
 import dev.gyre.bench.raft.peer.JGroupsRaft;
 import dev.gyre.bench.raft.peer.MicroRaft;
-import dev.gyre.bench.raft.peer.Ratis;
 import dev.gyre.bench.raft.peer.SofaJRaft;
 import java.util.List;
 import java.util.Optional;
@@ -19,12 +18,12 @@ final class RaftContenders {
 
     static List<RaftContender> all() {
         return List.of(
-                GyreRaft.CONTENDER,
-                GyreRaft.WITH_TLS,
-                MicroRaft.CONTENDER,
-                JGroupsRaft.CONTENDER,
-                SofaJRaft.CONTENDER,
-                Ratis.CONTENDER);
+                GyreRaft.CONTENDER, GyreRaft.WITH_TLS, MicroRaft.CONTENDER, JGroupsRaft.CONTENDER, SofaJRaft.CONTENDER);
+    }
+
+    /** Returns the contenders that pass messages by reference within one JVM. The others would use sockets there. */
+    static List<RaftContender> byReference() {
+        return List.of(GyreRaft.CONTENDER, MicroRaft.CONTENDER);
     }
 
     static Optional<RaftContender> named(String name) {

@@ -1,7 +1,6 @@
 package dev.gyre.bench.raft.driver;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.raft.driver.RaftChildJvmTask.FailedTrial;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -61,13 +60,5 @@ record RaftOutcome(RaftRunSpec job, List<ChildJvm> jvms, Path log, String forces
     /** How its loads have ended. There must be no {@link #error}. */
     ReplicaAgreementVerdict agreement() {
         return results(ReplicaAgreementVerdict.class).findFirst().orElseThrow();
-    }
-
-    List<Double> millis() {
-        return results(Double.class).sorted().toList();
-    }
-
-    List<FailedTrial> failedTrials() {
-        return results(FailedTrial.class).toList();
     }
 }

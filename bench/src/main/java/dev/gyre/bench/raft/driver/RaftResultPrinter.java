@@ -112,27 +112,4 @@ final class RaftResultPrinter {
     private void printPaired(Result one, Result other) {
         out.printf("  %s / %s = %s%n", one.name(), other.name(), one.series().ratioTo(other.series()));
     }
-
-    void startFailOver() {
-        out.printf("%nFail-over in memory, ms to the next commit: median (least to most)%n");
-    }
-
-    void addFailOver(String name, String kind, RaftOutcome outcome) {
-        var millis = outcome.millis();
-        var failed = outcome.failedTrials();
-        if (!failed.isEmpty()) {
-            out.printf(
-                    "  %-20s %-20s !!! %d trials failed: %s%n",
-                    name, kind, failed.size(), failed.getFirst().message());
-        }
-        if (!outcome.error().isEmpty()) {
-            out.printf("  %-20s %-20s !!! %s%n", name, kind, outcome.error());
-        } else if (millis.contains(Double.NaN)) {
-            out.printf("  %-20s %-20s %8s%n", name, kind, "none");
-        } else if (!millis.isEmpty()) {
-            out.printf(
-                    "  %-20s %-20s %,8.0f (%,.0f to %,.0f)%n",
-                    name, kind, millis.get(millis.size() / 2), millis.get(0), millis.get(millis.size() - 1));
-        }
-    }
 }

@@ -23,9 +23,6 @@ final class CountingReplicaService
     sealed interface Command {
         /** Replicate an operation. */
         record Submit(Op op) implements Command {}
-
-        /** Let another node lead. */
-        record HandOver(String target) implements Command {}
     }
 
     /**
@@ -85,7 +82,6 @@ final class CountingReplicaService
             case Event.Received<Command, RaftEvent<Op>>(var message) -> {
                 switch (message.payload()) {
                     case Command.Submit(var op) -> raft.propose(op);
-                    case Command.HandOver(var target) -> raft.transferLeadership(target);
                 }
             }
             case Event.Signal<Command, RaftEvent<Op>>(var signal) -> follow(signal);

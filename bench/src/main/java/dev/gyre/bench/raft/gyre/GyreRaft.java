@@ -4,7 +4,6 @@ import dev.gyre.bench.raft.AbstractGroupUnderTest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.RaftContender;
-import dev.gyre.bench.raft.TimeoutPreset;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSender;
 import dev.gyre.core.host.LocalSettings;
@@ -12,7 +11,6 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /**
  * Gyre's Raft as a contender: three nodes of a {@link LocalHost}, each with one thread. Messages are passed by
@@ -25,27 +23,23 @@ public final class GyreRaft {
     /** As a contender. */
     public static final RaftContender CONTENDER = new RaftContender(
             "gyre",
-            "RaftService on LocalHost, by reference, syncs inline, or on NetNode; a snapshot each 14 MiB; default: election 150-300 ms, heartbeat 40 ms;"
-                    + " tight: election 40-80 ms, heartbeat 10 ms",
-            (mode, timing, dir, placement) -> placement.isApart()
-                    ? new TcpGroupUnderTest(options(mode, timing), dir, placement, false)
-                    : new Replicas(mode, timing, dir));
+            "RaftService on LocalHost, by reference, syncs inline, or on NetNode; a snapshot each 14 MiB",
+            (mode, dir, placement) -> placement.isApart()
+                    ? new TcpGroupUnderTest(options(mode), dir, placement, false)
+                    : new Replicas(mode, dir));
 
     /** The same with encryption: only for replicas in JVMs of their own. */
     public static final RaftContender WITH_TLS = new RaftContender(
             "gyre-tls",
             "the same with TLS 1.3 and certificates on both sides",
-            (mode, timing, dir, placement) -> new TcpGroupUnderTest(options(mode, timing), dir, placement, true));
+            (mode, dir, placement) -> new TcpGroupUnderTest(options(mode), dir, placement, true));
 
     private GyreRaft() {}
 
-    static RaftOptions<CountingReplicaService.Op> options(DurabilityMode mode, TimeoutPreset timing) {
+    static RaftOptions<CountingReplicaService.Op> options(DurabilityMode mode) {
         var defaults = RaftSettings.defaults();
-        var times = timing == TimeoutPreset.TIGHT
-                ? dev.gyre.raft.core.Timing.of(Duration.ofMillis(40), Duration.ofMillis(80), Duration.ofMillis(10))
-                : defaults.timing();
         var options = RaftOptions.of(new CountingReplicaService.OpCodec())
-                .settings(new RaftSettings(times, defaults.limits(), COMPACTION, defaults.leaseDrift()));
+                .settings(new RaftSettings(defaults.timing(), defaults.limits(), COMPACTION, defaults.leaseDrift()));
         return mode == DurabilityMode.MEMORY ? options.inMemory() : options;
     }
 
@@ -53,7 +47,7 @@ public final class GyreRaft {
         private final LocalHost host;
         private final LocalSender<CountingReplicaService.Command> sender;
 
-        Replicas(DurabilityMode mode, TimeoutPreset timing, Path dir) {
+        Replicas(DurabilityMode mode, Path dir) {
             host = LocalHost.of(REPLICAS, LocalSettings.defaults().dataIn(dir));
             sender = host.sender("client", CountingReplicaService.Command.class);
             for (int i = 0; i < REPLICAS; i++) {
@@ -62,7 +56,7 @@ public final class GyreRaft {
                 host.<CountingReplicaService.Command, dev.gyre.raft.RaftEvent<CountingReplicaService.Op>>start(
                         id(i),
                         CountingReplicaService.Command.class,
-                        node -> new CountingReplicaService(node, options(mode, timing), view));
+                        node -> new CountingReplicaService(node, options(mode), view));
             }
         }
 
@@ -83,18 +77,6 @@ public final class GyreRaft {
         @Override
         protected boolean leads(CountingReplicaService.View replica) {
             return replica.leads;
-        }
-
-        @Override
-        public void stopSilently(int replica) {
-            replicas.get(replica).isStopped = true;
-            host.kill(id(replica));
-        }
-
-        @Override
-        public boolean transferLeadership(int from) {
-            sender.send(id(from), new CountingReplicaService.Command.HandOver(id((from + 1) % REPLICAS)));
-            return true;
         }
 
         @Override

@@ -96,16 +96,6 @@ final class TcpGroupUnderTest implements GroupUnderTest {
     }
 
     @Override
-    public void stopSilently(int replica) {
-        throw new IllegalStateException("fail-overs are measured in one JVM");
-    }
-
-    @Override
-    public boolean transferLeadership(int from) {
-        return false;
-    }
-
-    @Override
     public void close() {
         server.close();
     }

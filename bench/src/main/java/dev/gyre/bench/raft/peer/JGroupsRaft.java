@@ -6,7 +6,6 @@ import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.ReplicaEndpoints;
-import dev.gyre.bench.raft.TimeoutPreset;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -53,14 +52,13 @@ public final class JGroupsRaft {
     /** As a contender. */
     public static final RaftContender CONTENDER = new RaftContender(
             "jgroups-raft",
-            "jgroups-raft 1.1.4.Final on TCP, raft.xml's protocols, snapshot each 64 MB; durable: FileBasedLog with fsync;"
-                    + " tight: VERIFY_SUSPECT 100 ms, vote time-out 100 ms",
+            "jgroups-raft 1.1.4.Final on TCP, raft.xml's protocols, snapshot each 64 MB; durable: FileBasedLog with fsync",
             Replicas::new);
 
     private JGroupsRaft() {}
 
     private static final class Replicas extends AbstractGroupUnderTest<Replica> {
-        Replicas(DurabilityMode mode, TimeoutPreset timing, Path dir, ReplicaEndpoints placement) throws Exception {
+        Replicas(DurabilityMode mode, Path dir, ReplicaEndpoints placement) throws Exception {
             var cluster = "bench-" + placement.ports().hashCode(); // in-memory logs are static, by name
 
             for (int i : placement.here()) {
@@ -72,22 +70,15 @@ public final class JGroupsRaft {
                         .logPrefix(cluster + "-" + i)
                         .logClass((mode == DurabilityMode.DURABLE ? FileBasedLog.class : InMemoryLog.class).getName())
                         .logUseFsync(mode == DurabilityMode.DURABLE);
-                var replica = new Replica(new JChannel(stack(raft, placement.ports(), i, timing)), raft, i);
+                var replica = new Replica(new JChannel(stack(raft, placement.ports(), i)), raft, i);
                 raft.stateMachine(replica);
                 replicas.add(replica);
                 replica.channel.name("r" + i).connect(cluster);
             }
         }
 
-        private static Protocol[] stack(RAFT raft, List<Integer> ports, int replica, TimeoutPreset timing)
-                throws Exception {
-            boolean tight = timing == TimeoutPreset.TIGHT;
+        private static Protocol[] stack(RAFT raft, List<Integer> ports, int replica) throws Exception {
             var loopback = InetAddress.getLoopbackAddress();
-            var election = new ELECTION();
-            var verify = new VERIFY_SUSPECT().setTimeout(tight ? 100 : 1_500); // 1.5 s: that of raft.xml
-            if (tight) {
-                election.voteTimeout(100);
-            }
             return new Protocol[] {
                 new TCP().setBindAddress(loopback).setBindPort(ports.get(replica)),
                 new TCPPING()
@@ -98,7 +89,7 @@ public final class JGroupsRaft {
                 new MERGE3().setMinInterval(10_000).setMaxInterval(30_000),
                 new FD_SOCK().setBindAddress(loopback),
                 new FD_ALL3(),
-                verify,
+                new VERIFY_SUSPECT().setTimeout(1_500),
                 new NAKACK2().useMcastXmit(false),
                 new UNICAST3(),
                 new STABLE().setDesiredAverageGossip(50_000).setMaxBytes(4 << 20),
@@ -107,7 +98,7 @@ public final class JGroupsRaft {
                 credits(new UFC()),
                 credits(new MFC()),
                 new FRAG4(),
-                election,
+                new ELECTION(),
                 raft
             };
         }
@@ -135,21 +126,8 @@ public final class JGroupsRaft {
         }
 
         @Override
-        public void stopSilently(int replica) {
-            var stopped = replicas.get(replica);
-            stopped.isStopped = true;
-            // As when a process is killed: sockets close, and not a word is said. Closing waits for threads: elsewhere.
-            new Thread(stopped::kill, "kill").start();
-        }
-
-        @Override
-        public boolean transferLeadership(int from) {
-            return false;
-        }
-
-        @Override
         public void close() {
-            alive().toList().forEach(replica -> Util.close(replica.channel));
+            replicas.forEach(replica -> Util.close(replica.channel));
         }
     }
 
@@ -161,14 +139,6 @@ public final class JGroupsRaft {
             super(number);
             this.channel = channel;
             this.raft = raft;
-        }
-
-        void kill() {
-            try {
-                Util.shutdown(channel);
-            } catch (Exception e) {
-                throw new IllegalStateException("the leader does not stop", e);
-            }
         }
 
         @Override

@@ -6,8 +6,6 @@ import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.ReplicaEndpoints;
-import dev.gyre.bench.raft.TimeoutPreset;
-import io.microraft.RaftConfig;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.model.impl.DefaultRaftModelFactory;
@@ -33,8 +31,7 @@ public final class MicroRaft {
     /** As a contender. */
     public static final RaftContender CONTENDER = new RaftContender(
             "microraft",
-            "MicroRaft 0.7, by reference in one JVM, else on plain sockets; default executor; durable: its SQLite store; tight: election 100 ms, heartbeat"
-                    + " 1 s, heartbeat time-out 1 s (whole seconds are its least)",
+            "MicroRaft 0.7, by reference in one JVM, else on plain sockets; default executor; durable: its SQLite store",
             Replicas::new);
 
     private MicroRaft() {}
@@ -46,18 +43,8 @@ public final class MicroRaft {
         }
     }
 
-    private static RaftConfig config(TimeoutPreset timing) {
-        var config = RaftConfig.newBuilder();
-        if (timing == TimeoutPreset.TIGHT) {
-            config.setLeaderElectionTimeoutMillis(100)
-                    .setLeaderHeartbeatPeriodSecs(1)
-                    .setLeaderHeartbeatTimeoutSecs(1);
-        }
-        return config.build();
-    }
-
     private static final class Replicas extends AbstractGroupUnderTest<Replica> {
-        Replicas(DurabilityMode mode, TimeoutPreset timing, Path dir, ReplicaEndpoints placement) throws IOException {
+        Replicas(DurabilityMode mode, Path dir, ReplicaEndpoints placement) throws IOException {
             List<RaftEndpoint> members = IntStream.range(0, REPLICAS)
                     .<RaftEndpoint>mapToObj(Endpoint::new)
                     .toList();
@@ -67,7 +54,6 @@ public final class MicroRaft {
                         .setGroupId("bench")
                         .setLocalEndpoint(members.get(i))
                         .setInitialGroupMembers(members)
-                        .setConfig(config(timing))
                         .setTransport(placement.isApart() ? new MicroRaftSockets(placement, replica::receive) : replica)
                         .setStateMachine(replica);
                 if (mode == DurabilityMode.DURABLE) {
@@ -98,23 +84,8 @@ public final class MicroRaft {
         }
 
         @Override
-        public void stopSilently(int replica) {
-            var stopped = replicas.get(replica);
-            stopped.isStopped = true; // first: what it says as it ends is not heard
-            var unused = stopped.node().terminate();
-        }
-
-        @Override
-        public boolean transferLeadership(int from) {
-            var node = replicas.get(from).node();
-            var unused = node.transferLeadership(
-                    replicas.get((from + 1) % REPLICAS).node().getLocalEndpoint());
-            return true;
-        }
-
-        @Override
         public void close() {
-            alive().toList().forEach(replica -> replica.node().terminate().join());
+            replicas.forEach(replica -> replica.node().terminate().join());
         }
     }
 
@@ -139,15 +110,12 @@ public final class MicroRaft {
 
         @Override
         public void send(RaftEndpoint target, RaftMessage message) {
-            var replica = replicas.get(((Endpoint) target).number());
-            if (!isStopped && !replica.isStopped) {
-                replica.node().handle(message);
-            }
+            replicas.get(((Endpoint) target).number()).node().handle(message);
         }
 
         @Override
         public boolean isReachable(RaftEndpoint endpoint) {
-            return true; // nobody knows of one that stopped without a word
+            return true;
         }
 
         @Override

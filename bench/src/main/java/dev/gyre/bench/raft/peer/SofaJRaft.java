@@ -4,13 +4,11 @@ import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
-import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
-import com.alipay.sofa.jraft.rpc.impl.AbstractClientService;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -19,7 +17,6 @@ import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.DurabilityMode;
 import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.ReplicaEndpoints;
-import dev.gyre.bench.raft.TimeoutPreset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -31,7 +28,8 @@ import java.nio.file.Path;
  * SOFAJRaft has no in-memory log.
  */
 public final class SofaJRaft {
-    private static final int TIGHT_ELECTION_MILLIS = 150;
+    /** As many operations as a Gyre node takes in one turn. The default is 32. */
+    private static final int BATCH = 4_096;
 
     /** Lets go of a log in memory, which would otherwise fill the heap. On disk the default, an hour, does no harm. */
     private static final int MEMORY_SNAPSHOT_SECONDS = 2;
@@ -40,26 +38,28 @@ public final class SofaJRaft {
     public static final RaftContender CONTENDER = new RaftContender(
             "sofajraft",
             "SOFAJRaft 1.3.15.bugfix over Bolt, no RocksDB statistics; durable: RocksDB, sync and syncMeta; in memory: our log"
-                    + " storage, snapshot each 2 s; tight: election 150 ms, delay up to 150 ms",
+                    + " storage, snapshot each 2 s; batches of up to 4,096",
             Replicas::new);
 
     private SofaJRaft() {}
 
     private static final class Replicas extends AbstractGroupUnderTest<Replica> {
-        Replicas(DurabilityMode mode, TimeoutPreset timing, Path dir, ReplicaEndpoints placement) throws IOException {
+        Replicas(DurabilityMode mode, Path dir, ReplicaEndpoints placement) throws IOException {
             var peers = placement.ports().stream()
                     .map(port -> new PeerId("127.0.0.1", port))
                     .toList();
             for (int i : placement.here()) {
-                var options = options(mode, timing, Files.createDirectory(dir.resolve("replica-" + i)));
+                var options = options(mode, Files.createDirectory(dir.resolve("replica-" + i)));
                 options.setInitialConf(new Configuration(peers));
                 replicas.add(new Replica(i, peers.get(i), options));
             }
         }
 
-        private static NodeOptions options(DurabilityMode mode, TimeoutPreset timing, Path dir) {
+        private static NodeOptions options(DurabilityMode mode, Path dir) {
             var raft = new RaftOptions();
             raft.setOpenStatistics(false);
+            raft.setApplyBatch(BATCH);
+            raft.setMaxEntriesSize(BATCH);
             raft.setSync(true);
             raft.setSyncMeta(mode == DurabilityMode.DURABLE);
             var options = new NodeOptions();
@@ -70,10 +70,6 @@ public final class SofaJRaft {
             if (mode == DurabilityMode.MEMORY) {
                 options.setSnapshotIntervalSecs(MEMORY_SNAPSHOT_SECONDS);
                 options.setServiceFactory(new InMemory());
-            }
-            if (timing == TimeoutPreset.TIGHT) {
-                options.setElectionTimeoutMs(TIGHT_ELECTION_MILLIS);
-                raft.setMaxElectionDelayMs(TIGHT_ELECTION_MILLIS);
             }
             return options;
         }
@@ -95,21 +91,6 @@ public final class SofaJRaft {
         }
 
         @Override
-        public void stopSilently(int replica) {
-            replicas.get(replica).cut();
-        }
-
-        @Override
-        public boolean transferLeadership(int from) {
-            var to = replicas.get((from + 1) % REPLICAS).peer;
-            var status = replicas.get(from).node.transferLeadershipTo(to);
-            if (!status.isOk()) {
-                throw new IllegalStateException(status.toString());
-            }
-            return true;
-        }
-
-        @Override
         public void close() {
             replicas.forEach(replica -> replica.service.shutdown());
         }
@@ -118,31 +99,13 @@ public final class SofaJRaft {
     private static final class Replica extends AbstractGroupUnderTest.Member {
         private final RaftGroupService service;
         private final Node node;
-        private final PeerId peer;
 
         Replica(int number, PeerId peer, NodeOptions options) {
             super(number);
-            this.peer = peer;
             options.setFsm(new SofaStateMachine(tally));
             var server = RaftRpcServerFactory.createRaftRpcServer(new Endpoint(peer.getIp(), peer.getPort()));
             service = new RaftGroupService("bench", peer, options, server);
             node = service.start();
-        }
-
-        /**
-         * Lets nothing out any more, and closes the server's sockets. Shutting the node down would be no crash: a leader that
-         * shuts down tells a follower to take over.
-         */
-        void cut() {
-            isStopped = true;
-            try {
-                var client = AbstractClientService.class.getDeclaredField("rpcClient");
-                client.setAccessible(true);
-                client.set(((NodeImpl) node).getRpcService(), new DisconnectedRpcClient());
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("this version keeps its client elsewhere", e);
-            }
-            new Thread(() -> service.getRpcServer().shutdown(), "cut").start();
         }
     }
 
