@@ -16,19 +16,22 @@ gyre_fail() {
     exit 255
 }
 
-# Looks up a program in the file "programs". Sets main, is_job, server_command, and the input of the training run that
-# builds the class cache: requests (message bodies that warm a node up) and trial_arguments.
+# Looks up a program in the file "programs". Sets main, is_job, server_command, and the input of the training runs that
+# build its class caches: requests (message bodies that warm a node up), trial_arguments, and load (for a server).
 gyre_describe() {
     main=
     is_job=
     server_command=
     requests=
+    load=
     trial_arguments=
     while IFS= read -r line; do
         case $line in
             "$1 "*) main=${line#* } ;;
             '  {'*) [ -z "$main" ] || requests="${requests:+$requests
 }${line#  }" ;;
+            '  @load '*) [ -z "$main" ] || load="${load:+$load
+}${line#  @load }" ;;
             '  @job') [ -z "$main" ] || is_job=1 ;;
             '  @server '*) [ -z "$main" ] || server_command=${line#  @server } ;;
             '  '*) [ -z "$main" ] || trial_arguments=${line#  } ;;
@@ -214,8 +217,9 @@ gyre_choose_profile() {
     profile=${GYRE_PROFILE:-$profile}
 }
 
-# Sets collector and tuning to the JVM options of a profile.
+# Sets collector, tuning and pacing to the JVM options of a profile.
 gyre_options_of() {
+    pacing=
     case $1 in
         short) # Commands and Maelstrom's nodes end before the optimizing compiler would pay off.
             collector=-XX:+UseSerialGC
@@ -224,6 +228,8 @@ gyre_options_of() {
         server) # The heap starts small and grows with the state. No pause may come near an election timeout.
             collector='-XX:+UseG1GC -XX:MaxNewSize=32m -XX:GCTimeRatio=4'
             tuning='-XX:InitialRAMPercentage=0 -XX:+ExitOnOutOfMemoryError'
+            tuning="$tuning -XX:FreqInlineSize=70 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 -XX:LoopOptsCount=5"
+            pacing='-XX:Tier2InvokeNotifyFreqLog=16 -XX:Tier2BackedgeNotifyFreqLog=18'
             ;;
         job) # Throughput matters more than memory, as the JVM's defaults assume.
             collector=-XX:+UseG1GC
@@ -258,20 +264,21 @@ gyre_cache_is_fresh() {
     done
 }
 
-# Runs a training command silently, for at most 30 s, with its input and data in the given folder. The training node is
-# called n0, so it must not use the data folder or the settings of a real n0.
+# gyre_quietly FOLDER SECONDS COMMAND...: runs a training command for a limited time, with its input, data and log in the
+# folder. It must not use the data folder or the settings of a real node, nor JVM options that name a port or a file.
 gyre_quietly() {
     trial=$1
-    shift
+    limit=$(($2 * 10))
+    shift 2
     (
-        unset GYRE_LISTEN GYRE_CONFIG GYRE_NODE GYRE_PEERS
+        unset GYRE_LISTEN GYRE_CONFIG GYRE_NODE GYRE_PEERS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
         export GYRE_DATA_DIR="$trial/data"
         cd "$gyre_home" || exit
         exec "$@"
-    ) <"$trial/input" >/dev/null 2>&1 &
+    ) <"$trial/input" >"$trial/log" 2>&1 &
     child=$!
     waited=0
-    while kill -0 "$child" 2>/dev/null && [ "$waited" -lt 300 ]; do
+    while kill -0 "$child" 2>/dev/null && [ "$waited" -lt "$limit" ]; do
         sleep 0.1 2>/dev/null || sleep 1
         waited=$((waited + 1))
     done
@@ -280,10 +287,16 @@ gyre_quietly() {
     return 0
 }
 
-# Sets cache to the file of a program's class cache with this JDK.
+# gyre_cache_of PROGRAM PROFILE: sets cache to the file of the class cache with this JDK, and cache_profile to the profile
+# that it is trained with. A server has a cache of its own if the program, which was described last, has a load.
 gyre_cache_of() {
     key=${java%/bin/java}
+    cache_profile=short
     cache=$gyre_work/$1-$java_version-${key##*/}.aot
+    if [ "$2" = server ] && [ -n "$load" ]; then
+        cache_profile=server
+        cache=$gyre_work/$1.server-$java_version-${key##*/}.aot
+    fi
 }
 
 # Prints the stdin of a training run: the requests, preceded by an init message unless they start with one.
@@ -298,10 +311,10 @@ gyre_trial() {
     done
 }
 
-# Builds a program's class cache with a training run, unless another process is already doing so.
+# gyre_train PROGRAM [PROFILE]: builds a class cache with a training run, unless another process is already doing so.
 gyre_train() {
     gyre_describe "$1"
-    gyre_cache_of "$1"
+    gyre_cache_of "$1" "${2:-short}"
     train_lock=$cache.lock
     if ! gyre_try_lock "$train_lock"; then
         gyre_lock_is_stale "$train_lock" || return 0
@@ -314,13 +327,23 @@ gyre_train() {
     else
         record=-XX:ArchiveClassesAtExit=$cache.new
     fi
-    gyre_options_of short
+    gyre_options_of "$cache_profile"
     rm -rf "$cache.trial"
     mkdir "$cache.trial"
-    gyre_trial >"$cache.trial/input"
     # shellcheck disable=SC2086
-    gyre_quietly "$cache.trial" "$java" $gyre_flags $collector $tuning "$record" -cp "$class_path" "$main" \
-        $trial_arguments
+    set -- "$java" $gyre_flags $collector $tuning "$record" -cp "$class_path"
+    # shellcheck disable=SC2086
+    if [ "$cache_profile" = server ]; then
+        printf '%s\n' "$load" >"$cache.trial/input"
+        # Before Java 25, a cache has no method profiles, and a few requests load all classes.
+        [ "$java_version" -ge 25 ] || set -- "$@" -Dgyre.training.requests=1000
+        gyre_quietly "$cache.trial" 600 "$@" "-Dgyre.training=$cache.trial/input" "-Djava.io.tmpdir=$cache.trial" \
+            "$main" $server_command --node n0 --listen 127.0.0.1:0
+        mv -f "$cache.trial/log" "${cache%.aot}.log"
+    else
+        gyre_trial >"$cache.trial/input"
+        gyre_quietly "$cache.trial" 30 "$@" "$main" $trial_arguments
+    fi
     # An empty file records that no cache can be built here. It is tried again when the jars change.
     [ -f "$cache.new" ] || : >"$cache.new"
     mv -f "$cache.new" "$cache"
@@ -331,8 +354,8 @@ gyre_train() {
 # Runs gyre_train in the background at low priority, detached so that it is not a child of the node.
 gyre_train_aside() {
     (
-        nice -n 19 sh -c 'gyre_home=$1; . "$1/launch.sh"; gyre_find_java; gyre_class_path && gyre_train "$2"' \
-            sh "$gyre_home" "$1" </dev/null >/dev/null 2>&1 &
+        nice -n 19 sh -c 'gyre_home=$1; . "$1/launch.sh"; gyre_find_java; gyre_class_path && gyre_train "$2" "$3"' \
+            sh "$gyre_home" "$1" "$cache_profile" </dev/null >/dev/null 2>&1 &
     )
 }
 
@@ -360,11 +383,11 @@ gyre_start() {
     gyre_describe "$program"
     gyre_choose_profile "$@"
     gyre_options_of "$profile"
-    gyre_cache_of "$program"
+    gyre_cache_of "$program" "$profile"
     if [ -n "${GYRE_PREPARE:-}" ]; then
         if [ -z "${GYRE_NO_CACHE:-}" ] && ! gyre_cache_is_fresh "$cache" && mkdir -p "$gyre_work" 2>/dev/null; then
             echo "gyre: preparing faster starts of $program" >&2
-            gyre_train "$program"
+            gyre_train "$program" "$profile"
         fi
         exit 0
     fi
@@ -379,5 +402,5 @@ gyre_start() {
     set -f # the options are split into words, but are not file patterns
     gyre_yield_collector
     # shellcheck disable=SC2086
-    exec "$java" $gyre_flags $collector $tuning ${cache_flag:+"$cache_flag"} ${GYRE_JAVA_OPTIONS:-} "$@"
+    exec "$java" $gyre_flags $collector $tuning $pacing ${cache_flag:+"$cache_flag"} ${GYRE_JAVA_OPTIONS:-} "$@"
 }

@@ -184,6 +184,7 @@ class LayersTest {
         assertLayers(
                 "dev.gyre.net",
                 "facade",
+                "training",
                 "host",
                 "client",
                 "metrics",

@@ -3,14 +3,21 @@ package dev.gyre.net;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.host.NetworkHost;
 import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.host.StdioHost;
 import dev.gyre.net.host.SettingsParser;
 import dev.gyre.net.host.ShutdownSignals;
+import dev.gyre.net.training.TrainingRequests;
+import dev.gyre.net.training.TrainingRun;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +29,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class NetHost implements NetworkHost {
     private static final int EXIT_MISUSE = 2;
+    private static final String TRAINING_REQUESTS_PROPERTY = TRAINING_PROPERTY + ".requests";
+
+    /** Enough for the optimizing compiler to reach the methods on the path of a request. */
+    private static final String DEFAULT_TRAINING_REQUESTS = "100000";
+
     private static final Logger log = LoggerFactory.getLogger(NetHost.class);
 
     /** Creates the host. Called by {@link java.util.ServiceLoader}. */
@@ -32,6 +44,8 @@ public final class NetHost implements NetworkHost {
      * are printed to standard output. Unless the security property {@code networkaddress.cache.ttl} is set, this method
      * also turns off the JVM's cache of host names.
      *
+     * <p>If the system property {@value #TRAINING_PROPERTY} is set, this method performs a training run instead.
+     *
      * @param arguments the command line of the process
      * @return the exit code: 0 after a graceful shutdown, 2 for wrong settings, 70 for a broken invariant, 74 for a
      *     storage failure, and 1 for any other failure
@@ -39,14 +53,12 @@ public final class NetHost implements NetworkHost {
     @Override
     public <M, S> int run(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
         disableDnsCache();
-        NetNode<M, S> node;
-        NetSettings settings;
-        NetOptions options;
         try {
-            var parser = new SettingsParser(NodeConfig.read(arguments.toArray(String[]::new)));
-            settings = parser.settings();
-            options = parser.options();
-            node = NetNode.start(settings, options, payloads, factory);
+            var config = NodeConfig.read(arguments.toArray(String[]::new));
+            var training = System.getProperty(TRAINING_PROPERTY);
+            return training == null
+                    ? serve(payloads, factory, config)
+                    : train(payloads, factory, config.serviceArguments(), Path.of(training));
         } catch (IllegalArgumentException e) {
             System.err.println("error: " + e.getMessage());
             return EXIT_MISUSE;
@@ -54,6 +66,55 @@ public final class NetHost implements NetworkHost {
             log.error("the node cannot start: {}", e.getMessage());
             return exitCode(e.getCause());
         }
+    }
+
+    private static <M, S> int serve(Class<M> payloads, ServiceFactory<M, S> factory, NodeConfig config) {
+        var parser = new SettingsParser(config);
+        var settings = parser.settings();
+        var node = start(settings, parser.options(), payloads, factory);
+        ShutdownSignals.handle(() -> {
+            if (!node.stop(settings.stopTimeout())) {
+                Runtime.getRuntime().halt(StdioHost.EXIT_FAILED);
+            }
+        });
+        return await(node);
+    }
+
+    private static <M, S> int train(
+            Class<M> payloads, ServiceFactory<M, S> factory, List<String> serviceArguments, Path file) {
+        var requests = TrainingRequests.read(file, PayloadTypes.of(payloads).requireWire());
+        Function<List<String>, TrainingRun.Server> starter = flags -> {
+            var parser = new SettingsParser(NodeConfig.read(flags, Map.of()));
+            var node = start(parser.settings().withArguments(serviceArguments), parser.options(), payloads, factory);
+            return new TrainingRun.Server(node.address(), node.httpAddress().orElseThrow(), node::close);
+        };
+        var run = new TrainingRun<>(requests, starter, addresses -> {
+            var client = NetClient.to(addresses, payloads);
+            return new TrainingRun.Client<M>(client::call, client::close);
+        });
+        try {
+            System.out.println("the training run has served " + run.run(trainingRequests()) + " requests");
+            return StdioHost.EXIT_OK;
+        } catch (IOException | IllegalStateException e) {
+            log.error("the training run has failed: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return StdioHost.EXIT_FAILED;
+    }
+
+    private static int trainingRequests() {
+        var count = System.getProperty(TRAINING_REQUESTS_PROPERTY, DEFAULT_TRAINING_REQUESTS);
+        if (!count.matches("[1-9]\\d{0,8}")) {
+            throw new IllegalArgumentException(
+                    TRAINING_REQUESTS_PROPERTY + " must be a positive whole number, but was \"" + count + "\"");
+        }
+        return Integer.parseInt(count);
+    }
+
+    private static <M, S> NetNode<M, S> start(
+            NetSettings settings, NetOptions options, Class<M> payloads, ServiceFactory<M, S> factory) {
+        var node = NetNode.start(settings, options, payloads, factory);
         if (settings.isInsecure()) {
             log.warn(
                     "{} runs with --insecure: unless it has certificates, anyone who can reach {} can pose as a peer",
@@ -64,12 +125,7 @@ public final class NetHost implements NetworkHost {
         System.out.println(settings.nodeId() + " listens at " + node.address());
         node.httpAddress().ifPresent(at -> System.out.println(settings.nodeId() + " answers over HTTP at " + at));
         node.probesAddress().ifPresent(at -> System.out.println(settings.nodeId() + " answers probes at " + at));
-        ShutdownSignals.handle(() -> {
-            if (!node.stop(settings.stopTimeout())) {
-                Runtime.getRuntime().halt(StdioHost.EXIT_FAILED);
-            }
-        });
-        return await(node);
+        return node;
     }
 
     /** Makes every connection resolve its host name again, because a peer may come back at another IP address. */

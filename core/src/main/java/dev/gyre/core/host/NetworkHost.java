@@ -27,6 +27,13 @@ public interface NetworkHost {
     /** The flag that sets the node's id. */
     String NODE = "--node";
 
+    /**
+     * The system property that turns the process into a training run for the JVM's ahead-of-time cache. Its value is a
+     * file with sample requests, one JSON body per line. The process ignores the host's settings, runs three nodes in a
+     * temporary folder under that load for some seconds, and exits.
+     */
+    String TRAINING_PROPERTY = "gyre.training";
+
     /** The flags of this host that take a value. */
     Set<String> FLAGS = HostFlag.settings().stream()
             .filter(flag -> flag.value() != HostFlag.Value.NONE)

@@ -73,7 +73,7 @@ public final class Node {
         } catch (IllegalArgumentException e) {
             throw Flags.exit(e);
         }
-        if (config.isNetwork()) {
+        if (config.isNetwork() || System.getProperty(NetworkHost.TRAINING_PROPERTY) != null) {
             runOnNetwork(payloads, factory, List.of(arguments));
             return;
         }

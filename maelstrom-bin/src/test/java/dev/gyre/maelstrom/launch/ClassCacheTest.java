@@ -110,6 +110,28 @@ class ClassCacheTest extends LaunchFixture {
     }
 
     @Test
+    void aServerHasACacheOfItsOwnThatIsTrainedWithoutItsSettings() throws Exception {
+        var environment = new TreeMap<>(withCaches());
+        environment.put("GYRE_JAVA_OPTIONS", "-Xlog:gc:real.log");
+        environment.put("JDK_JAVA_OPTIONS", "-Xlog:gc:real.log");
+        var command = new String[] {script("kv"), "start", "--node", "real"};
+
+        run(environment, command);
+        awaitCache("kv.server");
+
+        assertThat(logged())
+                .contains("options: none")
+                .anyMatch(it -> it.startsWith("{\"type\":\"put\"") && it.contains("$KEY"))
+                .filteredOn(it -> it.startsWith("recording"))
+                .singleElement()
+                .asString()
+                .contains("-Dgyre.training=" + bin + "/target/launch/", "-Djava.io.tmpdir=" + bin + "/target/launch/")
+                .doesNotContain("real.log", "--node real", "TieredStopAtLevel");
+        run(environment, command);
+        assertThat(logged().getLast()).contains("-XX:AOTCache=" + bin + "/target/launch/kv.server-25-");
+    }
+
+    @Test
     void theWorkbenchRehearses() throws Exception {
         run(withCaches(), script("maelstrom"));
         awaitCache("maelstrom");

@@ -76,7 +76,7 @@ abstract class LaunchFixture {
                 for a in "$@"; do
                     case $a in
                         -XX:AOTCacheOutput=*|-XX:ArchiveClassesAtExit=*)
-                            echo "recording, data in ${GYRE_DATA_DIR-none}: $0 $*" >>"%1$s"; cat >>"%1$s"; set -- "$a"; %2$s; exit 0 ;;
+                            echo "recording, data in ${GYRE_DATA_DIR-none}: $0 $*" >>"%1$s"; echo "options: ${JDK_JAVA_OPTIONS-none}" >>"%1$s"; cat >>"%1$s"; set -- "$a"; %2$s; exit 0 ;;
                     esac
                 done
                 echo "started, data in ${GYRE_DATA_DIR-none}: $0 $*" >>"%1$s"
@@ -140,7 +140,7 @@ abstract class LaunchFixture {
         await().atMost(20, SECONDS).until(() -> {
             try (var files = Files.list(bin.resolve("target/launch"))) {
                 var names = files.map(file -> file.getFileName().toString())
-                        .filter(file -> file.startsWith(name + "-"))
+                        .filter(file -> file.startsWith(name + "-") && !file.endsWith(".log"))
                         .toList();
                 return names.size() == 1 && names.getFirst().endsWith(".aot");
             }
