@@ -96,6 +96,8 @@ public record RaftOptions<E>(
      *     that node.
      */
     public record Proposing(Duration timeout, int waitingMax, boolean isForwarded) {
+        private static final Proposing DEFAULTS = new Proposing(Duration.ofSeconds(2), 1 << 16, true);
+
         /**
          * Creates options for proposals.
          *
@@ -113,7 +115,7 @@ public record RaftOptions<E>(
          * forwarding.
          */
         public static Proposing defaults() {
-            return new Proposing(Duration.ofSeconds(2), 1 << 16, true);
+            return DEFAULTS;
         }
     }
 
@@ -128,9 +130,12 @@ public record RaftOptions<E>(
      *     take over
      */
     public record Durability(boolean isDurable, int segmentBytes, Duration stallTimeout) {
+        private static final Durability DEFAULTS =
+                new Durability(true, RaftLogSettings.DEFAULT_SEGMENT_BYTES, Duration.ofSeconds(1));
+
         /** Returns the defaults: a durable log, segments of 16 MiB, and a stall timeout of 1 second. */
         public static Durability defaults() {
-            return new Durability(true, RaftLogSettings.DEFAULT_SEGMENT_BYTES, Duration.ofSeconds(1));
+            return DEFAULTS;
         }
     }
 

@@ -42,6 +42,18 @@ class PackedEntriesTest {
     }
 
     @Test
+    void entriesThatWerePackedForOnePeerAreStillListedForAPeerThatCannotUnpack() throws IOException {
+        var shared = Entries.of(DATA, CODEC);
+        var packing = MAPPER.writer().withAttribute(WireFeature.PACKED, true);
+        var packed = packing.writeValueAsString(shared);
+
+        assertThat(MAPPER.writeValueAsString(shared))
+                .isEqualTo(MAPPER.writeValueAsString(Entries.of(DATA, CODEC)))
+                .isNotEqualTo(packed);
+        assertThat(packing.writeValueAsString(shared)).isEqualTo(packed);
+    }
+
+    @Test
     void dataEntriesTravelAsOneValue() throws IOException {
         assertThat(packed(DATA).isBinary()).isTrue();
         assertThat(read(packed(DATA))).isEqualTo(DATA);

@@ -103,8 +103,8 @@ final class ServiceMutants {
             new Mutant(
                     "a snapshot is wanted of what is in the log",
                     "core/ReplicaLogState",
-                    "if (appliedBytes - wantedForBytes > compaction",
-                    "if (log.bytes() - coveredBytes - wantedForBytes > compaction"),
+                    "if (appliedBytes - wantedForBytes > snapshotDueBytes",
+                    "if (log.bytes() - coveredBytes - wantedForBytes > snapshotDueBytes"),
             new Mutant(
                     "entries are delivered before the snapshot that precedes them",
                     "group/Group",

@@ -2,10 +2,9 @@ package dev.gyre.raft.bootstrap;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One replica's knowledge of which members of its group are alive.
@@ -16,67 +15,107 @@ import java.util.function.LongSupplier;
  * group sleeps. A new leader starts from what it knew as a follower.
  */
 final class MemberLiveness {
+    private static final class Member {
+        final String name;
+        boolean wasHeard;
+        long heardNanos;
+        boolean owesAnswer;
+
+        /** The time from which it counts as silent, if it owes an answer. */
+        long silentFromNanos;
+
+        Member(String name) {
+            this.name = name;
+        }
+    }
+
     private final LongSupplier clock;
     private final long timeoutNanos;
-    private final Map<String, Long> heardNanos = new LinkedHashMap<>();
 
-    /** The members that owe an answer, each with the time from which it counts as silent. */
-    private final Map<String, Long> silentFromNanos = new LinkedHashMap<>();
+    /** A group has few members, so a list is faster to search than a map. */
+    private final List<Member> members = new ArrayList<>();
 
     MemberLiveness(LongSupplier clock, long timeoutNanos) {
         this.clock = clock;
         this.timeoutNanos = timeoutNanos;
     }
 
-    /** Records that a message has arrived from {@code member}. */
-    void heard(String member) {
-        heardNanos.put(member, clock.getAsLong());
-        silentFromNanos.remove(member);
+    /** Records that a message has arrived from a member. */
+    void heard(String name, long nowNanos) {
+        var member = findOrAdd(name);
+        member.wasHeard = true;
+        member.heardNanos = nowNanos;
+        member.owesAnswer = false;
     }
 
-    /** Records that {@code member} has been sent a request that it answers if it is alive. */
-    void asked(String member) {
-        if (!silentFromNanos.containsKey(member)) {
-            silentFromNanos.put(member, clock.getAsLong() + timeoutNanos);
+    /** Records that a member has been sent a request that it answers if it is alive. */
+    void asked(String name) {
+        var member = findOrAdd(name);
+        if (!member.owesAnswer) {
+            member.owesAnswer = true;
+            member.silentFromNanos = clock.getAsLong() + timeoutNanos;
         }
     }
 
-    /** Records that {@code member} is silent, without waiting for a timeout. */
-    void missed(String member) {
-        silentFromNanos.put(member, clock.getAsLong());
+    /** Records that a member is silent, without waiting for a timeout. */
+    void missed(String name) {
+        var member = findOrAdd(name);
+        member.owesAnswer = true;
+        member.silentFromNanos = clock.getAsLong();
     }
 
     /** Replaces the silent members with those that the leader has named. */
     void adopt(List<String> silent) {
-        silentFromNanos.clear();
+        members.forEach(member -> member.owesAnswer = false);
         silent.forEach(this::missed);
     }
 
-    /** Forgets all nodes except {@code members}. */
-    void retain(Collection<String> members) {
-        heardNanos.keySet().retainAll(members);
-        silentFromNanos.keySet().retainAll(members);
+    /** Forgets all nodes except the named ones. */
+    void retain(Collection<String> names) {
+        members.removeIf(member -> !names.contains(member.name));
     }
 
-    boolean isSilent(String member) {
-        var from = silentFromNanos.get(member);
-        return from != null && clock.getAsLong() - from >= 0;
+    boolean isSilent(String name) {
+        var member = find(name);
+        return member != null && isSilent(member);
+    }
+
+    private boolean isSilent(Member member) {
+        return member.owesAnswer && clock.getAsLong() - member.silentFromNanos >= 0;
     }
 
     List<String> silent() {
         List<String> silent = List.of();
-        for (var member : silentFromNanos.keySet()) {
+        for (var member : members) {
             if (isSilent(member)) {
                 silent = silent.isEmpty() ? new ArrayList<>() : silent;
-                silent.add(member);
+                silent.add(member.name);
             }
         }
         return List.copyOf(silent);
     }
 
-    /** Returns whether this node itself has heard from {@code member} within the timeout. */
-    boolean wasHeardRecently(String member) {
-        var heard = heardNanos.get(member);
-        return heard != null && clock.getAsLong() - heard < timeoutNanos;
+    /** Returns whether this node itself has heard from a member within the timeout. */
+    boolean wasHeardRecently(String name) {
+        var member = find(name);
+        return member != null && member.wasHeard && clock.getAsLong() - member.heardNanos < timeoutNanos;
+    }
+
+    private @Nullable Member find(String name) {
+        for (var member : members) {
+            if (member.name.equals(name)) {
+                return member;
+            }
+        }
+        return null;
+    }
+
+    private Member findOrAdd(String name) {
+        var member = find(name);
+        if (member == null) {
+            member = new Member(name);
+            members.add(member);
+        }
+        return member;
     }
 }

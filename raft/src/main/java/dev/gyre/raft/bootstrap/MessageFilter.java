@@ -129,6 +129,11 @@ public final class MessageFilter {
         return roster.members();
     }
 
+    /** Returns whether a node is one of the {@link #knownMembers}. */
+    public boolean isKnownMember(String name) {
+        return roster.isMember(name);
+    }
+
     /**
      * Returns the members that are alive; see {@code RaftService.liveMembers}.
      *
@@ -164,7 +169,7 @@ public final class MessageFilter {
         }
         boolean isLeader =
                 leadership.leader().isPresent() && leadership.leader().get().equals(src);
-        if (!isLeader && !roster.members().contains(src) && !admitsNonMember(message, isAsleep)) {
+        if (!isLeader && !roster.isMember(src) && !admitsNonMember(message, isAsleep)) {
             if (message instanceof RaftWire.RaftPreVote request) {
                 guard.answer(src, request);
                 return Verdict.CONSUMED;
@@ -178,13 +183,14 @@ public final class MessageFilter {
         if (!identity.admits(src, message)) {
             return Verdict.CONSUMED;
         }
-        members.heard(src);
+        long now = node.nowNanos();
+        members.heard(src, now);
         if (message instanceof RaftWire.OfLeader ofLeader && ofLeader.term() >= leadership.term()) {
             if (ofLeader.term() <= undecodableTerm) {
                 return Verdict.CONSUMED;
             }
             decodingProblem = "";
-            leaderHeardNanos = node.nowNanos();
+            leaderHeardNanos = now;
             if (ofLeader instanceof RaftWire.RaftHeartbeat heartbeat) {
                 members.adopt(Objects.requireNonNullElse(heartbeat.silent(), List.of()));
             }

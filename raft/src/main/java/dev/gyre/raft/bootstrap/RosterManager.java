@@ -41,6 +41,10 @@ final class RosterManager {
 
     private Roster roster;
     private SortedSet<String> members = new TreeSet<>();
+
+    /** The same as {@link #members}, in a form that is cheap to search for the sender of each message. */
+    private List<String> memberList = List.of();
+
     private boolean excludesSelf;
     private long revisedNanos;
     private List<Object> published = List.of();
@@ -58,6 +62,10 @@ final class RosterManager {
     /** Returns every node that is a member, or may still be one because its removal is not known to be committed. */
     SortedSet<String> members() {
         return members;
+    }
+
+    boolean isMember(String name) {
+        return memberList.contains(name);
     }
 
     /** Returns whether the members are known and this node is not among them. */
@@ -114,6 +122,9 @@ final class RosterManager {
             return false;
         }
         revisedNanos = node.nowNanos();
+        if (!tracksProgress && memberList.stream().noneMatch(this::hasNewAddress)) {
+            return false;
+        }
         var status = core.status();
         var listed = listMembers(status);
         var before = addresses();
@@ -123,6 +134,11 @@ final class RosterManager {
             revise(status, listed);
         }
         return hasMoved;
+    }
+
+    private boolean hasNewAddress(String member) {
+        var address = node.peers().addressOf(member);
+        return address.isPresent() && !address.equals(roster.member(member).map(Roster.Member::address));
     }
 
     private void revise(Status status, List<Roster.Member> listed) {
@@ -157,7 +173,8 @@ final class RosterManager {
     }
 
     /** Returns the roster if it has to accompany a message of the core. */
-    @Nullable Roster attachmentFor(Message<?> message) {
+    @Nullable
+    Roster attachmentFor(Message<?> message) {
         boolean isDue = switch (message) {
             case Message.AppendEntries<?> append -> hasControlEntry(append.entries());
             case Message.InstallSnapshot<?> install -> true;
@@ -189,6 +206,7 @@ final class RosterManager {
         all.addAll(known.latest().all());
         all.addAll(known.committed().all());
         members = Collections.unmodifiableSortedSet(all);
+        memberList = List.copyOf(all);
         boolean isKnown = !all.isEmpty() && (core.lacksUpTo().index() == 0 || !roster.equals(Roster.NONE));
         excludesSelf = isKnown && !current.contains(node.nodeId()) && leadership.role() != RoleName.LEADER;
         if (isKnown) {

@@ -1,22 +1,12 @@
 package dev.gyre.raft.core;
 
 import dev.gyre.core.InvariantViolation;
-import java.util.ArrayDeque;
 
 /** Tracks which writes the host has been asked to make, and which of them it has reported as durable. */
 final class DurabilityTracker {
-    /** A write that is in flight, and the last index of the log once it is durable. */
-    private static final class Pending {
-        private final long token;
-        private long logEnd;
+    /** The writes in flight: the token of each, and the last index of the log once it is durable. */
+    private final LongPairQueue pending = new LongPairQueue();
 
-        Pending(long token, long logEnd) {
-            this.token = token;
-            this.logEnd = logEnd;
-        }
-    }
-
-    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private long lastToken;
     private long durableToken;
     private long durableIndex;
@@ -54,7 +44,7 @@ final class DurabilityTracker {
     /** Registers a write after which the log ends at {@code logEnd}, and returns its token. */
     long begin(long logEnd, boolean hasHardState) {
         lastToken++;
-        pending.addLast(new Pending(lastToken, logEnd));
+        pending.add(lastToken, logEnd);
         if (hasHardState) {
             hardStateToken = lastToken;
         }
@@ -65,13 +55,8 @@ final class DurabilityTracker {
     void truncateFrom(long index) {
         durableIndex = Math.min(durableIndex, index - 1);
         // The log ends of the pending writes ascend, so only the latest ones can be affected.
-        var latestFirst = pending.descendingIterator();
-        while (latestFirst.hasNext()) {
-            var write = latestFirst.next();
-            if (write.logEnd < index) {
-                break;
-            }
-            write.logEnd = index - 1;
+        for (int i = pending.size() - 1; i >= 0 && pending.value(i) >= index; i--) {
+            pending.setValue(i, index - 1);
         }
     }
 
@@ -87,8 +72,8 @@ final class DurabilityTracker {
                     "write " + token + " was reported durable, but the latest write is " + lastToken);
         }
         durableToken = Math.max(durableToken, token);
-        while (!pending.isEmpty() && pending.getFirst().token <= token) {
-            durableIndex = Math.max(durableIndex, pending.removeFirst().logEnd);
+        while (!pending.isEmpty() && pending.key(0) <= token) {
+            durableIndex = Math.max(durableIndex, pending.removeFirst());
         }
     }
 }

@@ -1,29 +1,28 @@
 package dev.gyre.raft.core;
 
-/** The appends that were sent to one follower and are not acknowledged yet, oldest first, in a ring buffer. */
+/** The appends that were sent to one follower and are not acknowledged yet. */
 final class InFlightAppends {
-    private final long[] lastIndexes;
-    private final long[] sizes;
+    /** The last index and the size of each append, oldest first. */
+    private final LongPairQueue appends = new LongPairQueue();
+
+    private final int maxCount;
     private final long maxBytes;
-    private int oldest;
-    private int count;
     private long bytes;
 
     InFlightAppends(Limits limits) {
-        lastIndexes = new long[limits.maxInFlightMessages()];
-        sizes = new long[limits.maxInFlightMessages()];
+        maxCount = limits.maxInFlightMessages();
         maxBytes = limits.maxInFlightBytes();
     }
 
     boolean isEmpty() {
-        return count == 0;
+        return appends.isEmpty();
     }
 
     /**
      * Returns whether another append may be sent. It may exceed the byte limit, or a large entry could never be sent.
      */
     boolean hasRoom() {
-        return count < lastIndexes.length && bytes < maxBytes;
+        return appends.size() < maxCount && bytes < maxBytes;
     }
 
     long bytes() {
@@ -31,25 +30,19 @@ final class InFlightAppends {
     }
 
     void add(long lastIndex, long size) {
-        int slot = (oldest + count) % lastIndexes.length;
-        lastIndexes[slot] = lastIndex;
-        sizes[slot] = size;
-        count++;
+        appends.add(lastIndex, size);
         bytes += size;
     }
 
     /** Removes the appends that end at or before {@code index}. */
     void acknowledged(long index) {
-        while (count > 0 && lastIndexes[oldest] <= index) {
-            bytes -= sizes[oldest];
-            oldest = (oldest + 1) % lastIndexes.length;
-            count--;
+        while (!appends.isEmpty() && appends.key(0) <= index) {
+            bytes -= appends.removeFirst();
         }
     }
 
     void clear() {
-        oldest = 0;
-        count = 0;
+        appends.clear();
         bytes = 0;
     }
 }

@@ -320,7 +320,7 @@ final class Leader<E> extends Role<E> {
      * campaign (§4.2.2). If it misses the message, it learns of its removal from the replies to its pre-votes.
      */
     private void dropRemovedMembers() {
-        for (var member : List.copyOf(peers.all())) {
+        for (var member : peers.all()) {
             if (!isSelf(member) && member.removalIndex() <= node.replica().commitIndex()) {
                 replicator.confirmRemoval(member);
                 peers.remove(member.member());

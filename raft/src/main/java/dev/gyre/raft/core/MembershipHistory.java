@@ -12,17 +12,21 @@ final class MembershipHistory {
     /** Ordered by index. The first element is the membership of the snapshot, which is committed. */
     private final List<Since> history = new ArrayList<>();
 
+    // A copy of the last element, which every step reads.
+    private Membership current = Membership.NONE;
+    private long currentIndex;
+
     MembershipHistory(Snapshot snapshot) {
         restart(snapshot);
     }
 
     Membership current() {
-        return history.getLast().membership;
+        return current;
     }
 
     /** Returns the index of the entry that established the current membership. */
     long currentIndex() {
-        return history.getLast().index;
+        return currentIndex;
     }
 
     /** Returns the membership that is in effect at {@code index}. */
@@ -47,12 +51,19 @@ final class MembershipHistory {
 
     void add(long index, Membership membership) {
         history.add(new Since(index, membership));
+        copyLast();
+    }
+
+    private void copyLast() {
+        current = history.getLast().membership;
+        currentIndex = history.getLast().index;
     }
 
     void truncateFrom(long index) {
         while (history.size() > 1 && history.getLast().index >= index) {
             history.removeLast();
         }
+        copyLast();
     }
 
     /** Discards the memberships that were superseded at or before {@code index}. */

@@ -1,7 +1,6 @@
 package dev.gyre.raft.core;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The host must never retry a failed write. It stops the node instead, because the content of its storage is
  * unknown. {@code docs/internals.md} gives the reasons for these rules.
  *
- * <p>An output belongs to the host once {@code step} has returned it, and does not change afterwards.
+ * <p>An output belongs to the host once {@code step} has returned it, and the core does not change it
+ * afterwards.
  *
  * @param <E> the type of the replicated values
  */
@@ -43,12 +43,12 @@ public final class Output<E> {
 
     /** Returns the messages that may be sent immediately. */
     public List<Message<E>> send() {
-        return view(send);
+        return send;
     }
 
     /** Returns the snapshot chunks to read and send. */
     public List<ChunkToSend> chunks() {
-        return view(chunks);
+        return chunks;
     }
 
     /** Returns the changes to make durable, if there are any. */
@@ -58,7 +58,7 @@ public final class Output<E> {
 
     /** Returns the messages, such as votes and acknowledgements, that must wait for the write {@link #afterToken}. */
     public List<Message<E>> sendWhenDurable() {
-        return view(sendWhenDurable);
+        return sendWhenDurable;
     }
 
     /** Returns the token of the write that {@link #sendWhenDurable} waits for, or 0 if there has been no write yet. */
@@ -78,12 +78,12 @@ public final class Output<E> {
 
     /** Returns the reads that can now be served or have failed. */
     public List<ReadOutcome> reads() {
-        return view(reads);
+        return reads;
     }
 
     /** Returns the notices of this step, in the order in which they occurred. */
     public List<Notice> notices() {
-        return view(notices);
+        return notices;
     }
 
     /** Returns the answer, if the input was a proposal, a leadership transfer or a membership change. */
@@ -91,8 +91,17 @@ public final class Output<E> {
         return Optional.ofNullable(answer);
     }
 
-    private static <T> List<T> view(List<T> list) {
-        return list.isEmpty() ? Collections.emptyList() : Collections.unmodifiableList(list);
+    /** Returns whether the step has left nothing for the host to do. */
+    public boolean isEmpty() {
+        return send.isEmpty()
+                && chunks.isEmpty()
+                && write == null
+                && sendWhenDurable.isEmpty()
+                && restore == null
+                && committed.isEmpty()
+                && reads.isEmpty()
+                && notices.isEmpty()
+                && answer == null;
     }
 
     private static <T> List<T> added(List<T> list, T element) {

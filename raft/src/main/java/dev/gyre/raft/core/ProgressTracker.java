@@ -1,15 +1,17 @@
 package dev.gyre.raft.core;
 
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link Progress} of every member, including the leader itself, and the quorum computations over them. */
 final class ProgressTracker {
-    private final TreeMap<String, Progress> all = new TreeMap<>();
+    /** The members in the order of their names. They are few, so a list is faster to search than a map. */
+    private List<Progress> all = List.of();
+
     private List<Progress> voters = List.of();
     private List<Progress> outgoing = List.of();
     private long[] sorted = new long[0];
@@ -20,17 +22,20 @@ final class ProgressTracker {
      */
     void enter(Membership membership, Limits limits, long nextIndex, long now) {
         var members = membership.all();
-        for (var peer : all.values()) {
+        var byName = new TreeMap<String, Progress>();
+        for (var peer : all) {
+            byName.put(peer.member(), peer);
             if (!members.contains(peer.member())) {
                 peer.removedAt(nextIndex);
             }
         }
         for (var member : members) {
-            var known = all.get(member);
+            var known = byName.get(member);
             if (known == null || known.isRemoved()) {
-                all.put(member, new Progress(member, limits, nextIndex, now));
+                byName.put(member, new Progress(member, limits, nextIndex, now));
             }
         }
+        all = List.copyOf(byName.values());
         voters = of(membership.voters());
         outgoing = of(membership.outgoing());
         sorted = new long[Math.max(voters.size(), outgoing.size())];
@@ -38,19 +43,28 @@ final class ProgressTracker {
 
     /** Stops tracking a node that has been removed. */
     void remove(String name) {
-        all.remove(name);
+        all = all.stream().filter(peer -> !peer.member().equals(name)).toList();
     }
 
     private List<Progress> of(List<String> members) {
-        return members.stream().map(all::get).toList();
+        return members.stream()
+                .map(member -> Objects.requireNonNull(find(member)))
+                .toList();
     }
 
-    Collection<Progress> all() {
-        return all.values();
+    /** Returns the members at this moment; later changes do not affect the list. */
+    List<Progress> all() {
+        return all;
     }
 
-    @Nullable Progress find(String member) {
-        return all.get(member);
+    @Nullable
+    Progress find(String member) {
+        for (var peer : all) {
+            if (peer.member().equals(member)) {
+                return peer;
+            }
+        }
+        return null;
     }
 
     /** Returns the largest value that a quorum has reached. A joint membership needs both majorities (§3.5, §4.3). */

@@ -20,6 +20,10 @@ import java.util.OptionalDouble;
  *     or on none
  */
 public record RaftSettings(Timing timing, Limits limits, Compaction compaction, OptionalDouble leaseDrift) {
+    /** Shared, because each step of each group reads its settings. */
+    private static final RaftSettings DEFAULTS =
+            new RaftSettings(Timing.defaults(), Limits.defaults(), Compaction.defaults(), OptionalDouble.empty());
+
     /**
      * Validates the settings.
      *
@@ -34,6 +38,6 @@ public record RaftSettings(Timing timing, Limits limits, Compaction compaction, 
 
     /** Returns the default timing, limits and compaction, without leases. */
     public static RaftSettings defaults() {
-        return new RaftSettings(Timing.defaults(), Limits.defaults(), Compaction.defaults(), OptionalDouble.empty());
+        return DEFAULTS;
     }
 }

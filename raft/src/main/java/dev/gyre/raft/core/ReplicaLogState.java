@@ -22,6 +22,10 @@ final class ReplicaLogState<E> {
     private final StepWriteBuilder<E> writeBuilder = new StepWriteBuilder<>();
 
     private Snapshot snapshot;
+
+    /** The size of the applied entries at which the next snapshot is due. */
+    private long snapshotDueBytes;
+
     private long commitIndex;
     /** The last entry that has been output for applying. */
     private long emittedIndex;
@@ -51,6 +55,7 @@ final class ReplicaLogState<E> {
         this.compaction = compaction;
         this.retainedBytes = compaction.retainedBytes();
         this.snapshot = state.snapshot();
+        this.snapshotDueBytes = compaction.dueAfterBytes(snapshot.sizeBytes());
         this.log = new Log<>(snapshot.last());
         this.memberships = new MembershipHistory(snapshot);
         state.entries().forEach(this::enter);
@@ -244,7 +249,7 @@ final class ReplicaLogState<E> {
 
     /** Replaces the whole log with a snapshot that has been received completely. */
     void install(Snapshot received) {
-        snapshot = received;
+        adopt(received);
         log.restartAfter(received.last());
         memberships.restart(received);
         durability.truncateFrom(1);
@@ -255,6 +260,11 @@ final class ReplicaLogState<E> {
         appliedBytes = 0;
         wantedForBytes = 0;
         output.notice(new Notice.MembershipChanged(commitIndex, received.membership()));
+    }
+
+    private void adopt(Snapshot latest) {
+        snapshot = latest;
+        snapshotDueBytes = compaction.dueAfterBytes(latest.sizeBytes());
     }
 
     /** See {@link RaftCore#snapshotAt}. */
@@ -277,7 +287,7 @@ final class ReplicaLogState<E> {
             throw new IllegalArgumentException("a snapshot up to " + taken.last() + " with " + taken.membership()
                     + " does not match the result of snapshotAt: " + snapshotAt(index));
         }
-        snapshot = taken;
+        adopt(taken);
         memberships.forgetBefore(index);
         durability.coveredUpTo(index);
         coveredBytes = log.bytes() - log.bytesOf(index + 1, log.lastIndex());
@@ -317,7 +327,7 @@ final class ReplicaLogState<E> {
         long leftBytes = coveredBytes;
         while (leftBytes > retainedBytes) {
             boolean isNeeded = archived == null && dropped >= neededIndex;
-            if (isNeeded && leftBytes <= retainedBytes + compaction.dueAfterBytes(snapshot.sizeBytes())) {
+            if (isNeeded && leftBytes <= retainedBytes + snapshotDueBytes) {
                 break;
             }
             dropped++;
@@ -337,13 +347,13 @@ final class ReplicaLogState<E> {
         writeBuilder.clear();
     }
 
-    void finish(HardState hardState, long neededIndex) {
+    void finish(long term, String votedFor, long neededIndex) {
         if (hasLostEntries() && log.last().isAtLeastAsUpToDateAs(lacksUpTo)) {
             lacksUpTo = Position.START;
         }
         if (!writeBuilder.isEmpty()) {
             long token = durability.begin(log.lastIndex(), writeBuilder.hasHardState());
-            output.persist(writeBuilder.toWrite(token, hardState, log));
+            output.persist(writeBuilder.toWrite(token, new HardState(term, votedFor), log));
             restoreToken = writeBuilder.isInstalling() ? token : restoreToken;
         }
         output.waitFor(durability.lastToken());
@@ -372,7 +382,7 @@ final class ReplicaLogState<E> {
      * because a snapshot could not cover them.
      */
     private void wantSnapshot() {
-        if (appliedBytes - wantedForBytes > compaction.dueAfterBytes(snapshot.sizeBytes())) {
+        if (appliedBytes - wantedForBytes > snapshotDueBytes) {
             wantedForBytes = appliedBytes;
             output.notice(new Notice.SnapshotWanted(appliedBytes));
         }

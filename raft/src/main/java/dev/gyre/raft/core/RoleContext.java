@@ -150,7 +150,7 @@ final class RoleContext<E> {
     }
 
     Output<E> finish() {
-        replica.finish(new HardState(term, votedFor), role.neededIndex());
+        replica.finish(term, votedFor, role.neededIndex());
         boolean isKnown = reportedLeadership.term() == term
                 && reportedLeadership.role() == role.name()
                 && reportedLeadership.leader().equals(role.leader());

@@ -1,12 +1,11 @@
 package dev.gyre.raft.group;
 
-import dev.gyre.core.Timer;
 import dev.gyre.raft.core.Message;
+import dev.gyre.raft.shared.DelayedTasks;
 import dev.gyre.raft.shared.EventLoop;
 import dev.gyre.raft.shared.GroupCensus;
-import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -16,17 +15,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The core announces each commit to each follower immediately, in a heartbeat of round 0. Under steady load these
  * notices are a third of all messages, and each wakes a thread. So a notice is delayed if the previous one was closely
- * followed by an append, or if the node leads many busy groups. It is dropped if an append follows. A follower with
+ * followed by an append, or if the node leads many busy groups. It waits for at most {@link DelayedTasks#DELAY}, and
+ * is dropped if an append follows. A follower with
  * clients of its own needs the index to answer them, and gets it without delay. Raft allows any message to be late or
  * lost, so safety does not depend on this class.
  */
 final class CommitNoticeCoalescer<V> {
-    /**
-     * The longest extra delay before a follower applies the last entries of a burst. It exceeds a kernel tick, so that
-     * the kernel's timer need not be reprogrammed.
-     */
-    static final Duration DELAY_MAX = Duration.ofMillis(5);
-
     /** An append follows a notice closely within this time: about one round of replication on a local network. */
     private static final long CLOSE_NANOS = 2_000_000;
 
@@ -35,12 +29,14 @@ final class CommitNoticeCoalescer<V> {
 
     private final EventLoop loop;
     private final GroupCensus census;
+    private final DelayedTasks delayedTasks;
     private final Consumer<Message<V>> sender;
-    private final Map<String, Follower> followers = new LinkedHashMap<>();
+    private final List<Follower> followers = new ArrayList<>();
 
-    CommitNoticeCoalescer(EventLoop loop, GroupCensus census, Consumer<Message<V>> sender) {
+    CommitNoticeCoalescer(EventLoop loop, GroupCensus census, DelayedTasks delayedTasks, Consumer<Message<V>> sender) {
         this.loop = loop;
         this.census = census;
+        this.delayedTasks = delayedTasks;
         this.sender = sender;
     }
 
@@ -63,13 +59,19 @@ final class CommitNoticeCoalescer<V> {
         follower.flush();
     }
 
+    /** Drops the delayed notices, because the group is stopping. */
+    void stop() {
+        followers.forEach(Follower::drop);
+    }
+
     private Follower follower(String name) {
-        var follower = followers.get(name);
-        if (follower == null) {
-            follower = new Follower();
-            followers.put(name, follower);
+        for (var follower : followers) {
+            if (follower.name.equals(name)) {
+                return follower;
+            }
         }
-        return follower;
+        followers.add(new Follower(name));
+        return followers.getLast();
     }
 
     private long nowNanos() {
@@ -77,11 +79,16 @@ final class CommitNoticeCoalescer<V> {
     }
 
     private final class Follower {
-        private final Timer timer = loop.stoppedTimer(this::flush);
+        private final String name;
         private long clientsUntilNanos = nowNanos();
         private long noticeNanos = nowNanos() - CLOSE_NANOS;
         private boolean isAppendLikely;
         private @Nullable Message<V> delayed;
+        private DelayedTasks.@Nullable Task flushTask;
+
+        Follower(String name) {
+            this.name = name;
+        }
 
         void notice(Message<V> notice) {
             noticeNanos = nowNanos();
@@ -89,8 +96,8 @@ final class CommitNoticeCoalescer<V> {
             boolean canWait = isAppendLikely || census.hasManyBusyGroups();
             if (!canWait || noticeNanos - clientsUntilNanos < 0) {
                 flush();
-            } else if (!timer.isActive()) {
-                timer.reset(DELAY_MAX);
+            } else if (flushTask == null) {
+                flushTask = delayedTasks.add(this::flush);
             }
         }
 
@@ -109,7 +116,10 @@ final class CommitNoticeCoalescer<V> {
 
         private void drop() {
             delayed = null;
-            timer.cancel();
+            if (flushTask != null) {
+                flushTask.cancel();
+                flushTask = null;
+            }
         }
     }
 }

@@ -164,7 +164,7 @@ public final class Group<E> implements JoiningReplica<E> {
         this.reads = new PendingReads(options.settings().limits().maxWaitingReads());
         this.adminOperations = new AdminOperations(loop.nodeId(), options.group());
         this.logWriter = new LogWriter<>(label, loop, options.durability().stallTimeout(), new LogListener());
-        this.commitNotices = new CommitNoticeCoalescer<>(loop, census, this::sendFromCore);
+        this.commitNotices = new CommitNoticeCoalescer<>(loop, census, shared.delayedTasks(), this::sendFromCore);
         this.deferredSends = new DeferredSends<>(this::sendFromCore);
         this.snapshotter = new Snapshotter<>(label, loop, logWriter, events);
         this.tickTimer = new TickTimer(
@@ -558,6 +558,7 @@ public final class Group<E> implements JoiningReplica<E> {
     public void stop() {
         isStopped = true;
         loop.cancelTimers();
+        commitNotices.stop();
         quiescence.stop();
         batchThrottle.leadershipChanged();
         memoryShare.release();
@@ -592,7 +593,7 @@ public final class Group<E> implements JoiningReplica<E> {
      * @param deliver passes it on as an ordinary message
      */
     public void receiveBeat(String src, Beat beat, Runnable deliver) {
-        if (isRunning() && knownMembers().contains(src)) {
+        if (isRunning() && running().filter.isKnownMember(src)) {
             quiescence.receive(src, beat, deliver);
         } else {
             deliver.run();
@@ -612,7 +613,11 @@ public final class Group<E> implements JoiningReplica<E> {
         }
         switch (message) {
             case RaftForward forward when parts != null -> parts.proposals.receiveForward(src, forward, leadership);
-            case RaftForwardFailed failure when parts != null -> parts.proposals.receiveFailure(failure);
+            case RaftForwardFailed failure
+            when parts != null -> {
+                parts.proposals.receiveFailure(failure);
+                requestTurnEnd();
+            }
             case RaftForward dropped -> {} // the sender retries, as if the network had lost it
             case RaftForwardFailed dropped -> {}
             case RaftAppend append when admission.shouldDrop(append) -> {} // the leader sends it again
@@ -752,7 +757,9 @@ public final class Group<E> implements JoiningReplica<E> {
         }
         quiescence.beforeStep(input);
         var output = parts.fastPath.step(input, loop.nowNanos());
-        carryOut(parts, output);
+        if (!output.isEmpty()) {
+            carryOut(parts, output);
+        }
         memoryShare.update(parts.core.logMemoryBytes());
         tickTimer.arm(parts.core.nextDeadlineNanos());
         return output.answer();
@@ -850,7 +857,9 @@ public final class Group<E> implements JoiningReplica<E> {
             metrics.recordSync(durationNanos);
             deferredSends.release(token);
             step(new Input.Persisted<>(token));
-            snapshots.forEach(snapshot -> step(new Input.SnapshotTaken<>(snapshot)));
+            for (var snapshot : snapshots) {
+                step(new Input.SnapshotTaken<>(snapshot));
+            }
             var parts = running();
             if (batchThrottle.isDue(parts.proposals.queuedCount())) {
                 requestTurnEnd();

@@ -15,11 +15,11 @@ import dev.gyre.raft.storage.SnapshotReader;
 import dev.gyre.raft.storage.SnapshotWriter;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,15 +52,20 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
     private final EventLoop loop;
     private final Duration stallTimeout;
     private final Listener listener;
+
+    /** It is not cancelled when an fsync completes, so a busy group sets it once per timeout instead of once per fsync. */
     private final Timer stallTimer;
+
     private @Nullable LogStorage<V> storage;
 
     /** The snapshots taken at this node that have been written, but are not covered by an fsync yet. */
-    private List<Snapshot> unsyncedSnapshots = new ArrayList<>();
+    private List<Snapshot> unsyncedSnapshots = List.of();
 
     private List<String> damages = List.of();
     private boolean hasUnsynced;
     private boolean isSyncing;
+    private boolean isStallTimerSet;
+    private long syncStartNanos;
     private long syncCount;
     private long syncCountAtLastCheck;
     private long syncCountAtRest;
@@ -73,7 +78,7 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
         this.loop = loop;
         this.stallTimeout = stallTimeout;
         this.listener = listener;
-        this.stallTimer = loop.stoppedTimer(this::stalled);
+        this.stallTimer = loop.stoppedTimer(this::checkForStall);
     }
 
     /** Sets the storage once it has been recovered. Nothing may be written or read before. */
@@ -120,26 +125,37 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
         }
         hasUnsynced = false;
         isSyncing = true;
-        long startNanos = loop.nowNanos();
+        syncStartNanos = loop.nowNanos();
         var snapshots = unsyncedSnapshots;
-        unsyncedSnapshots = new ArrayList<>();
+        unsyncedSnapshots = List.of();
         var synced = storage().sync();
-        if (!synced.isDone()) {
+        if (!synced.isDone() && !isStallTimerSet) {
+            isStallTimerSet = true;
             stallTimer.reset(stallTimeout);
         }
-        synced.whenDone(token -> loop.runVital(() -> synced(token.orThrow(), snapshots, startNanos)));
+        synced.whenDone(token -> loop.runVital(() -> synced(token.orThrow(), snapshots)));
     }
 
-    private void synced(long token, List<Snapshot> snapshots, long startNanos) {
+    private void synced(long token, List<Snapshot> snapshots) {
         isSyncing = false;
-        stallTimer.cancel();
-        long durationNanos = loop.nowNanos() - startNanos;
+        long durationNanos = loop.nowNanos() - syncStartNanos;
         syncCount++;
         syncNanosMax = Math.max(syncNanosMax, durationNanos);
         snapshotCount += snapshots.size();
         listener.synced(token, snapshots, durationNanos);
         if (hasUnsynced) {
             listener.requestSync();
+        }
+    }
+
+    private void checkForStall() {
+        var remaining = stallTimeout.minusNanos(loop.nowNanos() - syncStartNanos);
+        if (!isSyncing) {
+            isStallTimerSet = false;
+        } else if (remaining.isPositive()) {
+            stallTimer.reset(remaining);
+        } else {
+            stalled();
         }
     }
 
@@ -169,8 +185,7 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
     @Override
     public Promise<Snapshot> save(Snapshot metadata, SnapshotWriter content) {
         return storage().keep(metadata, content).map(snapshot -> {
-            unsyncedSnapshots.add(snapshot);
-            markUnsynced();
+            addUnsynced(snapshot);
             return snapshot;
         });
     }
@@ -178,7 +193,12 @@ final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWri
     /** Cuts the log with a marker, which is reported like a snapshot when it is durable. */
     void mark(Snapshot marker) {
         storage().mark(marker);
-        unsyncedSnapshots.add(marker);
+        addUnsynced(marker);
+    }
+
+    private void addUnsynced(Snapshot snapshot) {
+        unsyncedSnapshots =
+                Stream.concat(unsyncedSnapshots.stream(), Stream.of(snapshot)).toList();
         markUnsynced();
     }
 

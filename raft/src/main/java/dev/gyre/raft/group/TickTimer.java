@@ -111,6 +111,9 @@ final class TickTimer {
 
     /** Ensures that the timer fires by {@code wantedNanos}, or as soon after it as the grid and any delay allow. */
     void arm(long wantedNanos) {
+        if (wantedNanos >= dueNanos) {
+            return;
+        }
         long now = loop.nowNanos();
         boolean isTooEarly = awaitsFirstElection && wantedNanos - firstElectionNanos < 0;
         long deadlineNanos = Math.max(pausedUntilNanos, isTooEarly ? firstElectionNanos : wantedNanos);

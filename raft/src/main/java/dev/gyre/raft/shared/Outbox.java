@@ -1,5 +1,6 @@
 package dev.gyre.raft.shared;
 
+import dev.gyre.raft.wire.Entries;
 import dev.gyre.raft.wire.RaftWire;
 import dev.gyre.raft.wire.RaftWire.Beat;
 import dev.gyre.raft.wire.RaftWire.RaftAppend;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The outgoing messages of all groups of a node. Most messages are sent immediately, with two exceptions.
@@ -37,6 +39,11 @@ public final class Outbox {
     private final ArrayDeque<Delayed> delayed = new ArrayDeque<>();
     private long sentBytes;
 
+    /** The entries of the latest append, and their size. */
+    private @Nullable Entries lastEntries;
+
+    private long lastEntriesBytes;
+
     Outbox(EventLoop loop, GroupCensus census, PeerLiveness liveness, Sender sender) {
         this.loop = loop;
         this.census = census;
@@ -51,7 +58,7 @@ public final class Outbox {
      */
     public void send(String dest, RaftWire.OfGroup message, boolean isQuiet) {
         switch (message) {
-            case RaftAppend append -> sendEntries(dest, append, append.entries().sizeBytes());
+            case RaftAppend append -> sendAppend(dest, append);
             case RaftForward forward ->
                 sendEntries(dest, forward, forward.proposals().sizeBytes());
             // A beat cannot carry a roster. With many groups, the roster is dropped to keep the heartbeats together.
@@ -66,6 +73,15 @@ public final class Outbox {
                 coalesce(dest, new Beat(group, term, null, round, null, isQuiet ? true : null));
             default -> sender.send(dest, message);
         }
+    }
+
+    /** Lets the appends to several followers share their entries, so that a host packs them only once. */
+    private void sendAppend(String dest, RaftAppend append) {
+        if (lastEntries == null || !lastEntries.isSameAs(append.entries())) {
+            lastEntries = append.entries();
+            lastEntriesBytes = lastEntries.sizeBytes();
+        }
+        sendEntries(dest, append.withEntries(lastEntries), lastEntriesBytes);
     }
 
     private void sendEntries(String dest, RaftWire message, long bytes) {

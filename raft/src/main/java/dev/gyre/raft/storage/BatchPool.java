@@ -12,6 +12,7 @@ final class BatchPool {
     private static final int BYTES_MAX = 8 << 20;
 
     private final ArrayDeque<BatchBytes> free = new ArrayDeque<>();
+    private final ByteSink scratch = new ByteSink();
     private long freeBytes;
 
     /** Returns the journal's pool if the files belong to a journal, and otherwise a new one. */
@@ -28,6 +29,11 @@ final class BatchPool {
         freeBytes -= used.sink().capacity();
         used.clear();
         return used;
+    }
+
+    /** Returns a buffer for bytes that are written immediately. Its next user overwrites them. */
+    ByteSink scratch() {
+        return scratch;
     }
 
     /** Takes back a batch that was written. */

@@ -32,11 +32,12 @@ final class DurabilityPledgeFile {
     private static final int SLOTS = 2;
 
     private final StorageFile file;
-    private final ByteSink bytes = new ByteSink();
+    private final ByteSink bytes;
     private DurabilityPledge latest;
 
     /** Opens the file, and creates it if it does not exist. */
-    DurabilityPledgeFile(Storage storage, DurabilityPledge latest) {
+    DurabilityPledgeFile(Storage storage, DurabilityPledge latest, ByteSink scratch) {
+        this.bytes = scratch;
         this.latest = latest;
         this.file = storage.open(NAME);
         if (file.size() < SLOTS * SLOT_BYTES) {

@@ -247,7 +247,7 @@ public final class Journal {
         for (long at = position; bytes.hasRemaining(); ) {
             int length = Math.min(bytes.remaining(), JournalFrame.PIECE_BYTES);
             makeRoom(length);
-            int offset = frame.addWrite(file.name(), at, bytes.slice(bytes.position(), length));
+            int offset = frame.addWrite(file.nameBytes(), at, bytes.slice(bytes.position(), length));
             changes.add(new Change(file, at, offset, length));
             bytes.position(bytes.position() + length);
             at += length;

@@ -2,6 +2,7 @@ package dev.gyre.raft.storage;
 
 import dev.gyre.core.StorageException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * One write to the journal, stored as the payload of a {@link Frame}. It holds the format version, the sequence number
@@ -67,7 +68,7 @@ final class JournalFrame {
     }
 
     /** Adds a write, and returns the offset of its bytes in the whole frame. */
-    int addWrite(String name, long position, ByteBuffer written) {
+    int addWrite(byte[] name, long position, ByteBuffer written) {
         add(name, position, written.remaining());
         int offset = bytes.size();
         bytes.putAll(written);
@@ -75,15 +76,15 @@ final class JournalFrame {
     }
 
     void addCreation(String name) {
-        add(name, CREATED, 0);
+        add(name.getBytes(StandardCharsets.UTF_8), CREATED, 0);
     }
 
     void addDeletion(String name) {
-        add(name, DELETED, 0);
+        add(name.getBytes(StandardCharsets.UTF_8), DELETED, 0);
     }
 
-    private void add(String name, long position, int length) {
-        bytes.putText(name);
+    private void add(byte[] name, long position, int length) {
+        bytes.putBytes(name);
         bytes.putLong(position);
         bytes.putInt(length);
     }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class JournaledFile implements StorageFile {
     private final Journal journal;
     private final String name;
+    private final boolean isPledge;
 
     /** The file on disk, which is open only while it is up to date. */
     private @Nullable StorageFile direct;
@@ -31,6 +32,7 @@ final class JournaledFile implements StorageFile {
     JournaledFile(Journal journal, String name, StorageFile file, boolean isJournaled) {
         this.journal = journal;
         this.name = name;
+        this.isPledge = name.endsWith(DurabilityPledgeFile.NAME);
         this.direct = file;
         this.size = file.size();
         this.isJournaled = isJournaled;
@@ -40,6 +42,7 @@ final class JournaledFile implements StorageFile {
     JournaledFile(Journal journal, WriteBack created) {
         this.journal = journal;
         this.name = created.name();
+        this.isPledge = false;
         this.deferred = created;
         this.isJournaled = true;
     }
@@ -60,7 +63,7 @@ final class JournaledFile implements StorageFile {
         if (!isJournaled) {
             writes++;
             direct().write(position, bytes);
-        } else if (position == size && name.endsWith(DurabilityPledgeFile.NAME) && isZero(bytes)) {
+        } else if (position == size && isPledge && isZero(bytes)) {
             direct().write(position, bytes); // only allocates space, so it need not be durable
         } else {
             close();

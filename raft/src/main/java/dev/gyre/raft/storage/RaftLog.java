@@ -85,7 +85,7 @@ public final class RaftLog<E> implements LogStorage<E> {
         knowsMembers = recovery.knowsMembers();
         durableSnapshot = logState.snapshot();
         batch = new WriteBatch(pool, logState, 0);
-        pledges = new DurabilityPledgeFile(storage, recovery.pledge());
+        pledges = new DurabilityPledgeFile(storage, recovery.pledge(), pool.scratch());
     }
 
     /**
@@ -195,12 +195,17 @@ public final class RaftLog<E> implements LogStorage<E> {
     public void write(Write<E> write) {
         checkUsable();
         isUnusable = true;
-        write.hardState().ifPresent(state -> {
-            LogRecords.putHardState(batch.bytes().sink(), state);
-            logState = logState.with(state);
-        });
-        write.chunk().ifPresent(snapshots.incoming()::receive);
-        write.installed().ifPresent(this::install);
+        if (write.hardState().isPresent()) {
+            LogRecords.putHardState(batch.bytes().sink(), write.hardState().get());
+            logState = logState.with(write.hardState().get());
+        }
+        if (write.chunk().isPresent()) {
+            snapshots.incoming().receive(write.chunk().get());
+            batch.hasChunks = true;
+        }
+        if (write.installed().isPresent()) {
+            install(write.installed().get());
+        }
         if (write.truncateFrom() != 0 && write.truncateFrom() <= logState.lastIndex()) {
             LogRecords.putTruncate(batch.bytes().sink(), write.truncateFrom());
             logState = logState.cutTo(write.truncateFrom() - 1);
@@ -215,7 +220,7 @@ public final class RaftLog<E> implements LogStorage<E> {
     }
 
     private void install(Snapshot snapshot) {
-        batch.snapshots.add(snapshots.incoming().finish(snapshot));
+        batch.add(snapshots.incoming().finish(snapshot));
         LogRecords.putSnapshot(batch.bytes().sink(), LogRecords.SNAPSHOT_INSTALLED, snapshot);
         logState = logState.with(snapshot).endingAt(snapshot.last());
         pledges.membersChangeAt(snapshot.last().index());
@@ -284,7 +289,7 @@ public final class RaftLog<E> implements LogStorage<E> {
     }
 
     private void keep(SnapshotFiles.Completed completed) {
-        batch.snapshots.add(completed);
+        batch.add(completed);
         LogRecords.putSnapshot(batch.bytes().sink(), LogRecords.SNAPSHOT_KEPT, completed.snapshot());
         logState = logState.with(completed.snapshot());
     }
@@ -348,25 +353,34 @@ public final class RaftLog<E> implements LogStorage<E> {
 
     private void flush(Promise<Long> done) {
         var sending = batch;
-        var chunks = snapshots.incoming().syncIfDue();
         long token = sending.token;
+        isBusy = true;
         if (sending.isEmpty()) {
-            isBusy = true;
-            whenSynced(List.of(chunks), () -> finishBatch(() -> completeSync(token, done)));
+            whenSynced(syncSnapshotFiles(sending), () -> finishBatch(() -> completeSync(token, done)));
             return;
         }
-        isBusy = true;
-        batch = new WriteBatch(pool, logState, sending.token);
+        batch = new WriteBatch(pool, logState, token);
         var latest = logState.snapshot();
-        whenSynced(
-                List.of(chunks, snapshots.publish(sending.snapshots)),
-                () -> writeDurably(sending, () -> {
-                    if (!latest.equals(durableSnapshot)) {
-                        durableSnapshot = latest;
-                        releaseCovered(durableSnapshot.last().index());
-                    }
-                    completeSync(token, done);
-                }));
+        Runnable written = () -> {
+            if (!latest.equals(durableSnapshot)) {
+                durableSnapshot = latest;
+                releaseCovered(durableSnapshot.last().index());
+            }
+            completeSync(token, done);
+        };
+        var files = syncSnapshotFiles(sending);
+        if (files.isEmpty()) {
+            writeDurably(sending, written);
+        } else {
+            whenSynced(files, () -> writeDurably(sending, written));
+        }
+    }
+
+    /** Starts the fsyncs that must complete before a batch is written. Most batches need none. */
+    private List<Promise<Storage.Synced>> syncSnapshotFiles(WriteBatch sending) {
+        return sending.hasChunks || !sending.snapshots().isEmpty()
+                ? List.of(snapshots.incoming().syncIfDue(), snapshots.publish(sending.snapshots()))
+                : List.of();
     }
 
     private void completeSync(long token, Promise<Long> done) {

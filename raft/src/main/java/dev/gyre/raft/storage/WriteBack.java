@@ -2,6 +2,7 @@ package dev.gyre.raft.storage;
 
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Tracks how far a file on disk lags behind the {@link Journal}, and brings it up to date. The file may not exist on
@@ -10,6 +11,7 @@ import dev.gyre.core.Storage;
 final class WriteBack {
     private final Storage files;
     private final String name;
+    private final byte[] nameBytes;
     private final PendingWrites pending = new PendingWrites();
     private boolean isOnDisk;
 
@@ -21,6 +23,7 @@ final class WriteBack {
     private WriteBack(Storage files, String name, boolean isOnDisk, long unsyncedSequence) {
         this.files = files;
         this.name = name;
+        this.nameBytes = name.getBytes(StandardCharsets.UTF_8);
         this.isOnDisk = isOnDisk;
         this.unsyncedSequence = unsyncedSequence;
     }
@@ -36,6 +39,11 @@ final class WriteBack {
 
     String name() {
         return name;
+    }
+
+    /** Returns the name as each write in the journal carries it. The array must not be changed. */
+    byte[] nameBytes() {
+        return nameBytes;
     }
 
     boolean isOnDisk() {

@@ -2,15 +2,19 @@ package dev.gyre.raft.storage;
 
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Position;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The records and snapshot files that one fsync of the log makes durable. */
 final class WriteBatch {
-    final List<SnapshotFiles.Completed> snapshots = new ArrayList<>();
     final LogState before;
     long token;
+
+    /** Whether a part of a snapshot has arrived since the batch began. */
+    boolean hasChunks;
+
+    private List<SnapshotFiles.Completed> snapshots = List.of();
 
     private final BatchPool pool;
     private @Nullable BatchBytes bytes;
@@ -35,6 +39,14 @@ final class WriteBatch {
     void release() {
         pool.release(bytes());
         bytes = null;
+    }
+
+    List<SnapshotFiles.Completed> snapshots() {
+        return snapshots;
+    }
+
+    void add(SnapshotFiles.Completed snapshot) {
+        snapshots = Stream.concat(snapshots.stream(), Stream.of(snapshot)).toList();
     }
 
     boolean isEmpty() {

@@ -16,6 +16,7 @@ import dev.gyre.raft.storage.EntryCodec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The entries in an append message. They are encoded only if a host serializes the message, and decoded only when the
@@ -26,6 +27,9 @@ import java.util.List;
 @JsonDeserialize(using = Entries.Reader.class)
 public final class Entries {
     private final Form form;
+
+    /** The packed form of entries of this process, once a host has asked for it. Hosts may do so on any thread. */
+    private volatile byte @Nullable [] packed;
 
     private sealed interface Form {}
 
@@ -42,11 +46,12 @@ public final class Entries {
             return own;
         }
 
-        Object encoded(boolean mayPack) {
-            var packed = mayPack ? PackedEntries.pack(entries, codec) : null;
-            return packed != null
-                    ? packed
-                    : entries.stream().map(entry -> WireEntry.of(entry, codec)).toList();
+        byte @Nullable [] pack() {
+            return PackedEntries.pack(entries, codec);
+        }
+
+        List<WireEntry> list() {
+            return entries.stream().map(entry -> WireEntry.of(entry, codec)).toList();
         }
     }
 
@@ -69,7 +74,7 @@ public final class Entries {
         return switch (form) {
             case InProcess<?> local -> local.entries.isEmpty();
             case Listed listed -> listed.entries.isEmpty();
-            case Packed packed -> packed.bytes.length == 0;
+            case Packed received -> received.bytes.length == 0;
         };
     }
 
@@ -94,7 +99,7 @@ public final class Entries {
     public <E> List<Entry<Proposal<E>>> read(long first, EntryCodec<E> valueCodec) {
         return switch (form) {
             case InProcess<?> local -> ((InProcess<E>) local).forReceiver(valueCodec);
-            case Packed packed -> PackedEntries.unpack(packed.bytes, first, valueCodec);
+            case Packed received -> PackedEntries.unpack(received.bytes, first, valueCodec);
             case Listed listed -> {
                 List<Entry<Proposal<E>>> read = new ArrayList<>(listed.entries.size());
                 for (var entry : listed.entries) {
@@ -105,13 +110,33 @@ public final class Entries {
         };
     }
 
+    /**
+     * Returns whether both were made from the very same list, as the appends are that one step of a leader sends to
+     * followers with equally long logs.
+     */
+    @SuppressWarnings("ReferenceEquality") // comparing the contents would cost as much as packing them again
+    public boolean isSameAs(Entries other) {
+        return form instanceof InProcess<?> own
+                && other.form instanceof InProcess<?> others
+                && own.entries == others.entries
+                && own.codec == others.codec;
+    }
+
+    private Object encode(InProcess<?> local, boolean mayPack) {
+        if (mayPack && packed == null) {
+            packed = local.pack();
+        }
+        var bytes = packed;
+        return mayPack && bytes != null ? bytes : local.list();
+    }
+
     static final class Writer extends JsonSerializer<Entries> {
         @Override
         public void serialize(Entries entries, JsonGenerator out, SerializerProvider provider) throws IOException {
             Object encoded = switch (entries.form) {
-                case InProcess<?> local -> local.encoded(provider.getAttribute(WireFeature.PACKED) != null);
+                case InProcess<?> local -> entries.encode(local, provider.getAttribute(WireFeature.PACKED) != null);
                 case Listed listed -> listed.entries;
-                case Packed packed -> packed.bytes;
+                case Packed received -> received.bytes;
             };
             provider.defaultSerializeValue(encoded, out);
         }

@@ -32,7 +32,8 @@ public sealed interface RaftWire {
          * Returns the number of the group. It is negative until an entry is known to be committed in the group, 0 in a
          * group that was founded without a number, and absent if the sender has none.
          */
-        @Nullable Long id();
+        @Nullable
+        Long id();
 
         /** Returns the term of the message. */
         long term();
@@ -41,7 +42,8 @@ public sealed interface RaftWire {
     /** A message that only a leader sends. */
     sealed interface OfLeader extends Identified {
         /** Returns the leader's roster, if it accompanies this message. */
-        @Nullable Roster roster();
+        @Nullable
+        Roster roster();
     }
 
     /**
@@ -135,7 +137,12 @@ public sealed interface RaftWire {
             Entries entries,
             @Nullable Long id,
             @Nullable Roster roster)
-            implements OfLeader {}
+            implements OfLeader {
+        /** Returns a copy with the given entries. */
+        public RaftAppend withEntries(Entries replacement) {
+            return new RaftAppend(group, term, previous, commit, replacement, id, roster);
+        }
+    }
 
     /** See {@link dev.gyre.raft.core.Message.AppendAck}. */
     record RaftAppendAck(String group, long term, long match) implements OfGroup {}

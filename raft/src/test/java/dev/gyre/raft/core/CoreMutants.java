@@ -106,8 +106,8 @@ public final class CoreMutants {
             new Mutant(
                     "writes that were cut off vouch",
                     "core/DurabilityTracker",
-                    "write.logEnd = index - 1;",
-                    "write.logEnd += 0;"),
+                    "pending.setValue(i, index - 1);",
+                    "pending.value(i);"),
             new Mutant("read without a round", "core/LeaderReads", "confirmed >= askedRound", "true"),
             new Mutant(
                     "read before the term commits",

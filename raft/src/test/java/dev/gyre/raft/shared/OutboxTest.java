@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.raft.FakeNode;
 import dev.gyre.raft.FakeNode.Sent;
+import dev.gyre.raft.core.Entry;
+import dev.gyre.raft.core.Position;
 import dev.gyre.raft.storage.EntryCodec;
+import dev.gyre.raft.wire.Entries;
 import dev.gyre.raft.wire.Forwarded;
 import dev.gyre.raft.wire.Proposal;
 import dev.gyre.raft.wire.RaftWire.Beat;
+import dev.gyre.raft.wire.RaftWire.RaftAppend;
 import dev.gyre.raft.wire.RaftWire.RaftBeats;
 import dev.gyre.raft.wire.RaftWire.RaftForward;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
@@ -26,6 +30,30 @@ class OutboxTest {
         var bytes = new byte[Outbox.TURN_BYTES];
         var proposals = List.of(new Proposal<>("n0", ticket, bytes, bytes));
         return new RaftForward("a", 1, 1, Forwarded.of(proposals, EntryCodec.bytes()));
+    }
+
+    private static RaftAppend append(List<Entry<Proposal<byte[]>>> entries, EntryCodec<byte[]> codec) {
+        return new RaftAppend("a", 1, Position.START, 0, Entries.of(entries, codec), null, null);
+    }
+
+    private static List<Entry<Proposal<byte[]>>> entryWithTicket(long ticket) {
+        var bytes = new byte[8];
+        return List.of(new Entry.Data<>(1, 1, new Proposal<>("n0", ticket, bytes, bytes), bytes.length));
+    }
+
+    @Test
+    void appendsOfTheSameEntriesShareThemAndOthersDoNot() {
+        var outbox = node.withGroups(1).outbox();
+        var codec = EntryCodec.bytes();
+        var entries = entryWithTicket(1);
+        var first = append(entries, codec);
+        var other = append(entryWithTicket(2), codec);
+
+        outbox.send("n1", first, false);
+        outbox.send("n2", append(entries, codec), false);
+        outbox.send("n2", other, false);
+
+        assertThat(node.takeMessages()).containsExactly(first, first, other);
     }
 
     @Test

@@ -281,7 +281,7 @@ class JournalTest {
     void valueThatLooksLikeAFrameIsNotTakenForOneInAVolumeThatIsUsedAgain(long number) {
         var forged = new JournalFrame();
         forged.addCreation("forged");
-        forged.addWrite("forged", 0, ByteBuffer.wrap(STATE));
+        forged.addWrite("forged".getBytes(StandardCharsets.UTF_8), 0, ByteBuffer.wrap(STATE));
         var value = ByteBuffer.allocate(1_000).position(500).put(forged.sealed(number, 0));
         var journal = journal(1);
         for (int i = 2; i < 10; i++) {
