@@ -1,8 +1,7 @@
 package dev.gyre.net.host;
 
-import java.lang.invoke.MethodHandleProxies;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,10 +22,15 @@ public final class ShutdownSignals {
         try {
             var signal = Class.forName("sun.misc.Signal");
             var handler = Class.forName("sun.misc.SignalHandler");
-            var run = MethodHandles.publicLookup()
-                    .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
-                    .bindTo(action);
-            var proxy = MethodHandleProxies.asInterfaceInstance(handler, MethodHandles.dropArguments(run, 0, signal));
+            InvocationHandler onCall = (self, method, arguments) -> {
+                if (method.getDeclaringClass() == Object.class) {
+                    return method.invoke(action, arguments);
+                }
+                action.run();
+                return null;
+            };
+            var proxy =
+                    Proxy.newProxyInstance(ShutdownSignals.class.getClassLoader(), new Class<?>[] {handler}, onCall);
             for (var name : List.of("TERM", "INT")) {
                 var each = signal.getConstructor(String.class).newInstance(name);
                 signal.getMethod("handle", signal, handler).invoke(null, each, proxy);
