@@ -8,6 +8,7 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RaftCore;
 import dev.gyre.raft.core.RoleName;
+import dev.gyre.raft.shared.FirstElectionScheduler;
 import dev.gyre.raft.shared.FoundingTerm;
 import dev.gyre.raft.shared.SharedResources;
 import dev.gyre.raft.storage.GroupIdentity;
@@ -341,6 +342,18 @@ public final class ParticipationGuard {
     }
 
     /**
+     * Spares a new group on a real network the wait for an election timeout: it has no leader to wait for. Only one
+     * founder campaigns early, so that the vote is not split. Other hosts keep the random timeouts, with which a
+     * simulation explores contested first elections.
+     */
+    private void hastenFirstElection(long nowNanos) {
+        var voters = core.membership().latest().electorate();
+        if (node.peers().addressOf(self).isPresent() && FirstElectionScheduler.isFirst(options.group(), self, voters)) {
+            core.hastenFirstElection(nowNanos);
+        }
+    }
+
+    /**
      * Moves the core of a new group beyond the terms of any deleted group of the same name; see {@link FoundingTerm}.
      *
      * @param reportedTerm the latest term in the answers of the other founders
@@ -373,6 +386,9 @@ public final class ParticipationGuard {
         timer.cancel();
         roster.publish();
         core.resume(node.nowNanos());
+        if (hasFounded) {
+            hastenFirstElection(node.nowNanos());
+        }
         replica.resumed(deferred.take());
     }
 

@@ -52,6 +52,10 @@ final class Follower<E> extends Role<E> {
         wasPaused = false;
     }
 
+    void expireTimer() {
+        electionNanos = node.now();
+    }
+
     void heardFrom(String name) {
         if (!leader.isEmpty() && !leader.equals(name)) {
             throw new InvariantViolation("two leaders in term " + node.term() + ": " + leader + " and " + name);

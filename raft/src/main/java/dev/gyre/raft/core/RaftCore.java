@@ -250,6 +250,17 @@ public final class RaftCore<E> {
         }
     }
 
+    /**
+     * Lets the election timer of a follower in term 0 expire now, so that its next tick starts a pre-vote. In any later
+     * term this has no effect, because a leader may rely on the timeout for its lease.
+     */
+    public void hastenFirstElection(long nowNanos) {
+        if (node.role() instanceof Follower<E> follower && node.term() == 0) {
+            node.begin(nowNanos);
+            follower.expireTimer();
+        }
+    }
+
     /** Returns the shared state, for the tests of this package. */
     RoleContext<E> node() {
         return node;

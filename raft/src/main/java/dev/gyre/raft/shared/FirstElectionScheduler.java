@@ -64,6 +64,11 @@ public final class FirstElectionScheduler {
         campaigns.remove(group);
     }
 
+    /** Returns whether {@code self} is the voter that campaigns first in a new group. */
+    public static boolean isFirst(String group, String self, List<String> voters) {
+        return voters.contains(self) && rank(group, self, voters) == 0;
+    }
+
     /** Returns the position of {@code self} among the voters, counted from a voter chosen by the group's name. */
     private static int rank(String group, String self, List<String> voters) {
         int at = voters.indexOf(self);

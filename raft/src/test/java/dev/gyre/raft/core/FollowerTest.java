@@ -26,6 +26,19 @@ class FollowerTest {
     }
 
     @Test
+    void onlyAFollowerInTermZeroHastensItsElection() {
+        var founder = Bench.bench();
+        founder.core().hastenFirstElection(founder.now());
+        assertThat(founder.step(new Input.Tick<>()).send())
+                .hasSize(2)
+                .allMatch(Message.RequestPreVote.class::isInstance);
+
+        var member = Bench.withLog(1);
+        member.core().hastenFirstElection(member.now());
+        assertThat(member.step(new Input.Tick<>()).send()).isEmpty();
+    }
+
+    @Test
     void refusesEntriesWhenThePreviousTermDiffersAndNamesWhereTheLogsMayMeet() {
         var bench = Bench.withLog(1, 1, 2, 2, 2);
         var output = bench.receive(append(4, new Position(5, 3), 0, entry(6, 4)));
