@@ -20,6 +20,9 @@ class FlatRecordTest {
     sealed interface Msg {
         record Mixed(String s, long n, int i, boolean b, Long boxed, JsonNode tree, OptionalLong may) implements Msg {}
 
+        @SuppressWarnings("ArrayRecordComponent")
+        record Blob(String s, byte[] bytes, long n) implements Msg {}
+
         record Checked(long n) implements Msg {
             public Checked {
                 if (n > 10) {
@@ -138,6 +141,62 @@ class FlatRecordTest {
             assertThat(tree.path("body").path("in_reply_to").longValue()).isEqualTo(number);
             assertThat(Json.MAPPER.treeToValue(tree.path("body"), Msg.Mixed.class))
                     .isEqualTo(message);
+        }
+    }
+
+    @Test
+    void bodyIsByteForByteWhatJacksonWritesOrNothing() throws Exception {
+        var random = new SplittableRandom(9);
+        var type = TYPES.of(new Msg.Blob("", new byte[0], 0));
+        int taken = 0;
+        for (int i = 0; i < 20_000; i++) {
+            var text = new StringBuilder("x".repeat(random.nextInt(1, 30)));
+            text.setCharAt(random.nextInt(text.length()), (char) random.nextInt(i % 4 == 0 ? 1 << 16 : 1 << 7));
+            var bytes = new byte[random.nextInt(10)];
+            random.nextBytes(bytes);
+            var blob = new Msg.Blob(text.toString(), bytes, random.nextLong() >> random.nextInt(64));
+            var jackson = Json.MAPPER.createObjectNode().put("type", "blob").put("s", blob.s());
+            var expected =
+                    Json.MAPPER.writeValueAsBytes(jackson.put("bytes", bytes).put("n", blob.n()));
+            var written = TrustedJson.writeIfFlat(type, blob);
+            if (written != null) {
+                taken++;
+                assertThat(written).isEqualTo(expected);
+            }
+            assertThat(TrustedJson.read(type, expected, 0, expected.length))
+                    .usingRecursiveComparison()
+                    .isEqualTo(blob);
+        }
+        assertThat(taken).isGreaterThan(10_000);
+    }
+
+    @Test
+    void bytesAreReadAsJacksonReadsThemOrNotAtAll() throws Exception {
+        var flat = FlatRecord.of(Msg.Blob.class).orElseThrow();
+        var random = new SplittableRandom(13);
+        int taken = 0;
+        for (int i = 0; i < 20_000; i++) {
+            var base64 = new StringBuilder();
+            random.ints(random.nextInt(9), 0, 9).forEach(at -> base64.append("AQz9+/=- ".charAt(at)));
+            var json = ("{\"s\":\"\",\"bytes\":\"" + base64 + "\",\"n\":1}").getBytes(StandardCharsets.UTF_8);
+            if (FlatRecordReader.read(flat, json, 0, json.length) instanceof Msg.Blob blob) {
+                taken++;
+                assertThat(blob.bytes())
+                        .isEqualTo(Json.MAPPER.readValue(json, Msg.Blob.class).bytes());
+            }
+        }
+        assertThat(taken).isGreaterThan(1_000);
+    }
+
+    @Test
+    void plainTextEndsAtTheFirstSpecialByteWhereverThatIs() {
+        for (int value = Byte.MIN_VALUE; value <= Byte.MAX_VALUE; value++) {
+            boolean isPlain = value >= ' ' && value != '"' && value != '\\';
+            for (int at = 1; at < 20; at++) {
+                var bytes = "\"#]!~ #]!~ #]!~ #]!~\"".getBytes(StandardCharsets.US_ASCII);
+                bytes[at] = (byte) value;
+                assertThat(PlainText.end(bytes, 1, 20)).isEqualTo(isPlain ? 20 : at);
+            }
         }
     }
 

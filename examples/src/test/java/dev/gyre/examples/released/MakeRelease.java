@@ -328,7 +328,7 @@ final class MakeRelease {
             for (int key = 0; key < KV_KEYS / 2; key++) {
                 cluster.insist("n0", KvCluster.put("stored " + key, "välue " + key));
             }
-            var ballast = "x".repeat(1_000_000); // kv takes its first snapshot after 64 MiB of log
+            var ballast = "x".repeat(1_000_000); // every release of kv has a snapshot after 64 MiB of log
             while (!cluster.hasSnapshot("n0") || !cluster.hasSnapshot("n1")) {
                 cluster.insist("n0", KvCluster.put("ballast", ballast));
             }

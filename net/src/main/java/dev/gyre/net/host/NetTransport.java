@@ -34,6 +34,8 @@ final class NetTransport implements Transport {
     private final InProcessCalls<?> calls;
     private final NodeMonitor monitor;
 
+    private final boolean maySyncInline = !Boolean.getBoolean("gyre.syncThread");
+
     /** The queues that have been written to in this turn. */
     private final List<SendQueue> unflushed = new ArrayList<>();
 
@@ -102,7 +104,7 @@ final class NetTransport implements Transport {
 
     @Override
     public boolean maySyncInline() {
-        return true;
+        return maySyncInline;
     }
 
     private void scheduleFlush(SendQueue queue) {

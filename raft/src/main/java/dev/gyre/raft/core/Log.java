@@ -1,8 +1,6 @@
 package dev.gyre.raft.core;
 
 import dev.gyre.core.InvariantViolation;
-import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * The log entries that are held in memory, which are all those after {@link #base}. They are kept in a ring buffer, so
  * lookup by index and the size of a range take constant time. Terms never decrease along a log, so lookup by term is a
  * binary search.
+ *
+ * <p>An applied entry may be {@linkplain #packUpTo packed}. Its place in the ring then refers to the block that holds its
+ * value, and the entry is created again whenever it is read.
  */
 final class Log<E> {
     private static final int INITIAL_CAPACITY = 16;
@@ -20,8 +21,26 @@ final class Log<E> {
     /** For each entry, the value of {@link #endOffset} before it was appended. The size of a range is a difference. */
     private long[] offsets = new long[INITIAL_CAPACITY];
 
-    private Position base;
+    /** For each packed entry, the position of its value in its block. */
+    private int[] positions = new int[INITIAL_CAPACITY];
+
+    private @Nullable PackedValues<E> packed;
+
+    /** The last entry that has been considered for packing. */
+    private long packedIndex;
+
+    private long baseIndex;
+    private long baseTerm;
     private long lastIndex;
+
+    /** The term of the last entry. Nearly all lookups are for this term, and need not load an entry. */
+    private long lastTerm;
+
+    /** An index from which on all terms are {@link #lastTerm}. It is not below {@link #baseIndex}. */
+    private long lastTermFromIndex;
+
+    /** The total size of the entries that have been compacted away. */
+    private long baseOffset;
 
     /** The total size of all entries up to the last, including those that have been compacted away. */
     private long endOffset;
@@ -29,15 +48,17 @@ final class Log<E> {
     /** The most recent slice, which the write and all followers at the same index share. */
     private List<Entry<E>> slice = List.of();
 
+    private long sliceFirstIndex;
+    private long sliceLastIndex;
+
     /** Creates an empty log that continues after {@code base}. */
     Log(Position base) {
-        this.base = base;
-        this.lastIndex = base.index();
+        startAfter(base);
     }
 
     /** Returns the position before the oldest entry in memory. */
     Position base() {
-        return base;
+        return new Position(baseIndex, baseTerm);
     }
 
     long lastIndex() {
@@ -45,52 +66,106 @@ final class Log<E> {
     }
 
     Position last() {
-        return new Position(lastIndex, termAt(lastIndex));
+        return new Position(lastIndex, lastTerm);
     }
 
     /** Returns the counted size of all entries in memory. */
     long bytes() {
-        return bytesOf(base.index() + 1, lastIndex);
+        return endOffset - baseOffset;
     }
 
     /** Returns the term at an index, which must be between that of {@link #base} and the last, inclusive. */
     long termAt(long index) {
-        return index == base.index() ? base.term() : entryAt(index).term();
+        return index >= lastTermFromIndex && index <= lastIndex ? lastTerm : storedTermAt(index);
+    }
+
+    private long storedTermAt(long index) {
+        if (index == baseIndex) {
+            return baseTerm;
+        }
+        requireHeld(index);
+        return ring[slot(index)] instanceof PackedValues.Block block
+                ? block.term()
+                : entryAt(index).term();
     }
 
     /** Returns whether {@link #termAt} accepts the index. */
     boolean knows(long index) {
-        return index >= base.index() && index <= lastIndex;
+        return index >= baseIndex && index <= lastIndex;
     }
 
     boolean has(Position position) {
         return knows(position.index()) && termAt(position.index()) == position.term();
     }
 
-    // Only append() stores into the ring.
+    // The ring holds only entries and blocks.
     @SuppressWarnings("unchecked")
     Entry<E> entryAt(long index) {
         requireHeld(index);
-        return (Entry<E>) Objects.requireNonNull(ring[slot(index)]);
+        var held = Objects.requireNonNull(ring[slot(index)]);
+        if (!(held instanceof PackedValues.Block block)) {
+            return (Entry<E>) held;
+        }
+        var value = Objects.requireNonNull(packed).read(block, positions[slot(index)]);
+        return new Entry.Data<>(index, block.term(), value, (int) bytesOf(index, index) - Entry.OVERHEAD_BYTES);
+    }
+
+    /** Enables {@link #packUpTo}. */
+    void packWith(ValuePacker<E> packer) {
+        packed = new PackedValues<>(packer);
+    }
+
+    /** Packs the entries up to {@code index}, which must be committed, if there is a packer. */
+    void packUpTo(long index) {
+        var values = packed;
+        if (values == null) {
+            return;
+        }
+        for (long i = Math.max(packedIndex, baseIndex) + 1; i <= index; i++) {
+            if (entryAt(i) instanceof Entry.Data<E> entry) {
+                pack(entry, values);
+            }
+            packedIndex = i;
+        }
+    }
+
+    private void pack(Entry.Data<E> entry, PackedValues<E> values) {
+        var block = values.blockFor(entry);
+        if (block != null) {
+            ring[slot(entry.index())] = block;
+            positions[slot(entry.index())] = block.nextPosition();
+            values.add(block, entry);
+        }
+    }
+
+    /** See {@link PackedValues#discardSpares}. */
+    void discardSpares() {
+        if (packed != null) {
+            packed.discardSpares();
+        }
     }
 
     private void requireHeld(long index) {
-        if (index <= base.index() || index > lastIndex) {
+        if (index <= baseIndex || index > lastIndex) {
             throw new InvariantViolation("entry " + index + " is not in memory: the log holds the entries after "
-                    + base.index() + " up to " + lastIndex);
+                    + baseIndex + " up to " + lastIndex);
         }
     }
 
     void append(Entry<E> entry) {
-        if (entry.index() != lastIndex + 1 || entry.term() < termAt(lastIndex)) {
+        if (entry.index() != lastIndex + 1 || entry.term() < lastTerm) {
             throw new InvariantViolation(
                     "entry " + entry.index() + "@" + entry.term() + " cannot follow " + last() + " in a log");
         }
-        if (lastIndex - base.index() == ring.length) {
+        if (lastIndex - baseIndex == ring.length) {
             grow();
         }
         ring[slot(entry.index())] = entry;
         lastIndex = entry.index();
+        if (entry.term() != lastTerm) {
+            lastTerm = entry.term();
+            lastTermFromIndex = lastIndex;
+        }
         offsets[slot(lastIndex)] = endOffset;
         endOffset += entry.countedBytes();
     }
@@ -100,23 +175,44 @@ final class Log<E> {
         endOffset -= bytesOf(index, lastIndex);
         drop(index, lastIndex);
         lastIndex = Math.min(lastIndex, index - 1);
+        lastTerm = storedTermAt(lastIndex);
+        lastTermFromIndex = lastIndex;
         slice = List.of();
+        sliceLastIndex = 0;
     }
 
     /** Drops the entries up to and including {@code index}, whose position becomes the base. */
     void dropUpTo(long index) {
-        if (index > base.index()) {
-            var next = new Position(index, termAt(index));
-            drop(base.index() + 1, index);
-            base = next;
+        if (index > baseIndex) {
+            baseTerm = termAt(index);
+            baseOffset += bytesOf(baseIndex + 1, index);
+            drop(baseIndex + 1, index);
+            baseIndex = index;
+            lastTermFromIndex = Math.max(lastTermFromIndex, index);
+            dropPacked(index);
         }
     }
 
     /** Drops all entries; the log continues after {@code position}. */
     void restartAfter(Position position) {
-        truncateFrom(base.index() + 1);
-        base = position;
-        lastIndex = position.index();
+        truncateFrom(baseIndex + 1);
+        startAfter(position);
+        packedIndex = lastIndex;
+        dropPacked(Long.MAX_VALUE);
+    }
+
+    private void dropPacked(long index) {
+        if (packed != null) {
+            packed.dropUpTo(index);
+        }
+    }
+
+    private void startAfter(Position position) {
+        baseIndex = position.index();
+        baseTerm = position.term();
+        lastIndex = baseIndex;
+        lastTerm = baseTerm;
+        lastTermFromIndex = baseIndex;
     }
 
     /** Returns an unmodifiable list of the entries from {@code first} to {@code last}, inclusive. */
@@ -124,12 +220,11 @@ final class Log<E> {
         if (last < first) {
             return List.of();
         }
-        if (!slice.isEmpty()
-                && slice.getFirst().index() == first
-                && slice.getLast().index() == last) {
-            return slice;
+        if (first != sliceFirstIndex || last != sliceLastIndex) {
+            slice = first == last ? List.of(entryAt(first)) : copy(first, last);
+            sliceFirstIndex = first;
+            sliceLastIndex = last;
         }
-        slice = first == last ? List.of(entryAt(first)) : copy(first, last);
         return slice;
     }
 
@@ -143,7 +238,10 @@ final class Log<E> {
         int untilWrap = Math.min(array.length, ring.length - from);
         System.arraycopy(ring, from, array, 0, untilWrap);
         System.arraycopy(ring, 0, array, untilWrap, array.length - untilWrap);
-        return (List<Entry<E>>) (List<?>) Collections.unmodifiableList(Arrays.asList(array));
+        for (long i = first; i <= Math.min(last, packedIndex); i++) {
+            array[(int) (i - first)] = entryAt(i);
+        }
+        return (List<Entry<E>>) (List<?>) List.of(array);
     }
 
     /**
@@ -176,7 +274,7 @@ final class Log<E> {
      * none. This log cannot match, beyond that position, a log that has {@code term} at {@code index}.
      */
     Position lastAtMost(long index, long term) {
-        long low = base.index();
+        long low = baseIndex;
         long high = Math.max(low, Math.min(index, lastIndex));
         while (low < high) {
             long middle = (low + high + 1) >>> 1;
@@ -203,11 +301,14 @@ final class Log<E> {
     private void grow() {
         var wider = new @Nullable Object[ring.length * 2];
         var widerOffsets = new long[wider.length];
-        for (long i = base.index() + 1; i <= lastIndex; i++) {
+        var widerPositions = new int[wider.length];
+        for (long i = baseIndex + 1; i <= lastIndex; i++) {
             wider[(int) i & (wider.length - 1)] = ring[slot(i)];
             widerOffsets[(int) i & (wider.length - 1)] = offsets[slot(i)];
+            widerPositions[(int) i & (wider.length - 1)] = positions[slot(i)];
         }
         ring = wider;
         offsets = widerOffsets;
+        positions = widerPositions;
     }
 }

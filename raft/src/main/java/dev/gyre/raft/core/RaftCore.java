@@ -174,7 +174,12 @@ public final class RaftCore<E> {
         node.replica().archiveIn(archive, node.settings().limits().maxBatchBytes());
     }
 
-    /** Returns an estimate of the heap that the log occupies, counting each entry both decoded and encoded. */
+    /** Makes the log keep the entries that have been output for applying as bytes, which is cheaper for the collector. */
+    public void packWith(ValuePacker<E> packer) {
+        node.replica().log().packWith(packer);
+    }
+
+    /** Returns an upper estimate of the heap that the log occupies, counting each entry both decoded and encoded. */
     public long logMemoryBytes() {
         var log = node.replica().log();
         return 2 * log.bytes()

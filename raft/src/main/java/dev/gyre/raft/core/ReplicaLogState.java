@@ -316,6 +316,7 @@ final class ReplicaLogState<E> {
 
     void retainAtMost(long bytes) {
         retainedBytes = Math.min(retainedBytes, bytes);
+        log.discardSpares();
     }
 
     /**
@@ -367,6 +368,7 @@ final class ReplicaLogState<E> {
             output.apply(log.slice(emittedIndex + 1, appliable));
             appliedBytes += log.bytesOf(emittedIndex + 1, appliable);
             emittedIndex = appliable;
+            log.packUpTo(appliable);
         }
         if (archived != null) {
             archived.release(neededIndex);

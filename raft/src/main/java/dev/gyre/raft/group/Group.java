@@ -41,6 +41,7 @@ import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.storage.SnapshotReader;
 import dev.gyre.raft.storage.SnapshotWriter;
 import dev.gyre.raft.wire.Proposal;
+import dev.gyre.raft.wire.ProposalCodec;
 import dev.gyre.raft.wire.RaftWire;
 import dev.gyre.raft.wire.RaftWire.Beat;
 import dev.gyre.raft.wire.RaftWire.RaftAppend;
@@ -219,6 +220,7 @@ public final class Group<E> implements JoiningReplica<E> {
                 state,
                 loop.nowNanos());
         core.recordFounders();
+        core.packWith(new ProposalCodec<>(options.codec()));
         var lacksUpTo = storage.lacksUpTo();
         if (lacksUpTo.index() > 0) {
             if (storage.knowsMembers()) {

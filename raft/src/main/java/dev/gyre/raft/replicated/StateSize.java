@@ -30,8 +30,17 @@ final class StateSize extends OutputStream {
 
     @Override
     public void write(byte[] json, int from, int length) {
-        for (int i = from; i < from + length; i++) {
-            write(json[i]);
+        int to = from + length;
+        int at = from;
+        while (at < to) {
+            int text = at;
+            while (isInString && !isEscaped && at < to && json[at] != '"' && json[at] != '\\') {
+                at++;
+            }
+            bytes += at - text;
+            if (at < to) {
+                write(json[at++]);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.raft.wire;
 
+import dev.gyre.raft.core.ValuePacker;
 import dev.gyre.raft.storage.EntryCodec;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -12,7 +13,7 @@ import java.util.Map;
  * The stored form of a proposal: the length of the origin's id (1 byte), that id, the ticket (8 bytes), and the encoded
  * value. Not thread-safe.
  */
-public final class ProposalCodec<E> implements EntryCodec<Proposal<E>> {
+public final class ProposalCodec<E> implements EntryCodec<Proposal<E>>, ValuePacker<Proposal<E>> {
     /** The maximum length of a node id, in bytes of UTF-8. */
     public static final int MAX_ORIGIN_BYTES = 255;
 

@@ -4,8 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.InvariantViolation;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +56,66 @@ class LogTest {
                 }
             }
             compare(log, model, base, random);
+        }
+    }
+
+    @Test
+    void packedEntriesReadAsBeforeWhileTheirArraysAreReused() {
+        var random = new SplittableRandom(5);
+        var log = new Log<String>(Position.START);
+        var packer = new TextPacker();
+        log.packWith(packer);
+        List<Entry<String>> model = new ArrayList<>();
+        long term = 1;
+        for (int step = 0; step < 3_000; step++) {
+            term += random.nextInt(200) == 0 ? 1 : 0;
+            for (int i = random.nextInt(8); i > 0; i--) {
+                long index = log.lastIndex() + 1;
+                var text = (index + ";").repeat(random.nextInt(random.nextInt(50) == 0 ? 4_000 : 200));
+                model.add(
+                        random.nextInt(30) == 0
+                                ? new Entry.NoOp<>(index, term)
+                                : new Entry.Data<>(index, term, text, text.length() / 2));
+                log.append(model.getLast());
+            }
+            long base = log.base().index();
+            log.packUpTo(Math.max(base, log.lastIndex() - random.nextInt(5)));
+            if (random.nextInt(150) == 0) {
+                int dropped = random.nextInt(model.size() + 1);
+                model.subList(0, dropped).clear();
+                log.dropUpTo(base + dropped);
+            } else if (random.nextInt(1_000) == 0) {
+                model.clear();
+                log.restartAfter(new Position(log.lastIndex() + 3, term));
+            }
+            if (step % 10 == 0) {
+                assertThat(log.slice(log.base().index() + 1, log.lastIndex())).isEqualTo(model);
+                model.forEach(entry -> assertThat(log.termAt(entry.index())).isEqualTo(entry.term()));
+            }
+        }
+        assertThat(packer.arrays.size() * (64L << 10)).isLessThan(packer.writtenBytes);
+    }
+
+    private static final class TextPacker implements ValuePacker<String> {
+        final Set<byte[]> arrays = Collections.newSetFromMap(new IdentityHashMap<>());
+        long writtenBytes;
+
+        @Override
+        public int sizeBytes(String value) {
+            return value.length();
+        }
+
+        @Override
+        @SuppressWarnings("ByteBufferBackingArray") // only its identity is used
+        public void write(String value, ByteBuffer into) {
+            arrays.add(into.array());
+            writtenBytes += value.length();
+            into.put(value.getBytes(StandardCharsets.US_ASCII));
+        }
+
+        @Override
+        public String read(ByteBuffer from) {
+            return StandardCharsets.US_ASCII.decode(from).toString();
         }
     }
 

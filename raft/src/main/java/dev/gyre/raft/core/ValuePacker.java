@@ -1,0 +1,18 @@
+package dev.gyre.raft.core;
+
+import java.nio.ByteBuffer;
+
+/**
+ * Internal: converts the values of a log to bytes and back, so that the core can keep applied entries in compact form.
+ *
+ * @param <E> the type of the replicated values
+ */
+public interface ValuePacker<E> {
+    /** Returns the number of bytes that {@link #write} writes. */
+    int sizeBytes(E value);
+
+    void write(E value, ByteBuffer into);
+
+    /** Returns the value in the remaining bytes of a buffer. The result must not refer to the buffer. */
+    E read(ByteBuffer from);
+}
