@@ -30,13 +30,11 @@ final class GroupsRun {
     /** Until all writes are done and the groups sleep. A JVM that is stopped earlier would wake up to time-outs. */
     private static final Duration DRAIN = Duration.ofMillis(1_500);
 
-    /** Until then the JVM compiles what the start has made hot. */
-    private static final Duration BEFORE_IDLE = Duration.ofSeconds(15);
-
-    private static final Duration IDLE = Duration.ofSeconds(15);
-
-    /** @param outstanding writes under way in all groups together; each round has a window for each number */
-    record Task(int groups, List<Integer> outstanding, Duration warmUp, Duration window, int rounds)
+    /**
+     * @param outstanding writes under way in all groups together; each round has a window for each number
+     * @param idle how long the idle groups are measured
+     */
+    record Task(int groups, List<Integer> outstanding, Duration idle, Duration warmUp, Duration window, int rounds)
             implements ChildJvm.Task {
         @Override
         public void run(Consumer<Serializable> results) throws IOException, InterruptedException {
@@ -45,8 +43,7 @@ final class GroupsRun {
 
         Duration length() {
             var turn = RAMP.plus(window).plus(DRAIN);
-            return PATIENCE.plus(BEFORE_IDLE)
-                    .plus(IDLE)
+            return PATIENCE.plus(idle.multipliedBy(2))
                     .plus(warmUp)
                     .plus(turn.multipliedBy((long) rounds * outstanding.size()));
         }
@@ -91,9 +88,9 @@ final class GroupsRun {
         }
         double seconds = (System.nanoTime() - beginNanos) / 1e9;
         long elections = ask(0).elections();
-        Thread.sleep(BEFORE_IDLE);
+        Thread.sleep(task.idle); // the JVM compiles what the start has made hot
         var idle = new OwnAndForeignCpuMeter();
-        Thread.sleep(IDLE);
+        Thread.sleep(task.idle);
         return new Start(seconds, elections, idle.ownProcessors());
     }
 

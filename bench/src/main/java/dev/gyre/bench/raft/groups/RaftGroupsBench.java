@@ -43,6 +43,11 @@ public final class RaftGroupsBench extends AbstractBenchCommand {
     @Option(names = "--warm-up", description = "Seconds of writes before the first window (default: 60).")
     private int warmUpSeconds = 60;
 
+    @Option(
+            names = "--idle",
+            description = "Seconds for which idle groups are measured, after as many to settle (default: 15).")
+    private int idleSeconds = 15;
+
     @Option(names = "--jvm", paramLabel = "OPTION", description = "Additional option for each JVM; may be repeated.")
     private List<String> options = List.of();
 
@@ -88,7 +93,7 @@ public final class RaftGroupsBench extends AbstractBenchCommand {
         private final List<Writes> windows = new ArrayList<>();
 
         Contender(int count) {
-            task = new Task(count, outstanding, Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds), rounds);
+            task = new Task(count, outstanding, Duration.ofSeconds(idleSeconds), Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds), rounds);
         }
 
         ProcessBuilder command() {
