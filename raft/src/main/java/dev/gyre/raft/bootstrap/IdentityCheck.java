@@ -156,11 +156,11 @@ final class IdentityCheck {
             stranger = "";
             problem = "";
         }
-        if (number == null || !options.durability().isDurable() || (number < 0 && !isFromLeader)) {
+        if (number == null || (number < 0 && !isFromLeader)) {
             return true;
         }
         long other = Math.abs(number);
-        if (other == own.number()) {
+        if (other == own.number() || !options.durability().isDurable()) {
             return true;
         }
         // This node has acknowledged entries of that leader, while it ran a release that did not store group numbers.

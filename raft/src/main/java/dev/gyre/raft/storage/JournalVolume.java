@@ -20,7 +20,8 @@ final class JournalVolume implements PendingWrites.Source {
      */
     private static final int ZEROS_MIN_BYTES = 4 << 10;
 
-    private static final int ZEROS_MAX_BYTES = 256 << 10;
+    /** The most space that is preallocated at a time. */
+    private static final byte[] ZEROS = new byte[256 << 10];
 
     /** After a larger frame, preallocation would cost more than it saves. */
     private static final int SMALL_FRAME_BYTES = 32 << 10;
@@ -84,7 +85,7 @@ final class JournalVolume implements PendingWrites.Source {
         file.write(position, frame);
         position += length;
         if (file.size() == position && length <= SMALL_FRAME_BYTES) {
-            file.write(position, ByteBuffer.allocate(Math.clamp(position, ZEROS_MIN_BYTES, ZEROS_MAX_BYTES)));
+            file.write(position, ByteBuffer.wrap(ZEROS, 0, Math.clamp(position, ZEROS_MIN_BYTES, ZEROS.length)));
         }
     }
 }

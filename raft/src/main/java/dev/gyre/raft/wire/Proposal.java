@@ -86,8 +86,11 @@ public final class Proposal<E> {
      */
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // the value may be that very array
     public E value() {
-        var decoded = value != null ? value : decode(bytes, Objects.requireNonNull(codec));
-        return decoded == bytes ? (E) bytes.clone() : decoded;
+        if (value != null) {
+            return value == bytes ? (E) bytes.clone() : value;
+        }
+        var decoder = Objects.requireNonNull(codec);
+        return decoder.decode(decoder.isJson() ? bytes : bytes.clone());
     }
 
     /** Returns the encoded value, which the log, the messages and the limits all use. It must not be changed. */
