@@ -93,7 +93,13 @@ public final class RaftGroupsBench extends AbstractBenchCommand {
         private final List<Writes> windows = new ArrayList<>();
 
         Contender(int count) {
-            task = new Task(count, outstanding, Duration.ofSeconds(idleSeconds), Duration.ofSeconds(warmUpSeconds), Duration.ofSeconds(seconds), rounds);
+            task = new Task(
+                    count,
+                    outstanding,
+                    Duration.ofSeconds(idleSeconds),
+                    Duration.ofSeconds(warmUpSeconds),
+                    Duration.ofSeconds(seconds),
+                    rounds);
         }
 
         ProcessBuilder command() {
