@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a record that can be read and written without Jackson: its components are strings, integers, booleans, byte
- * arrays or scalar JSON nodes, and it has no Jackson annotations.
+ * arrays, scalar JSON nodes or other such records, and it has no Jackson annotations.
  *
  * <p>Most messages are such records. For them, creating a Jackson parser or generator per message would cost more than
  * all other work of the node.
@@ -32,16 +33,26 @@ final class FlatRecord {
         OPTIONAL_LONG,
         BOOLEAN,
         BYTES,
+        /** Another flat record. */
+        RECORD,
         /** A {@link JsonNode}. The fast path handles only strings and integers. */
         TREE
     }
+
+    /** Deeper nesting is rare, and a record may contain its own type. */
+    private static final int MAX_DEPTH = 2;
 
     private final Constructor<?> constructor;
     private final Method[] accessors;
     private final byte[][] names;
     private final Kind[] kinds;
 
-    private FlatRecord(Constructor<?> constructor, RecordComponent[] components, Kind[] kinds) {
+    /** The description of each component that is a record. */
+    private final @Nullable FlatRecord[] nested;
+
+    private FlatRecord(
+            Constructor<?> constructor, RecordComponent[] components, Kind[] kinds, @Nullable FlatRecord[] nested) {
+        this.nested = nested;
         this.constructor = constructor;
         this.kinds = kinds;
         this.accessors = new Method[components.length];
@@ -56,10 +67,19 @@ final class FlatRecord {
 
     /** Returns the description of a record, or an empty result if it is not flat or not accessible. */
     static Optional<FlatRecord> of(Class<?> type) {
+        return of(type, 0);
+    }
+
+    private static Optional<FlatRecord> of(Class<?> type, int depth) {
         var components = type.getRecordComponents();
         var kinds = new Kind[components.length];
+        var nested = new @Nullable FlatRecord[components.length];
         for (int i = 0; i < components.length; i++) {
-            var kind = kindOf(components[i].getType());
+            var part = components[i].getType();
+            if (part.isRecord() && part.getInterfaces().length == 0 && depth < MAX_DEPTH) {
+                nested[i] = of(part, depth + 1).orElse(null); // an interface could give it a "type"
+            }
+            var kind = nested[i] != null ? Optional.of(Kind.RECORD) : kindOf(part);
             if (kind.isEmpty()) {
                 return Optional.empty();
             }
@@ -69,7 +89,7 @@ final class FlatRecord {
             return Optional.empty();
         }
         try {
-            return Optional.of(new FlatRecord(type.getDeclaredConstructors()[0], components, kinds));
+            return Optional.of(new FlatRecord(type.getDeclaredConstructors()[0], components, kinds, nested));
         } catch (RuntimeException e) {
             return Optional.empty(); // the module is closed; Jackson reports it if it has no access either
         }
@@ -145,12 +165,18 @@ final class FlatRecord {
         return kinds[component];
     }
 
-    /** Returns the values of the components of {@code payload}. */
+    /** Returns the description of a component of the kind {@link Kind#RECORD}. */
+    FlatRecord nested(int component) {
+        return Objects.requireNonNull(nested[component]);
+    }
+
+    /** Returns the values of the components of {@code payload}. A nested record is replaced by the array of its own. */
     @Nullable
     Object[] values(Object payload) throws ReflectiveOperationException {
         var values = new @Nullable Object[accessors.length];
         for (int i = 0; i < values.length; i++) {
-            values[i] = accessors[i].invoke(payload);
+            var value = accessors[i].invoke(payload);
+            values[i] = value != null && kinds[i] == Kind.RECORD ? nested(i).values(value) : value;
         }
         return values;
     }

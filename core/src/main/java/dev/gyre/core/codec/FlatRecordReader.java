@@ -37,7 +37,9 @@ final class FlatRecordReader {
     /** Returns the parsed record, or null if the body must be parsed by Jackson. */
     static @Nullable Object read(FlatRecord flat, byte[] json, int from, int length) {
         try {
-            return new FlatRecordReader(json, from, from + length).read(flat);
+            var reader = new FlatRecordReader(json, from, from + length);
+            var record = reader.read(flat);
+            return reader.at == reader.to ? record : null;
         } catch (ReflectiveOperationException e) {
             return null; // the constructor rejected the values, which Jackson will report
         }
@@ -62,14 +64,14 @@ final class FlatRecordReader {
                 }
                 continue;
             }
-            var value = value(flat.kind(component));
+            var value = value(flat, component);
             if (value == null || values[component] != null) {
                 return null;
             }
             values[component] = value;
             missing--;
         } while (skip(','));
-        return skip('}') && at == to && missing == 0 ? flat.create(values) : null;
+        return skip('}') && missing == 0 ? flat.create(values) : null;
     }
 
     private int indexOf(FlatRecord flat, int from, int end) {
@@ -91,8 +93,8 @@ final class FlatRecordReader {
         return true;
     }
 
-    private @Nullable Object value(FlatRecord.Kind kind) {
-        return switch (kind) {
+    private @Nullable Object value(FlatRecord flat, int component) throws ReflectiveOperationException {
+        return switch (flat.kind(component)) {
             case STRING -> string();
             case LONG -> number(MAX_LONG_DIGITS);
             case INT -> {
@@ -105,6 +107,7 @@ final class FlatRecordReader {
             }
             case BOOLEAN -> bool();
             case BYTES -> bytes();
+            case RECORD -> read(flat.nested(component));
             case TREE -> tree();
         };
     }

@@ -57,10 +57,7 @@ final class FlatRecordWriter {
         if (values == null) {
             return null;
         }
-        long size = (long) BODY.length + type.name().length() + "\"}".length();
-        for (int i = 0; i < values.length; i++) {
-            size += ",\"\":".length() + flat.name(i).length + expectedSize(values[i]);
-        }
+        long size = expectedSize(flat, values) + BODY.length + type.name().length() + "\"}".length();
         var out = new LineWriteBuffer((int) Math.min(size, MAX_EXPECTED_BYTES));
         out.write(BODY);
         boolean isPlain = out.writePlain(type.name());
@@ -80,6 +77,18 @@ final class FlatRecordWriter {
         }
     }
 
+    /** Returns the length of some fields, each with a comma before it. */
+    private static long expectedSize(FlatRecord flat, @Nullable Object[] values) {
+        long size = 0;
+        for (int i = 0; i < values.length; i++) {
+            size += ",\"\":".length() + flat.name(i).length;
+            size += values[i] instanceof Object[] parts
+                    ? expectedSize(flat.nested(i), parts) + 1
+                    : expectedSize(values[i]);
+        }
+        return size;
+    }
+
     /** Returns the length of a value as JSON. It is exact for the common kinds, which saves a copy of the result. */
     private static long expectedSize(@Nullable Object value) {
         if (value instanceof String text) {
@@ -94,13 +103,29 @@ final class FlatRecordWriter {
         return value instanceof byte[] bytes ? 4 * Math.ceilDiv(bytes.length, 3L) + 2 : FALSE.length;
     }
 
+    /** Writes further fields of an object that has some already. */
     private boolean writeFields(FlatRecord flat, @Nullable Object[] values) {
+        return writeFields(flat, values, ',');
+    }
+
+    private boolean writeFields(FlatRecord flat, @Nullable Object[] values, char beforeFirst) {
         for (int i = 0; i < values.length; i++) {
-            if (!writeField(flat.name(i), values[i])) {
+            out.write(i == 0 ? beforeFirst : ',');
+            out.write('"');
+            out.write(flat.name(i));
+            out.write('"');
+            out.write(':');
+            if (!(values[i] instanceof Object[] parts ? writeObject(flat.nested(i), parts) : writeValue(values[i]))) {
                 return false;
             }
         }
         return true;
+    }
+
+    private boolean writeObject(FlatRecord flat, @Nullable Object[] values) {
+        boolean isWritten = values.length > 0 && writeFields(flat, values, '{');
+        out.write('}');
+        return isWritten;
     }
 
     private void writeId(byte[] key, OptionalLong id) {
@@ -111,12 +136,7 @@ final class FlatRecordWriter {
         }
     }
 
-    private boolean writeField(byte[] name, @Nullable Object value) {
-        out.write(',');
-        out.write('"');
-        out.write(name);
-        out.write('"');
-        out.write(':');
+    private boolean writeValue(@Nullable Object value) {
         // A pattern switch would be linked at run time, which delays the first message of a process.
         if (value instanceof String text) {
             return writeText(text);

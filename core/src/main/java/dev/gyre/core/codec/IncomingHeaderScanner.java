@@ -44,15 +44,7 @@ final class IncomingHeaderScanner {
      * @throws MalformedLine if the line is not a JSON object with the fields of a message
      */
     IncomingHeader scan(byte[] bytes, int from, int end, long lineNumber) throws MalformedLine {
-        line = bytes;
-        at = from;
-        to = end;
-        src = null;
-        dest = null;
-        type = null;
-        msgId = OptionalLong.empty();
-        inReplyTo = OptionalLong.empty();
-        bodyLength = 0;
+        start(bytes, from, end);
         try {
             scanMessage();
         } catch (MalformedLine e) {
@@ -72,6 +64,38 @@ final class IncomingHeaderScanner {
                 bodyLength);
     }
 
+    /**
+     * Scans a line that is only the body of a message. Returns null if it may be anything else: a whole message, which
+     * has a field {@code body}, or a malformed line.
+     */
+    @Nullable
+    IncomingHeader scanBare(byte[] bytes, int end, long lineNumber, String from, String receiver) {
+        start(bytes, 0, end);
+        try {
+            if (!scanBody(true)) {
+                return null;
+            }
+        } catch (MalformedLine e) {
+            return null;
+        }
+        skipBlanks();
+        return at < to || type == null
+                ? null
+                : new IncomingHeader(lineNumber, from, receiver, type, msgId, inReplyTo, bodyFrom, bodyLength);
+    }
+
+    private void start(byte[] bytes, int from, int end) {
+        line = bytes;
+        at = from;
+        to = end;
+        src = null;
+        dest = null;
+        type = null;
+        msgId = OptionalLong.empty();
+        inReplyTo = OptionalLong.empty();
+        bodyLength = 0;
+    }
+
     private static String required(@Nullable String value, String field) throws MalformedLine {
         if (value == null) {
             throw new MalformedLine("the message has no \"" + field + "\"");
@@ -89,7 +113,7 @@ final class IncomingHeaderScanner {
             } else if (isKey(DEST)) {
                 dest = string("dest");
             } else if (isKey(BODY)) {
-                scanBody();
+                var unused = scanBody(false);
             } else {
                 skipValue();
             }
@@ -100,7 +124,8 @@ final class IncomingHeaderScanner {
         }
     }
 
-    private void scanBody() throws MalformedLine {
+    /** Returns false if a supposedly bare body has a {@code body} itself. */
+    private boolean scanBody(boolean isBare) throws MalformedLine {
         skipBlanks();
         bodyFrom = at;
         expect('{', "\"body\" must be a JSON object");
@@ -113,11 +138,14 @@ final class IncomingHeaderScanner {
                 msgId = id("msg_id");
             } else if (isKey(IN_REPLY_TO)) {
                 inReplyTo = id("in_reply_to");
+            } else if (isBare && isKey(BODY)) {
+                return false;
             } else {
                 skipValue();
             }
         }
         bodyLength = at - bodyFrom;
+        return true;
     }
 
     /**

@@ -38,7 +38,20 @@ public final class LineDecoder {
      * @throws MalformedLine if the line is not a message
      */
     public LineMessage decode(byte[] bytes, int from, int to, long lineNumber) throws MalformedLine {
-        var header = scanner.scan(bytes, from, to, lineNumber);
+        return messageOf(scanner.scan(bytes, from, to, lineNumber), bytes);
+    }
+
+    /**
+     * Decodes a line that is only the body of a message from {@code src} to {@code dest}.
+     *
+     * @return null if the line may be anything else: a whole message, or malformed
+     */
+    public @Nullable LineMessage decodeBare(byte[] line, long lineNumber, String src, String dest) {
+        var header = scanner.scanBare(line, line.length, lineNumber, src, dest);
+        return header == null ? null : messageOf(header, line);
+    }
+
+    private LineMessage messageOf(IncomingHeader header, byte[] bytes) {
         var message = new LineMessage(header, trustsNodes && !IncomingMessage.isClientId(header.src()));
         var types = message.inReplyTo().isPresent() ? null : routes.apply(message.type());
         if (types != null) {

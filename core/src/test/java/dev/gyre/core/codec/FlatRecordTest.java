@@ -9,10 +9,12 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.gyre.core.Request;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** The fast path must always agree with Jackson. */
@@ -22,6 +24,10 @@ class FlatRecordTest {
 
         @SuppressWarnings("ArrayRecordComponent")
         record Blob(String s, byte[] bytes, long n) implements Msg {}
+
+        record Nested(Request client, Pair pair, int n) implements Msg {}
+
+        record Chain(@Nullable Link first) implements Msg {}
 
         record Checked(long n) implements Msg {
             public Checked {
@@ -39,6 +45,10 @@ class FlatRecordTest {
             }
         }
     }
+
+    record Pair(Request left, String right) {}
+
+    record Link(@Nullable Link next) {}
 
     private static final PayloadTypes<Msg> TYPES = PayloadTypes.of(Msg.class);
     private static final String[] VALUES = {
@@ -168,6 +178,29 @@ class FlatRecordTest {
                     .isEqualTo(blob);
         }
         assertThat(taken).isGreaterThan(10_000);
+    }
+
+    @Test
+    void nestedRecordsAreWrittenAndReadAsByJackson() throws Exception {
+        var request = new Request("c1", OptionalLong.of(7));
+        var nested = new Msg.Nested(request, new Pair(request, "x"), 3);
+        var json = TrustedJson.writeIfFlat(TYPES.of(nested), nested);
+        assertThat(json)
+                .asString()
+                .isEqualTo("{\"type\":\"nested\","
+                        + Json.MAPPER.writeValueAsString(nested).replaceFirst("^\\{(\"type\":\"nested\",)?", ""));
+        var flat = FlatRecord.of(Msg.Nested.class).orElseThrow();
+        assertThat(FlatRecordReader.read(flat, json, 0, json.length)).isEqualTo(nested);
+        var random = new SplittableRandom(17);
+        for (int i = 0; i < 20_000; i++) {
+            var damaged = json.clone();
+            damaged[random.nextInt(damaged.length)] = (byte) "{}\",:1x ".charAt(random.nextInt(8));
+            var read = FlatRecordReader.read(flat, damaged, 0, damaged.length);
+            if (read != null) {
+                assertThat(read).isEqualTo(readOrFail(Json.MAPPER.readerFor(Msg.Nested.class), damaged));
+            }
+        }
+        assertThat(FlatRecord.of(Msg.Chain.class)).isEmpty();
     }
 
     @Test

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the requests of clients. A client may send a complete Maelstrom message, omit {@code src} and {@code dest}, or
- * send only the body. The parser supplies what is missing by putting a prefix before the client's bytes. Not
+ * send only the body. Unless it is plainly a body, the parser supplies what is missing by putting a prefix before the client's bytes. Not
  * thread-safe.
  */
 final class RequestParser {
@@ -32,11 +32,13 @@ final class RequestParser {
      */
     private final LineDecoder headerOnly = new LineDecoder();
 
+    private final String node;
     private final byte[] messagePrefix;
     private final byte[] bodyPrefix;
     private final byte[] requestPrefix;
 
     RequestParser(String node, Function<String, @Nullable PayloadTypes<?>> protocols) {
+        this.node = node;
         var names = "{\"src\":\"" + ClientId.DEFAULT_NAME + "\",\"dest\":\"" + node + "\",";
         messagePrefix = names.getBytes(StandardCharsets.US_ASCII);
         bodyPrefix = (names + "\"body\":").getBytes(StandardCharsets.US_ASCII);
@@ -61,11 +63,16 @@ final class RequestParser {
         }
         requireMember(line, first);
         var decoder = isTrusted ? withPayload : headerOnly;
+        var bare = decoder.decodeBare(ByteBufUtil.getBytes(line), lineNumber, ClientId.DEFAULT_NAME, node);
+        if (bare != null) {
+            return bare;
+        }
         try {
             // If a field occurs twice, the later one wins, so the client's own values override the prefix.
             return decode(decoder, messagePrefix, line, first + 1, "", lineNumber);
         } catch (MalformedLine notAMessage) {
             try {
+                // A body may have a field of its own that is called "body".
                 return decode(decoder, bodyPrefix, line, first, "}", lineNumber);
             } catch (MalformedLine notABody) {
                 throw withoutColumn(notAMessage);
