@@ -65,9 +65,8 @@ final class StreamMutants {
             new Mutant(
                     "an epoch does not reach the operators",
                     "stage/ExchangeStage",
-                    "case Item.Epoch(var time) when time == Long.MAX_VALUE -> chain.finalWatermark();\n"
-                            + "            case Item.Epoch(var time) -> head.watermark(time);",
-                    "case Item.Epoch(var time) -> {}"),
+                    "case Item.Epoch watermark -> processWatermark(watermark, clock);",
+                    "case Item.Epoch watermark -> {}"),
             new Mutant(
                     "a partition is read on before the rescale is committed",
                     "stage/SourceStage",

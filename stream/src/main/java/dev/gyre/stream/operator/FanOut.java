@@ -81,6 +81,15 @@ public final class FanOut extends Terminal {
     }
 
     @Override
+    public boolean approachWatermark(long time) {
+        boolean hasMore = false;
+        for (var branch : branches) {
+            hasMore |= branch.approachWatermark(time);
+        }
+        return hasMore;
+    }
+
+    @Override
     public void idle() {
         for (var branch : branches) {
             branch.idle();

@@ -75,6 +75,9 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
 
     private int nextUnwritten;
 
+    /** Whether the group that was last preserved for a snapshot could be frozen, instead of being written. */
+    private boolean canFreeze;
+
     /** The types of all keys that were restored or written. */
     private final ObservedTypes keyTypes = ObservedTypes.ofKeys();
 
@@ -232,6 +235,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         if (unwritten != null && unwritten.get(group)) {
             if (!unchanged.get(group)) {
                 frozen[group] = state.freeze().orElse(null);
+                canFreeze = frozen[group] != null;
             }
             if (frozen[group] == null) {
                 snapshotGroup(group);
@@ -279,6 +283,11 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
             }
         }
         return unwritten != null;
+    }
+
+    /** Returns whether each of the next records may have to wait while its whole key group is written. */
+    public final boolean mayWriteOnChange() {
+        return unwritten != null && !canFreeze && !unwritten.isEmpty();
     }
 
     /** Ends the current snapshot, whether it is complete or was aborted. */
@@ -350,8 +359,18 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
 
     /** Passes every owned group to {@code action}, which may change it. All groups then count as changed. */
     protected final void forEachOwned(Consumer<G> action) {
+        forEachOwned(0, groups.length, action);
+    }
+
+    /** Returns the job's number of key groups. */
+    protected final int groupCount() {
+        return groups.length;
+    }
+
+    /** Like {@link #forEachOwned(Consumer)}, for the groups from {@code from} up to, but not including, {@code to}. */
+    protected final void forEachOwned(int from, int to, Consumer<G> action) {
         checkFirstChange();
-        for (int group = 0; group < groups.length; group++) {
+        for (int group = from; group < to; group++) {
             if (sealed[group] != null && !awaitsKeyCheck) {
                 unseal(group);
             }

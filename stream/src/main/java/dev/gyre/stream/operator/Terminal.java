@@ -16,6 +16,11 @@ public abstract class Terminal extends Operator {
     public void watermark(long time) {}
 
     @Override
+    public boolean approachWatermark(long time) {
+        return false;
+    }
+
+    @Override
     public long downstreamWatermark() {
         return Long.MAX_VALUE;
     }

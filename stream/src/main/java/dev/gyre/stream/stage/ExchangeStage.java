@@ -29,6 +29,12 @@ import org.jspecify.annotations.Nullable;
  * <p>If all sources upstream have an idle timeout and are idle, a {@link SilenceClock} fires the stage's timers.
  */
 public final class ExchangeStage extends Stage {
+    /** The time after which the processing of a watermark is continued in a later call. */
+    private static final long WATERMARK_NANOS = 5_000_000;
+
+    /** The most records to process at a time while each may have a key group written. */
+    private static final int RECORDS_WHILE_WRITING = 16;
+
     private final Intake intake;
     private final BatchLoop[] feeders;
     private final StageListener listener;
@@ -41,6 +47,10 @@ public final class ExchangeStage extends Stage {
     private @Nullable Records currentBatch;
 
     private int offset;
+
+    /** A partly processed watermark, which is finished before any other item is taken. */
+    private Item.@Nullable Epoch currentWatermark;
+
     private boolean isLeaving;
     private long handOverNanos;
 
@@ -110,7 +120,7 @@ public final class ExchangeStage extends Stage {
 
     /** Processes one item or a part of one, whether or not the chain has room. Returns false if there is none. */
     public boolean processNext(LongSupplier clock) {
-        var item = currentBatch == null ? intake.poll() : currentBatch;
+        var item = currentBatch != null ? currentBatch : currentWatermark != null ? currentWatermark : intake.poll();
         if (item == null && !areTimersDue(clock)) {
             debloater.idle();
             return false;
@@ -158,14 +168,18 @@ public final class ExchangeStage extends Stage {
 
     private void process(Records records, LongSupplier clock) {
         int left = records.size() - offset;
-        int count = Math.min(left, Math.min(maxRecords, batchSize.size()));
+        boolean isWriting = chain.mayWriteOnChange();
+        int limit = isWriting ? Math.min(batchSize.size(), RECORDS_WHILE_WRITING) : batchSize.size();
+        int count = Math.min(left, Math.min(maxRecords, limit));
         if (!keyedNames.isEmpty()) {
             CollisionWarning.setOperators(keyedNames);
         }
         long before = clock.getAsLong();
         NonInlinedCall.run(() -> feeders[intake.edge()].feed(records, offset, offset + count));
         long after = clock.getAsLong();
-        batchSize.record(count, after - before);
+        if (!isWriting) { // that would say nothing about the records that follow
+            batchSize.record(count, after - before);
+        }
         debloater.record(count, before, after);
         maxRecords = chain.maxRecordsAfter(count);
         listener.recordsProcessed(plan.firstEdge() + intake.edge(), intake.sender(), count, debloater);
@@ -183,8 +197,7 @@ public final class ExchangeStage extends Stage {
     private void process(Item item, LongSupplier clock) {
         switch (item) {
             case Records records -> throw new IllegalStateException("a batch of records was handled as a control item");
-            case Item.Epoch(var time) when time == Long.MAX_VALUE -> chain.finalWatermark();
-            case Item.Epoch(var time) -> head.watermark(time);
+            case Item.Epoch watermark -> processWatermark(watermark, clock);
             case Item.Idle() -> {
                 silence.start(clock.getAsLong());
                 head.idle();
@@ -212,6 +225,26 @@ public final class ExchangeStage extends Stage {
             }
             case Item.Goodbye() -> throw new IllegalStateException("a goodbye must not leave the intake");
         }
+    }
+
+    /**
+     * Processes a watermark or a part of it. A window may fire for millions of keys, and the node must not miss its
+     * heartbeats meanwhile.
+     */
+    private void processWatermark(Item.Epoch watermark, LongSupplier clock) {
+        long time = watermark.time();
+        if (currentWatermark == null && time == Long.MAX_VALUE) {
+            chain.lastRegularWatermark();
+        }
+        currentWatermark = watermark;
+        long begin = clock.getAsLong();
+        while (head.approachWatermark(time)) {
+            if (clock.getAsLong() - begin > WATERMARK_NANOS) {
+                return;
+            }
+        }
+        currentWatermark = null;
+        head.watermark(time);
     }
 
     private void handOver(Rescale rescale) {

@@ -146,9 +146,24 @@ public record OperatorChain(
      * more input continues from there, and an outlet sends only the latest of the watermarks that it has buffered.
      */
     public void finalWatermark() {
+        lastRegularWatermark();
+        heads.getFirst().watermark(Long.MAX_VALUE);
+    }
+
+    /** Does what must precede the final watermark; see {@link #finalWatermark}. */
+    void lastRegularWatermark() {
         heads.getFirst().partitionEvent(new PartitionEvent.Exhausted());
         outlets.forEach(ExchangeOutlet::flush);
-        heads.getFirst().watermark(Long.MAX_VALUE);
+    }
+
+    /** Returns whether each of the next records may have to wait while a key group is written to a snapshot. */
+    boolean mayWriteOnChange() {
+        for (var operator : keyedOperators) {
+            if (operator.mayWriteOnChange()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns whether every outlet has credit and every sink accepts records. */

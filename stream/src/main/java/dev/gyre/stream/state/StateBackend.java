@@ -25,6 +25,21 @@ public interface StateBackend {
     }
 
     /**
+     * Returns the table to use instead of one to which {@code key} has just been added, and from which no key will ever be
+     * removed. This lets a backend move the entries to a more compact form once they are many.
+     */
+    default SlotTable grown(SlotTable table, Object key) {
+        return table;
+    }
+
+    /**
+     * Creates an empty table that is expected to get entries like those of {@code previous}, a result of {@link #grown}.
+     */
+    default SlotTable newTableLike(SlotTable previous) {
+        return newTable(previous.format());
+    }
+
+    /**
      * Creates an empty table whose values are expected to be {@code Long}s. This is a hint that lets a backend avoid
      * boxing: the table must still accept any key and value.
      *

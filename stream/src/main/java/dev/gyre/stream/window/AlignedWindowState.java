@@ -44,7 +44,8 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
      * The table of the selected window if there is just one and it has not fired. This saves two loads in the common
      * case.
      */
-    @Nullable SlotTable onlyTable;
+    @Nullable
+    SlotTable onlyTable;
 
     /** The consecutive windows that were selected last, among which records that are out of order alternate. */
     private final List<Pane> recent = new ArrayList<>(0);
@@ -60,6 +61,9 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
 
     private final StateBackend backend;
 
+    /** The lowest watermark that may fire or close a window. It spares most watermarks a look at the trees. */
+    private long dueAt = Long.MIN_VALUE;
+
     /** Orders by end and then by start, since clamping at the limits of {@code long} can give windows the same end. */
     private record Bounds(long start, long last) implements Comparable<Bounds> {
         @Override
@@ -72,7 +76,7 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     static final class Pane {
         final long start;
         final long last;
-        final SlotTable table;
+        SlotTable table;
         /** The selection that consists of this window. */
         private final Pane[] alone = {this};
 
@@ -193,7 +197,25 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
         onlyTable = pane.isFired ? null : pane.table;
     }
 
+    /** Reports that a key was added to the selected window, whose table the backend may then replace. */
+    @SuppressWarnings("ReferenceEquality") // detects a replaced table
+    final void keyAdded(Object key) {
+        var pane = selected[0];
+        var table = backend.grown(pane.table, key);
+        if (table != pane.table) {
+            pane.table = table;
+            selectOnly(pane);
+        }
+    }
+
+    /**
+     * Creates the table of a new window. It is modelled on the previous window's only if that is the only one pending,
+     * since thousands of windows may be open with a few keys each.
+     */
     private SlotTable newTable() {
+        if (pending.size() == 1) {
+            return backend.newTableLike(pending.firstEntry().getValue().table);
+        }
         return backend.newTable(isOfJoin ? WindowJoinBuffer.FORMAT : ValueFormat.IDENTITY);
     }
 
@@ -210,6 +232,7 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     }
 
     private Pane pane(long start, long last, boolean isFired) {
+        dueAt = Long.MIN_VALUE;
         var panes = isFired ? fired : pending;
         var bounds = new Bounds(start, last);
         var pane = panes.get(bounds);
@@ -232,6 +255,9 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
      * job later reads more input.
      */
     final void advance(long time, Listener listener) {
+        if (time < dueAt) {
+            return;
+        }
         while (!fired.isEmpty() && isClosed(fired.firstKey().last)) {
             fired.pollFirstEntry().getValue().table.discard();
             deselect();
@@ -248,6 +274,7 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
             }
             deselect();
         }
+        dueAt = !fired.isEmpty() ? Long.MIN_VALUE : pending.isEmpty() ? Long.MAX_VALUE : pending.firstKey().last;
     }
 
     private void deselect() {

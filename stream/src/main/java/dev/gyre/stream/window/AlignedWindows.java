@@ -40,23 +40,24 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
         }
         var only = group.onlyTable;
         if (only != null) {
-            add(only, key, hash, value);
+            add(group, only, key, hash, value);
         } else if (group.selected.length == 0) {
             handleLate(key, hash, value, time);
         } else {
             var corrected = group.selected[0];
-            fire(corrected, key, hash, add(corrected.table, key, hash, value));
+            fire(corrected, key, hash, add(group, corrected.table, key, hash, value));
         }
     }
 
     @SuppressWarnings("ReferenceEquality") // detects an accumulator that was updated in place
-    private Object add(SlotTable table, Object key, int hash, Object value) {
+    private Object add(AlignedWindowState group, SlotTable table, Object key, int hash, Object value) {
         int slot = table.find(key, hash);
         if (slot < 0) {
             var first = value instanceof PreAggregatedValue partial
                     ? partial.accumulator()
                     : aggregate.add(aggregate.create(), value);
             table.add(slot, key, hash, first);
+            group.keyAdded(key);
             return first;
         }
         var before = table.value(slot);

@@ -39,6 +39,9 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
             + " results that they replace: give that window an aggregation of its own, which then emits only final"
             + " results";
 
+    /** The key groups between two looks at the clock. With a million keys, they emit some ten thousand results. */
+    private static final int GROUPS_PER_PORTION = 16;
+
     /** How long a window stays open after it has fired, in nanoseconds. */
     final long lateness;
 
@@ -51,6 +54,9 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
     private final boolean keepsLate;
     private long watermark = NO_TIME;
     private long lastForwarded = NO_TIME;
+    /** The key groups below this one have already processed the watermark that is being approached. */
+    private int advancedGroups;
+
     private long dropped;
     private long lastDroppedTime;
     /** An empty group that is as far in time as any that was re-keyed, so that nothing closed opens again. */
@@ -190,11 +196,20 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
     }
 
     @Override
-    public void watermark(long received) {
-        boolean isEnd = received == Long.MAX_VALUE;
-        long time = isEnd ? received : EventTime.minus(received, delay);
+    public final boolean approachWatermark(long received) {
+        advanceGroups(Math.min(advancedGroups + GROUPS_PER_PORTION, groupCount()), delayed(received));
+        return advancedGroups < groupCount();
+    }
+
+    private long delayed(long received) {
+        return received == Long.MAX_VALUE ? received : EventTime.minus(received, delay);
+    }
+
+    /** Advances the groups below {@code to} that have not seen the current watermark yet. */
+    private void advanceGroups(int to, long time) {
+        boolean isEnd = time == Long.MAX_VALUE;
         watermark = isEnd ? watermark : Math.max(watermark, time);
-        forEachOwned(group -> {
+        forEachOwned(advancedGroups, to, group -> {
             if (time > group.watermark) {
                 if (!isEnd) {
                     group.raiseWatermark(time);
@@ -202,7 +217,15 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
                 advance(group, time);
             }
         });
-        long forwarded = isEnd ? time : EventTime.minus(time, lateness);
+        advancedGroups = to;
+    }
+
+    @Override
+    public void watermark(long received) {
+        long time = delayed(received);
+        advanceGroups(groupCount(), time);
+        advancedGroups = 0;
+        long forwarded = time == Long.MAX_VALUE ? time : EventTime.minus(time, lateness);
         if (forwarded > lastForwarded) {
             lastForwarded = forwarded;
             next.watermark(forwarded);

@@ -3,10 +3,13 @@ package dev.gyre.stream.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.api.WindowResult;
+import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.codec.BytesIn;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests how a worker schedules its stages, with two workers that each read an endless partition. */
 class TurnTest {
     private static final int GROUPS = 64;
+    private static final long WINDOW_KEYS = 100_000;
 
     private final TreeMap<String, Long> read = new TreeMap<>();
     private final TreeMap<Integer, Worker> workers = new TreeMap<>();
@@ -44,6 +49,7 @@ class TurnTest {
 
     private long nanosARecord;
     private long statesWritten;
+    private int portionBytes = JobSettings.PORTION_BYTES;
 
     /** An endless source of numbers, which the test can pause. */
     private final class Endless implements Source<Long> {
@@ -138,9 +144,8 @@ class TurnTest {
     }
 
     private void begin(Job job) {
-        var assignment = Assignment.of(1, GROUPS, List.of(0, 1));
-        var how =
-                new SnapshotSettings(job.types(), snapshot -> "snapshot-" + snapshot, JobSettings.PORTION_BYTES, true);
+        var assignment = Assignment.of(1, job.plan().groups(), List.of(0, 1));
+        var how = new SnapshotSettings(job.types(), snapshot -> "snapshot-" + snapshot, portionBytes, true);
         for (int id : assignment.workers()) {
             var restored = new RestoredState(Types.builtIn());
             var setup = new WorkerSetup(id, 1, assignment, Optional.empty(), restored, how);
@@ -239,6 +244,75 @@ class TurnTest {
         assertThat(written).isEqualTo(atBarrier.get(0));
         turns(1);
         assertThat(written).as("records go on").isGreaterThan(atBarrier.get(0));
+    }
+
+    /** Starts a job that counts in windows of {@link #WINDOW_KEYS} numbers, in which every number is a key. */
+    private void beginWindows() {
+        Aggregate<Long, Count, Long> counting = Aggregate.of(
+                () -> new Count(0),
+                (count, number) -> new Count(count.value + 1),
+                (one, other) -> new Count(one.value + other.value),
+                Count::value);
+        begin(Job.named(
+                "turns",
+                flow -> flow.types(Count.class, new CountCodec())
+                        .source("in", new Endless())
+                        .assignTimestamps(number -> number)
+                        .inOrder()
+                        .keyBy("key", number -> number)
+                        .window(Windows.tumbling(Duration.ofNanos(WINDOW_KEYS)))
+                        .aggregate("count", counting)
+                        .map(WindowResult::value)
+                        .sink("out", new Counting())));
+    }
+
+    private record Count(long value) {}
+
+    /** A codec that takes 0.1 ms for each value. */
+    private final class CountCodec implements Codec<Count> {
+        @Override
+        public void write(Count count, BytesOut out) {
+            nowNanos += 100_000;
+            statesWritten++;
+            out.writeLong(count.value);
+        }
+
+        @Override
+        public Count read(BytesIn in) {
+            return new Count(in.readLong());
+        }
+    }
+
+    /** Steps all workers until {@code isDone}, and returns the duration of the longest step. */
+    private Duration longestStepUntil(BooleanSupplier isDone) {
+        long longest = 0;
+        while (!isDone.getAsBoolean()) {
+            for (var worker : workers.values()) {
+                long begin = nowNanos;
+                worker.step(begin, () -> nowNanos);
+                longest = Math.max(longest, nowNanos - begin);
+            }
+        }
+        return Duration.ofNanos(longest);
+    }
+
+    /** A worker's share of the window takes five seconds to fire. */
+    @Test
+    void largeWindowFiresOverManySteps() {
+        beginWindows();
+        nanosARecord = 100_000;
+        assertThat(longestStepUntil(() -> written >= WINDOW_KEYS)).isLessThan(Duration.ofMillis(500));
+        assertThat(written).isEqualTo(WINDOW_KEYS);
+    }
+
+    /** A worker's share of the window takes two seconds to write, and any batch of records changes most of it. */
+    @Test
+    void stateThatCannotBeFrozenIsWrittenOverManySteps() {
+        portionBytes = 1 << 10;
+        beginWindows();
+        longestStepUntil(() -> read(0) >= WINDOW_KEYS / 2);
+        workers.values().forEach(worker -> worker.snapshot(1, SnapshotKind.REGULAR));
+        assertThat(longestStepUntil(() -> statesWritten >= WINDOW_KEYS / 2)).isLessThan(Duration.ofMillis(500));
     }
 
     /** A state that fills a portion of a snapshot, and takes long to write. */
