@@ -275,18 +275,25 @@ public final class Intake {
         hasEmittedIdle = false;
     }
 
-    /** Completes whatever was waiting only for an input that has just closed or left. */
+    /**
+     * Completes whatever was waiting only for an input that has just closed or left. If all inputs have ended, a barrier
+     * follows the end as it did on its channel: that snapshot may be the last, and must cover what the end brings about.
+     */
     private void closed() {
-        barriers.closed().ifPresent(output::add);
+        boolean isEnd = !hasEmittedEnd && !inputs.isEmpty() && inputs.stream().allMatch(input -> input.isEnded);
+        if (!isEnd) {
+            barriers.closed().ifPresent(output::add);
+        }
         advance();
         if (suspending != null && inputs.stream().allMatch(InputChannel::isClosed)) {
             output.add(suspending);
             suspending = null;
         }
-        if (!hasEmittedEnd && !inputs.isEmpty() && inputs.stream().allMatch(input -> input.isEnded)) {
+        if (isEnd) {
             hasEmittedEnd = true;
             advanceTo(Long.MAX_VALUE);
             output.add(new Item.End());
+            barriers.closed().ifPresent(output::add);
         }
     }
 

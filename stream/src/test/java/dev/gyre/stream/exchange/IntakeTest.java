@@ -55,6 +55,19 @@ class IntakeTest {
         assertThat(intake.frontierBeforeEnd()).isEqualTo(10);
     }
 
+    /** Sinks finish their files at the end. The last snapshot would otherwise leave them open, and never commit them. */
+    @Test
+    void barrierThatFollowsTheEndDoesNotOvertakeIt() {
+        var intake = intake(1);
+        var barrier = new Item.Barrier(1, 7);
+        intake.offer(0, 0, new Item.End());
+        intake.offer(0, 0, barrier);
+        assertThat(all(intake)).isEmpty();
+        intake.offer(0, 1, new Item.End());
+        intake.offer(0, 1, barrier);
+        assertThat(all(intake)).containsExactly(new Item.Epoch(Long.MAX_VALUE), new Item.End(), barrier);
+    }
+
     /** See {@link IntakeRun}. */
     @Test
     void nothingComesBehindTheEndOfTimeWhoeverIsIdle() {
