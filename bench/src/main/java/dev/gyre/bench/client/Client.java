@@ -2,14 +2,15 @@ package dev.gyre.bench.client;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.OptionalInt;
 
 /** A connection to the servers of a {@link Contender}. */
 public interface Client extends Writer, AutoCloseable {
     /** The timeout of a request. It is long enough that a stall shows as latency, and not as a failure. */
     Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** Returns the index of the server that is the leader. */
-    int leader() throws IOException, InterruptedException;
+    /** Returns the index of the server that is the leader, or nothing during an election. */
+    OptionalInt leader() throws IOException, InterruptedException;
 
     /** Sends later writes to the given server, unless this client chooses by itself. No write may be open. */
     default void prefer(int server) throws IOException, InterruptedException {}

@@ -35,7 +35,7 @@ final class ClusterRun {
     void warmUpClient(Duration length) throws IOException, InterruptedException {
         System.err.println("  warming up the client for " + length.toSeconds() + " s");
         driver.writeOnce();
-        client.prefer(client.leader());
+        client.prefer(awaitLeader());
         driver.closedLoop(WARM_UP_OUTSTANDING, length);
     }
 
@@ -47,7 +47,7 @@ final class ClusterRun {
     List<Sample> measure(List<Row> rows, Plan plan) throws IOException, InterruptedException {
         driver.writeOnce();
         double startMillis = millisSince(spawnedNanos);
-        int leader = client.leader();
+        int leader = awaitLeader();
         System.err.println("  new servers, led by " + Layout.id(leader));
         client.prefer(leader);
         if (plan.rows().contains(Row.START)) {
@@ -80,7 +80,7 @@ final class ClusterRun {
             return;
         }
         if (row.isWarm()) {
-            client.prefer(client.leader());
+            client.prefer(awaitLeader());
             load(row, plan, TRANSITION);
         }
         measureLoad(row, () -> load(row, plan, row.isCold() ? plan.coldWindow() : plan.window()));
@@ -113,13 +113,25 @@ final class ClusterRun {
     }
 
     private void measureFailOver() throws IOException, InterruptedException {
-        client.prefer((client.leader() + 1) % Layout.SERVERS);
+        client.prefer((awaitLeader() + 1) % Layout.SERVERS);
         driver.closedLoop(1, BEFORE_KILL);
-        int leader = client.leader();
+        int leader = awaitLeader();
         long killed = System.nanoTime();
         servers.kill(leader);
         driver.probe();
         add(Row.FAIL_OVER, Quantity.TIME, millisSince(killed));
+    }
+
+    private int awaitLeader() throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        var leader = client.leader();
+        for (; leader.isEmpty(); leader = client.leader()) {
+            if (millisSince(start) > Client.TIMEOUT.toMillis()) {
+                throw new IOException("the cluster has had no leader for " + Client.TIMEOUT.toSeconds() + " s");
+            }
+            Thread.sleep(Servers.POLL_INTERVAL);
+        }
+        return leader.getAsInt();
     }
 
     private void verify() throws IOException, InterruptedException {

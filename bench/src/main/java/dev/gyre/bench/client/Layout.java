@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -51,12 +52,11 @@ public record Layout(Path folder, List<Integer> ports, List<String> jvmOptions) 
         return "n" + server;
     }
 
-    /** Returns the index of the leader with the given id, which is empty if a node knows no leader. */
-    public static int indexOf(String leader) throws IOException {
+    /** Returns the index of the server with the given id, if there is one. */
+    public static OptionalInt indexOf(String id) {
         return IntStream.range(0, SERVERS)
-                .filter(server -> id(server).equals(leader))
-                .findFirst()
-                .orElseThrow(() -> new IOException("the cluster has lost its leader"));
+                .filter(server -> id(server).equals(id))
+                .findFirst();
     }
 
     /** Returns the port at which a server accepts clients. */

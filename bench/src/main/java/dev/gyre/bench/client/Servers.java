@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 /** The server processes of one cluster. */
 public final class Servers implements AutoCloseable {
     /** Short compared with any start, and long enough that the polling takes little CPU from the servers. */
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
+    static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final int LOG_LINES_SHOWN = 15;
@@ -42,13 +42,28 @@ public final class Servers implements AutoCloseable {
         return layout;
     }
 
+    /** A test of whether a server is ready for clients. */
+    @FunctionalInterface
+    public interface Readiness {
+        /** Returns whether the server with the given index is ready. */
+        boolean isReady(int server) throws IOException;
+    }
+
     /** Waits until all servers accept TCP connections. A client that connected earlier would back off and lose time. */
     public void awaitListening() throws IOException, InterruptedException {
+        await(this::isListening);
+    }
+
+    /** Waits until all servers are ready. */
+    public void await(Readiness readiness) throws IOException, InterruptedException {
         long start = System.nanoTime();
         for (int i = 0; i < Layout.SERVERS; i++) {
-            while (!isListening(i)) {
-                if (!processes.get(i).isAlive() || System.nanoTime() - start > Client.TIMEOUT.toNanos()) {
-                    throw new IOException("server " + Layout.id(i) + " does not listen at " + layout.address(i));
+            while (!readiness.isReady(i)) {
+                if (!processes.get(i).isAlive()) {
+                    throw new IOException(Layout.id(i) + " has ended with exit code " + processes.get(i).exitValue());
+                }
+                if (System.nanoTime() - start > Client.TIMEOUT.toNanos()) {
+                    throw new IOException(Layout.id(i) + " is not ready after " + Client.TIMEOUT.toSeconds() + " s");
                 }
                 Thread.sleep(POLL_INTERVAL);
             }

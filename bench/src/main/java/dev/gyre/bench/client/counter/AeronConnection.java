@@ -5,6 +5,7 @@ import dev.gyre.bench.client.Client;
 import dev.gyre.bench.client.Layout;
 import dev.gyre.bench.client.Payload;
 import dev.gyre.bench.raft.AppliedDigest;
+import io.aeron.Aeron;
 import io.aeron.Publication;
 import io.aeron.cluster.client.AeronCluster;
 import io.aeron.driver.MediaDriver;
@@ -15,13 +16,14 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Queue;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * An {@link AeronCluster} client with a media driver of its own, which reaches the leader over UDP. The load driver's
- * thread sends the commands and polls for replies. The commands of one session are answered in order.
+ * thread sends the commands, polls for replies and runs that media driver, which saves a hand-off. The commands of one session are answered in order.
  */
 final class AeronConnection implements Client {
     private static final long POLL_NANOS = 1_000_000;
@@ -32,6 +34,7 @@ final class AeronConnection implements Client {
     private final Path buffers;
     private final IdleStrategy idle;
     private final MediaDriver driver;
+    private final Aeron aeron;
     private final AeronCluster cluster;
     private final UnsafeBuffer message = new UnsafeBuffer();
 
@@ -43,11 +46,15 @@ final class AeronConnection implements Client {
         this.layout = layout;
         this.buffers = buffers;
         this.idle = idle.strategy();
-        driver = MediaDriver.launch(AeronCounter.driver(buffers.resolve("client"))
-                .threadingMode(ThreadingMode.SHARED)
-                .sharedIdleStrategy(idle.strategy()));
-        cluster = AeronCluster.connect(new AeronCluster.Context()
+        driver = MediaDriver.launch(
+                AeronCounter.driver(buffers.resolve("client")).threadingMode(ThreadingMode.INVOKER));
+        aeron = Aeron.connect(new Aeron.Context()
                 .aeronDirectoryName(driver.aeronDirectoryName())
+                .useConductorAgentInvoker(true)
+                .driverAgentInvoker(driver.sharedAgentInvoker()));
+        cluster = AeronCluster.connect(new AeronCluster.Context()
+                .aeron(aeron)
+                .agentInvoker(driver.sharedAgentInvoker())
                 .ingressChannel(AeronCounter.channel(""))
                 .ingressEndpoints(Layout.join(",", member -> member + "=" + layout.address(member)))
                 .egressChannel(AeronCounter.channel("|endpoint=" + Layout.HOST + ":0"))
@@ -66,7 +73,10 @@ final class AeronConnection implements Client {
     public void idle(long nanos) {
         long start = System.nanoTime();
         do {
-            idle.idle(cluster.pollEgress() + send());
+            int work = cluster.pollEgress() + send();
+            idle.idle(work
+                    + driver.sharedAgentInvoker().invoke()
+                    + aeron.conductorAgentInvoker().invoke());
         } while (System.nanoTime() - start < nanos);
     }
 
@@ -89,8 +99,8 @@ final class AeronConnection implements Client {
     }
 
     @Override
-    public int leader() {
-        return cluster.leaderMemberId();
+    public OptionalInt leader() {
+        return OptionalInt.of(cluster.leaderMemberId());
     }
 
     @Override
@@ -114,6 +124,7 @@ final class AeronConnection implements Client {
     @Override
     public void close() {
         cluster.close();
+        aeron.close();
         driver.close();
         Scratch.delete(buffers);
     }

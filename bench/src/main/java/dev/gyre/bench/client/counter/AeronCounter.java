@@ -6,6 +6,8 @@ import dev.gyre.bench.client.Contender;
 import dev.gyre.bench.client.Layout;
 import dev.gyre.bench.client.Servers;
 import io.aeron.driver.MediaDriver;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +77,9 @@ record AeronCounter(Idle idle, String sharedMemory) implements Contender {
     }
 
     @Override
-    public Client connect(Servers servers) {
+    public Client connect(Servers servers) throws IOException, InterruptedException {
+        // A request to connect that arrives during the first election may never be answered.
+        servers.await(server -> Files.exists(AeronNode.readyFile(server, servers.layout())));
         return new AeronConnection(servers.layout(), buffers(servers.layout()), idle);
     }
 

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
@@ -46,6 +47,7 @@ public final class AeronNode implements ClusteredService {
     private static final String LOCAL_CONTROL = "aeron:ipc?term-length=64k";
 
     private final CountingStateMachine counter;
+    private final Path readyFile;
     private final Path digestFile;
     private final byte[] command = new byte[Payload.BYTES];
     private final UnsafeBuffer reply = new UnsafeBuffer(new byte[Long.BYTES]);
@@ -53,6 +55,7 @@ public final class AeronNode implements ClusteredService {
 
     private AeronNode(int index, Layout layout) {
         counter = new CountingStateMachine(index);
+        readyFile = readyFile(index, layout);
         digestFile = digestFile(index, layout);
     }
 
@@ -120,6 +123,11 @@ public final class AeronNode implements ClusteredService {
                         layout.address(index, 4));
     }
 
+    /** Returns the file that exists once the member has joined a leader's log. */
+    static Path readyFile(int index, Layout layout) {
+        return layout.folder().resolve(Layout.id(index) + ".ready");
+    }
+
     static Path digestFile(int index, Layout layout) {
         return layout.folder().resolve(Layout.id(index) + ".digest");
     }
@@ -133,7 +141,7 @@ public final class AeronNode implements ClusteredService {
     public void onSessionMessage(
             ClientSession session, long timestamp, DirectBuffer buffer, int offset, int length, Header header) {
         if (length != Payload.BYTES) {
-            writeDigest();
+            publish(digestFile, counter.applied().toBytes());
             return;
         }
         buffer.getBytes(offset, command);
@@ -144,16 +152,19 @@ public final class AeronNode implements ClusteredService {
         }
     }
 
+    @Override
+    public void onNewLeadershipTermEvent(long term, long position, long timestamp, long termPosition, int leader, int logSession, TimeUnit unit, int version) {
+        publish(readyFile, new byte[0]);
+    }
+
     /** Returns whether the result of an offer means that it should be repeated. */
     static boolean isTemporary(long offered) {
         return offered == Publication.BACK_PRESSURED || offered == Publication.ADMIN_ACTION;
     }
 
-    private void writeDigest() {
+    private static void publish(Path file, byte[] content) {
         try {
-            var partial =
-                    Files.write(Path.of(digestFile + ".new"), counter.applied().toBytes());
-            Files.move(partial, digestFile, StandardCopyOption.ATOMIC_MOVE);
+            Files.move(Files.write(Path.of(file + ".new"), content), file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -11,6 +11,7 @@ import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.core.Outcome;
 import dev.gyre.net.NetClient;
 import java.io.IOException;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
@@ -44,7 +45,7 @@ record GyreCounter(boolean isRaw) implements Contender {
         }
 
         @Override
-        public int leader() throws IOException {
+        public OptionalInt leader() {
             return Layout.indexOf(stateOf(0).leader());
         }
 

@@ -8,6 +8,7 @@ import io.etcd.jetcd.KV;
 import io.etcd.jetcd.options.GetOption;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +61,7 @@ final class EtcdConnection implements Client {
     }
 
     @Override
-    public int leader() throws IOException, InterruptedException {
+    public OptionalInt leader() throws IOException, InterruptedException {
         long leader = await(client.getMaintenanceClient().statusMember(Etcd.clientUrl(server, layout)))
                 .getLeader();
         return Layout.indexOf(await(client.getClusterClient().listMember()).getMembers().stream()

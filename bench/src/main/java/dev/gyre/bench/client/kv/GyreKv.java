@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 
 /**
@@ -84,7 +85,7 @@ record GyreKv(String launcher) implements Contender {
         }
 
         @Override
-        public int leader() throws IOException {
+        public OptionalInt leader() {
             try (var operator = NetClient.to(addresses, Operation.class)) {
                 var status = (Operation.StatusOk)
                         operator.ask(new Operation.Status(), TIMEOUT).join().orThrow();

@@ -64,7 +64,7 @@ public final class KvBench extends ClientBench {
         try {
             System.out.println(contender.version());
         } catch (IOException e) {
-            throw usageError(e.getMessage() + ". Install etcd, which is the package etcd-server on Debian and etcd on"
+            throw usageError(e.getMessage() + "\nInstall etcd, which is the package etcd-server on Debian and etcd on"
                     + " conda-forge and Homebrew, and put it on the PATH or name it with --etcd FILE. To measure Gyre"
                     + " alone, pass --contenders gyre.");
         }
