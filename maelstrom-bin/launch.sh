@@ -16,22 +16,19 @@ gyre_fail() {
     exit 255
 }
 
-# Looks up a program in the file "programs". Sets main, is_job, server_command, and the input of the training runs that
-# build its class caches: requests (message bodies that warm a node up), trial_arguments, and load (for a server).
+# Looks up a program in the file "programs". Sets main, is_job, server_command, and the input of the training run that
+# builds the class cache: requests (message bodies that warm a node up) and trial_arguments.
 gyre_describe() {
     main=
     is_job=
     server_command=
     requests=
-    load=
     trial_arguments=
     while IFS= read -r line; do
         case $line in
             "$1 "*) main=${line#* } ;;
             '  {'*) [ -z "$main" ] || requests="${requests:+$requests
 }${line#  }" ;;
-            '  @load '*) [ -z "$main" ] || load="${load:+$load
-}${line#  @load }" ;;
             '  @job') [ -z "$main" ] || is_job=1 ;;
             '  @server '*) [ -z "$main" ] || server_command=${line#  @server } ;;
             '  '*) [ -z "$main" ] || trial_arguments=${line#  } ;;
@@ -217,37 +214,32 @@ gyre_choose_profile() {
     profile=${GYRE_PROFILE:-$profile}
 }
 
-# Sets collector, tuning and pacing to the JVM options of a profile.
+# Sets options, options_file and collector to the JVM options of a profile.
 gyre_options_of() {
-    pacing=
+    options='-XX:+DisplayVMOutputToStderr -Xlog:disable' # the JVM's own output goes to stderr
+    options_file=
+    collector=G1
     case $1 in
         short) # Commands and Maelstrom's nodes end before the optimizing compiler would pay off.
-            collector=-XX:+UseSerialGC
-            tuning=-XX:TieredStopAtLevel=1
+            options="$options -XX:TieredStopAtLevel=1"
+            collector=Serial
             ;;
-        server) # The heap starts small and grows with the state. No pause may come near an election timeout.
-            collector='-XX:+UseG1GC -XX:MaxNewSize=32m -XX:GCTimeRatio=4'
-            tuning='-XX:InitialRAMPercentage=0 -XX:+ExitOnOutOfMemoryError'
-            tuning="$tuning -XX:FreqInlineSize=70 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 -XX:LoopOptsCount=5"
-            pacing='-XX:Tier2InvokeNotifyFreqLog=16 -XX:Tier2BackedgeNotifyFreqLog=18'
-            ;;
-        job) # Throughput matters more than memory, as the JVM's defaults assume.
-            collector=-XX:+UseG1GC
-            tuning=
-            ;;
+        server) options_file=$gyre_home/server.options ;;
+        job) ;; # Throughput matters more than memory, as the JVM's defaults assume.
         *) gyre_fail "gyre: GYRE_PROFILE is $1; set it to short, server or job, or unset it" ;;
     esac
 }
 
-# The JVM's own output goes to stderr.
-gyre_flags='-XX:+DisplayVMOutputToStderr -Xlog:disable'
-
-# Drops the profile's collector if the user has selected one, because the JVM refuses to start with two.
-gyre_yield_collector() {
+# Sets collector_flag to turn the profile's collector on, or off if the user has selected another one: the JVM refuses
+# to start with two.
+gyre_choose_collector() {
+    collector_flag=-XX:+Use${collector}GC
     for option in ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${GYRE_JAVA_OPTIONS:-}; do
-        case $option in -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC | -XX:+UseShenandoahGC)
-            collector=
-            ;;
+        case $option in
+            "-XX:+Use${collector}GC") ;;
+            -XX:+UseSerialGC | -XX:+UseParallelGC | -XX:+UseG1GC | -XX:+UseZGC | -XX:+UseShenandoahGC)
+                collector_flag=-XX:-Use${collector}GC
+                ;;
         esac
     done
 }
@@ -288,12 +280,12 @@ gyre_quietly() {
 }
 
 # gyre_cache_of PROGRAM PROFILE: sets cache to the file of the class cache with this JDK, and cache_profile to the profile
-# that it is trained with. A server has a cache of its own if the program, which was described last, has a load.
+# that it is trained with. A server has a cache of its own if there are requests to train it with.
 gyre_cache_of() {
     key=${java%/bin/java}
     cache_profile=short
     cache=$gyre_work/$1-$java_version-${key##*/}.aot
-    if [ "$2" = server ] && [ -n "$load" ]; then
+    if [ "$2" = server ] && [ -f "$gyre_home/training/$1.jsonl" ]; then
         cache_profile=server
         cache=$gyre_work/$1.server-$java_version-${key##*/}.aot
     fi
@@ -327,17 +319,18 @@ gyre_train() {
     else
         record=-XX:ArchiveClassesAtExit=$cache.new
     fi
+    load=$gyre_home/training/$1.jsonl
     gyre_options_of "$cache_profile"
     rm -rf "$cache.trial"
     mkdir "$cache.trial"
     # shellcheck disable=SC2086
-    set -- "$java" $gyre_flags $collector $tuning "$record" -cp "$class_path"
+    set -- "$java" $options ${options_file:+"@$options_file"} "-XX:+Use${collector}GC" "$record" -cp "$class_path"
     # shellcheck disable=SC2086
     if [ "$cache_profile" = server ]; then
-        printf '%s\n' "$load" >"$cache.trial/input"
+        : >"$cache.trial/input"
         # Before Java 25, a cache has no method profiles, and a few requests load all classes.
         [ "$java_version" -ge 25 ] || set -- "$@" -Dgyre.training.requests=1000
-        gyre_quietly "$cache.trial" 600 "$@" "-Dgyre.training=$cache.trial/input" "-Djava.io.tmpdir=$cache.trial" \
+        gyre_quietly "$cache.trial" 600 "$@" "-Dgyre.training=$load" "-Djava.io.tmpdir=$cache.trial" \
             "$main" $server_command --node n0 --listen 127.0.0.1:0
         mv -f "$cache.trial/log" "${cache%.aot}.log"
     else
@@ -400,7 +393,8 @@ gyre_start() {
         set -- -cp "$class_path" "$main" "$@"
     fi
     set -f # the options are split into words, but are not file patterns
-    gyre_yield_collector
+    gyre_choose_collector
     # shellcheck disable=SC2086
-    exec "$java" $gyre_flags $collector $tuning $pacing ${cache_flag:+"$cache_flag"} ${GYRE_JAVA_OPTIONS:-} "$@"
+    exec "$java" $options ${options_file:+"@$options_file"} "$collector_flag" ${cache_flag:+"$cache_flag"} \
+        ${GYRE_JAVA_OPTIONS:-} "$@"
 }

@@ -121,11 +121,10 @@ class ClassCacheTest extends LaunchFixture {
 
         assertThat(logged())
                 .contains("options: none")
-                .anyMatch(it -> it.startsWith("{\"type\":\"put\"") && it.contains("$KEY"))
                 .filteredOn(it -> it.startsWith("recording"))
                 .singleElement()
                 .asString()
-                .contains("-Dgyre.training=" + bin + "/target/launch/", "-Djava.io.tmpdir=" + bin + "/target/launch/")
+                .contains("-Dgyre.training=" + bin + "/training/kv.jsonl", "-Djava.io.tmpdir=" + bin + "/target/launch/")
                 .doesNotContain("real.log", "--node real", "TieredStopAtLevel");
         run(environment, command);
         assertThat(logged().getLast()).contains("-XX:AOTCache=" + bin + "/target/launch/kv.server-25-");

@@ -82,7 +82,7 @@ class JvmOptionsTest extends LaunchFixture {
     void theUsersCollectorReplacesTheLaunchers(String variable) throws Exception {
         var environment = Map.of(variable, "-Xmx1g -XX:+UseZGC");
 
-        assertThat(started(environment, "kv start")).doesNotContain("UseG1GC", "MaxNewSize");
-        assertThat(started(environment, "echo")).doesNotContain("UseSerialGC");
+        assertThat(started(environment, "kv start")).contains("server.options -XX:-UseG1GC");
+        assertThat(started(environment, "echo")).doesNotContain("+UseSerialGC");
     }
 }

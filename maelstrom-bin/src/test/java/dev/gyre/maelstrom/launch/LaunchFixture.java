@@ -47,7 +47,8 @@ abstract class LaunchFixture {
         for (var script : SCRIPTS) {
             Files.copy(SOURCES.resolve(script), bin.resolve(script), LinkOption.NOFOLLOW_LINKS);
         }
-        for (var file : List.of("launch", "launch.sh", "programs")) {
+        Files.createDirectory(bin.resolve("training"));
+        for (var file : List.of("launch", "launch.sh", "programs", "training/kv.jsonl")) {
             Files.copy(SOURCES.resolve(file), bin.resolve(file));
         }
         jars();
