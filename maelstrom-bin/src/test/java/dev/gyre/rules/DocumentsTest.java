@@ -48,8 +48,8 @@ class DocumentsTest {
     private static final Pattern PAGE = Pattern.compile("docs/[\\w./-]+\\.md");
 
     /** Matches class names in camel case and called methods, but not JVM options or PromQL functions. */
-    private static final Pattern NAME =
-            Pattern.compile("(?<![-+\"])\\b(?:[A-Z][a-z0-9]+){2,}\\b|(?<=[.`= (])[a-z][a-zA-Z0-9]+(?=\\((?!gyre_))");
+    private static final Pattern NAME = Pattern.compile(
+            "(?<![-+\"]|-XX:)\\b(?:[A-Z][a-z0-9]+){2,}\\b|(?<=[.`= (])[a-z][a-zA-Z0-9]+(?=\\((?!gyre_))");
 
     private static final Pattern WORD = Pattern.compile("\\w+");
 

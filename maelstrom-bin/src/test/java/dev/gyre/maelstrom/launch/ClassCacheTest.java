@@ -124,7 +124,8 @@ class ClassCacheTest extends LaunchFixture {
                 .filteredOn(it -> it.startsWith("recording"))
                 .singleElement()
                 .asString()
-                .contains("-Dgyre.training=" + bin + "/training/kv.jsonl", "-Djava.io.tmpdir=" + bin + "/target/launch/")
+                .contains(
+                        "-Dgyre.training=" + bin + "/training/kv.jsonl", "-Djava.io.tmpdir=" + bin + "/target/launch/")
                 .doesNotContain("real.log", "--node real", "TieredStopAtLevel");
         run(environment, command);
         assertThat(logged().getLast()).contains("-XX:AOTCache=" + bin + "/target/launch/kv.server-25-");
