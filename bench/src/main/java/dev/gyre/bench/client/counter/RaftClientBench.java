@@ -16,14 +16,18 @@ import picocli.CommandLine.Command;
 /** The program {@code bench/run raft-client}. */
 @Command(
         name = "bench/run raft-client",
-        description =
-                "Compares a counter on RaftService, called through a raw socket and through NetClient, with one"
-                        + " on Aeron Cluster. The contender aeron-backoff, with Aeron's default idle strategy, runs only on request.")
+        description = {
+            "Compares a counter on RaftService with one on Aeron Cluster. The contenders are:",
+            "  raw: default JVM options, and JSON lines on a socket to the leader",
+            "  netclient: default JVM options, and NetClient",
+            "  prepared: the JVM options for servers, an AOT cache, and NetClient",
+            "  aeron-yield, aeron-sleep, aeron-backoff: Aeron with that idle strategy"
+        })
 public final class RaftClientBench extends ClientBench {
     private static final String AERON = "aeron-";
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final Suite SUITE = new Suite(
-            List.of("raw", "netclient", "aeron-backoff", "aeron-yield", "aeron-sleep"),
+            List.of("raw", "netclient", "prepared", "aeron-backoff", "aeron-yield", "aeron-sleep"),
             List.of(Row.COLD_64, Row.WARM_64, Row.WARM_1024, Row.WARM_1, Row.FIXED_RATE),
             List.of(
                     new Target(Row.COLD_64, Quantity.RATE, "raw", "aeron", 1),
@@ -31,9 +35,13 @@ public final class RaftClientBench extends ClientBench {
                     new Target(Row.WARM_64, Quantity.RATE, "raw", "aeron", 1.5),
                     new Target(Row.WARM_1024, Quantity.RATE, "raw", "aeron", 1.5),
                     new Target(Row.WARM_64, Quantity.RATE, "netclient", "raw", 0.9),
-                    new Target(Row.WARM_1024, Quantity.RATE, "netclient", "raw", 0.9)),
+                    new Target(Row.WARM_1024, Quantity.RATE, "netclient", "raw", 0.9),
+                    new Target(Row.COLD_64, Quantity.RATE, "prepared", "aeron", 1),
+                    new Target(Row.WARM_1, Quantity.RATE, "prepared", "aeron", 1),
+                    new Target(Row.WARM_64, Quantity.RATE, "prepared", "aeron", 1.5),
+                    new Target(Row.WARM_1024, Quantity.RATE, "prepared", "aeron", 1.5)),
             new Defaults(
-                    List.of("raw", "netclient", "aeron-yield", "aeron-sleep"),
+                    List.of("raw", "netclient", "prepared", "aeron-yield"),
                     /* seconds= */ 5,
                     /* warmUp= */ 25,
                     /* clientWarmUp= */ 5,
@@ -49,10 +57,15 @@ public final class RaftClientBench extends ClientBench {
     }
 
     @Override
-    protected Contender contender(String name) throws IOException {
-        if (!name.startsWith(AERON)) {
-            return new GyreCounter(name.equals("raw"));
-        }
+    protected Contender contender(String name) throws IOException, InterruptedException {
+        return switch (name) {
+            case "raw", "netclient" -> new GyreCounter(name.equals("raw"));
+            case "prepared" -> PreparedCounter.train(new Scratch().dir());
+            default -> aeron(name);
+        };
+    }
+
+    private static Contender aeron(String name) throws IOException {
         var idle = AeronCounter.Idle.valueOf(name.substring(AERON.length()).toUpperCase(Locale.ROOT));
         // Aeron keeps its buffers there by default. The folder is deleted when this process ends.
         var buffers = Files.isDirectory(SHARED_MEMORY) ? new Scratch(SHARED_MEMORY) : new Scratch();
