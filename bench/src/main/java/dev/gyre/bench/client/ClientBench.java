@@ -58,7 +58,7 @@ public abstract class ClientBench extends AbstractBenchCommand {
     /** The contenders and rows that a program offers, and the ratios that it prints. */
     public record Suite(List<String> contenders, List<Row> rows, List<Target> targets, Defaults defaults) {}
 
-    /** The defaults of the options of the same names, chosen so that a run takes about five minutes. */
+    /** The defaults of the options of the same names. On two cores, three JVMs compile for about 45 seconds. */
     public record Defaults(List<String> contenders, int seconds, int warmUp, int clientWarmUp, int rate) {}
 
     /** Creates a program that measures all rows of the suite unless its options say otherwise. */

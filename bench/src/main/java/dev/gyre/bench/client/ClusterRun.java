@@ -58,7 +58,7 @@ final class ClusterRun {
         for (var row : rows) {
             if (row.isWarm() && !isWarm) {
                 System.err.println("    warming up for " + plan.warmUp().toSeconds() + " s");
-                driver.closedLoop(WARM_UP_OUTSTANDING, plan.warmUp());
+                warmUp(plan.warmUp());
                 isWarm = true;
             }
             measure(row, plan);
@@ -71,6 +71,13 @@ final class ClusterRun {
             verify();
         }
         return samples;
+    }
+
+    /** Code that runs once per batch is called most often with one write outstanding, so a third of the time has that. */
+    private void warmUp(Duration length) {
+        var single = length.dividedBy(3);
+        driver.closedLoop(1, single);
+        driver.closedLoop(WARM_UP_OUTSTANDING, length.minus(single));
     }
 
     private void measure(Row row, Plan plan) throws IOException, InterruptedException {

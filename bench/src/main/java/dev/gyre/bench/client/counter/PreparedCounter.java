@@ -33,7 +33,7 @@ record PreparedCounter(String jars, String cache) implements Contender {
         var log = folder.resolve("training.log");
         int status = counter.java(
                         List.of("-XX:AOTCacheOutput=" + cache, "-D" + NetworkHost.TRAINING_PROPERTY + "=" + requests),
-                        List.of("--node", "n0", "--listen", Layout.HOST + ":0"))
+                        List.of())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start()

@@ -43,7 +43,7 @@ public final class RaftClientBench extends ClientBench {
             new Defaults(
                     List.of("raw", "netclient", "prepared", "aeron-yield"),
                     /* seconds= */ 5,
-                    /* warmUp= */ 25,
+                    /* warmUp= */ 45,
                     /* clientWarmUp= */ 5,
                     /* rate= */ 10_000));
 

@@ -36,7 +36,7 @@ public final class KvBench extends ClientBench {
             new Defaults(
                     List.of("gyre", "etcd"),
                     /* seconds= */ 10,
-                    /* warmUp= */ 30,
+                    /* warmUp= */ 45,
                     /* clientWarmUp= */ 25,
                     /* rate= */ 2_000));
 
