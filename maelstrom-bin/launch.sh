@@ -340,6 +340,8 @@ gyre_train() {
     fi
     # An empty file records that no cache can be built here. It is tried again when the jars change.
     [ -f "$cache.new" ] || : >"$cache.new"
+    # The cache is as old as the start of its training. JDK 25 would run the cached classes of a jar that has changed since.
+    touch -r "$train_lock/pid" "$cache.new"
     mv -f "$cache.new" "$cache"
     rm -rf "$cache.new".* "$cache.trial"
     gyre_unlock "$train_lock"

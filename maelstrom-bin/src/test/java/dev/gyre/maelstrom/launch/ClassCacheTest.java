@@ -154,6 +154,18 @@ class ClassCacheTest extends LaunchFixture {
     }
 
     @Test
+    void aJarThatChangesDuringTheTrainingMakesANewCache() throws Exception {
+        var record = "touch -t 209901010000 '%s'; touch -t 209901020000 \"${1#-XX:AOTCacheOutput=}\""
+                .formatted(bin.resolve("target/lib/gyre-core-1.jar"));
+        var environment = Map.of("GYRE_JAVA", jdk("slow", "25", record) + "/bin/java", "GYRE_PREPARE", "1");
+
+        run(environment, script("echo"));
+        run(environment, script("echo"));
+
+        assertThat(recordings()).isEqualTo(2);
+    }
+
+    @Test
     void withoutALuckyRecordingItStartsAllTheSameAndDoesNotTryAgain() throws Exception {
         var java = jdk("broken", "25", "echo oops").resolve("bin/java").toString();
 
