@@ -19,7 +19,7 @@ import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.exchange.Assignment;
-import dev.gyre.stream.stage.NonInlinedCall;
+import dev.gyre.stream.operator.NonInlinedCall;
 import dev.gyre.stream.state.HeapWatch;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.FrameTransport;

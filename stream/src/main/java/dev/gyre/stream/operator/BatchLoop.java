@@ -23,6 +23,9 @@ public interface BatchLoop {
 
         @Override
         public void feed(Records records, int from, int to) {
+            if (records instanceof Batch batch) {
+                head.prefetch(batch, from, to);
+            }
             switch (records) {
                 case Batch batch when batch.hasLongKeys() -> feedLongKeys(batch, from, to);
                 case Batch batch -> feed(batch, from, to);

@@ -315,7 +315,8 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
             return;
         }
         if (!state.isEmpty()) {
-            write(group, state, output);
+            var to = output;
+            NonInlinedCall.run(() -> write(group, state, to)); // or each caller would be compiled with all codecs
             if (!output.isForSnapshot()) {
                 return;
             }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.exchange.Numbers;
 
@@ -50,6 +51,13 @@ public abstract class Operator {
     public boolean tryRecord(Object key, int hash, Object value, long time) {
         return false;
     }
+
+    /**
+     * Announces that the records of a batch from index {@code from} up to, but not including, {@code to} come next.
+     * An operator with a large state can read the memory that they will need. In a short loop the processor overlaps
+     * these cache misses, whereas it would wait for each while it processes the records.
+     */
+    public void prefetch(Batch batch, int from, int to) {}
 
     /**
      * Processes a batch of records with {@code long} keys and values. By default they are boxed and processed one by

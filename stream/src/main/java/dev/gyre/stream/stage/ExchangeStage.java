@@ -11,6 +11,7 @@ import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.BatchLoop;
 import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.operator.NonInlinedCall;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.state.CollisionWarning;
 import java.util.ArrayList;

@@ -5,6 +5,7 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.operator.AbstractSourceOutput;
+import dev.gyre.stream.operator.NonInlinedCall;
 import dev.gyre.stream.operator.PartitionEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.ExchangeOutlet;
+import dev.gyre.stream.operator.NonInlinedCall;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.state.CollisionWarning;
 import java.util.Map;

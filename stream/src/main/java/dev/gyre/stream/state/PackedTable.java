@@ -123,6 +123,13 @@ final class PackedTable implements SlotTable {
         }
     }
 
+    /** Has no branch that depends on what it reads. A free element of the index leads to the unused start of the rows. */
+    @Override
+    public long prefetch(int hash) {
+        int row = (int) index[hash & (index.length - 1)];
+        return rows[row] + rows[Math.min(row + keyOffset + 1, end - 1)] + rows[end - 1] + cells[0];
+    }
+
     private static int upper(long element) {
         return (int) (element >>> Integer.SIZE);
     }

@@ -16,6 +16,15 @@ public interface SlotTable extends StateTable {
     /** Returns the slot of {@code key}, or, if the key is absent, a negative number to pass to {@link #add}. */
     int find(Object key, int hash);
 
+    /**
+     * Reads the memory that a lookup of a key with this hash is likely to need.
+     *
+     * @return a meaningless number, which the caller must store so that the compiler does not remove the reads
+     */
+    default long prefetch(int hash) {
+        return 0;
+    }
+
     /** Returns the value in an occupied slot. */
     Object value(int slot);
 

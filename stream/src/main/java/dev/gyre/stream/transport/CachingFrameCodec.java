@@ -3,6 +3,7 @@ package dev.gyre.stream.transport;
 import dev.gyre.core.link.PayloadCodec;
 import dev.gyre.core.link.Payloads;
 import dev.gyre.stream.codec.CodecException;
+import dev.gyre.stream.operator.NonInlinedCall;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A frame codec for links that caches the most recent encodings. A link asks for the size of every frame of a turn
  * before it writes any, and again after reading one; the cache avoids encoding a frame repeatedly. Not thread-safe.
+ *
+ * <p>The codec is called through a {@link NonInlinedCall}, so that it is compiled once, and not within each caller.
  */
 public final class CachingFrameCodec implements Payloads<Frame>, PayloadCodec<Frame> {
     /** The most cached frames: more than a worker sends in one turn, and few enough for a linear search. */
@@ -38,7 +41,7 @@ public final class CachingFrameCodec implements Payloads<Frame>, PayloadCodec<Fr
     public byte[] encode(Frame frame) {
         var bytes = find(frame);
         if (bytes == null) {
-            bytes = codec.encode(frame);
+            bytes = NonInlinedCall.get(() -> codec.encode(frame));
             remember(frame, bytes);
         }
         return bytes;
@@ -72,7 +75,7 @@ public final class CachingFrameCodec implements Payloads<Frame>, PayloadCodec<Fr
         bytes.get(copy);
         Frame frame;
         try {
-            frame = codec.decode(copy);
+            frame = NonInlinedCall.get(() -> codec.decode(copy));
         } catch (IllegalArgumentException unreadable) {
             frame = new Frame.Unreadable(0, String.valueOf(unreadable.getMessage()));
         }
@@ -90,7 +93,7 @@ public final class CachingFrameCodec implements Payloads<Frame>, PayloadCodec<Fr
         }
         if (FrameSplitter.recordsIn(frame) > 1 && find(frame) == null) {
             try {
-                remember(frame, codec.encode(frame, maxBytes));
+                remember(frame, NonInlinedCall.get(() -> codec.encode(frame, maxBytes)));
             } catch (CodecException tooLarge) { // or not serializable, which encoding a part will reveal
                 return maxBytes + 1;
             }

@@ -19,6 +19,7 @@ import dev.gyre.core.link.Sent;
 import dev.gyre.core.link.Stamp;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.operator.ExchangeOutlet;
+import dev.gyre.stream.operator.NonInlinedCall;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -279,12 +280,13 @@ final class LinkTransport implements FrameTransport {
     }
 
     private void step(Links<Frame> current, Input<Frame> input) {
-        var output = current.step(input, node.nowNanos());
+        var output = NonInlinedCall.get(() -> current.step(input, node.nowNanos()));
         // Requests to open or close connections are ignored: the host only passes messages.
         for (Output.Outgoing<Frame> outgoing : output.frames()) {
-            network.sendLinkMessage(outgoing.to(), LinkMessage.of(outgoing.frame(), codec));
+            var message = LinkMessage.of(outgoing.frame(), codec);
+            NonInlinedCall.run(() -> network.sendLinkMessage(outgoing.to(), message));
         }
-        output.events().forEach(event -> handle(current, event));
+        output.events().forEach(event -> NonInlinedCall.run(() -> handle(current, event)));
         armTimer(current);
     }
 

@@ -3,6 +3,7 @@ package dev.gyre.stream.window;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
@@ -18,6 +19,9 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
     private final Aggregate<Object, Object, Object> aggregate;
     private final Types types;
 
+    @SuppressWarnings("unused") // keeps the compiler from removing the reads of prefetch
+    private long prefetched;
+
     public AlignedWindows(
             Settings settings,
             WindowAssigner assigner,
@@ -30,6 +34,23 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
         this.assigner = assigner;
         this.aggregate = aggregate;
         this.types = types;
+    }
+
+    /** Also reads the records themselves, which another core may have created, or which have waited in a queue. */
+    @Override
+    public void prefetch(Batch batch, int from, int to) {
+        long sum = 0;
+        for (int i = from; i < to && !batch.hasLongKeys(); i++) {
+            sum += batch.keys[i] instanceof String key ? key.length() : 0;
+            sum += batch.values[i] instanceof PreAggregatedValue ? 1 : 0;
+        }
+        int[] hashes = batch.hashes;
+        for (int i = from; i < to; i++) {
+            var group = ifWritable(hashes[i]);
+            var table = group == null ? null : group.onlyTable;
+            sum += table == null ? 0 : table.prefetch(hashes[i]);
+        }
+        prefetched = sum;
     }
 
     @Override

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.operator.BatchLoop;
 import dev.gyre.stream.operator.Recorder;
 import dev.gyre.stream.state.GroupStates;
 import java.time.Duration;
@@ -37,7 +39,9 @@ class LargeWindowsTest {
 
     private void recordForEachKey(long... times) {
         for (long time : times) {
-            KEYS.forEach(key -> operator.record(key, KeyHash.of(key), "value", time));
+            var batch = new Batch(KEYS.size());
+            KEYS.forEach(key -> batch.add(key, KeyHash.of(key), "value", time));
+            new BatchLoop.Loop(operator).feed(batch, 0, batch.size());
         }
     }
 

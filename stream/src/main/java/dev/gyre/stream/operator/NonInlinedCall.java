@@ -1,4 +1,4 @@
-package dev.gyre.stream.stage;
+package dev.gyre.stream.operator;
 
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
