@@ -154,7 +154,7 @@ final class ServiceMutants {
             new Mutant(
                     "leaders of another group are followed",
                     "bootstrap/IdentityCheck",
-                    "reportStranger(src, other);\n        return false;",
+                    "reportStranger(src, other);\n        }\n        return false;",
                     "return true;"),
             new Mutant(
                     "votes though its log is gone",

@@ -97,7 +97,8 @@ final class IdentityCheck {
     }
 
     /** Returns the number to put into messages: see {@link Identified}. */
-    @Nullable Long id() {
+    @Nullable
+    Long id() {
         return id;
     }
 
@@ -172,7 +173,10 @@ final class IdentityCheck {
             }
             return true;
         }
-        reportStranger(src, other);
+        // A first leader that was deposed before it committed anything has drawn another number, but is no stranger.
+        if (number >= 0 || identified.term() >= core.status().leadership().term()) {
+            reportStranger(src, other);
+        }
         return false;
     }
 

@@ -6,6 +6,7 @@ import static org.mockito.Mockito.when;
 
 import dev.gyre.raft.FakeNode;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Position;
@@ -25,8 +26,13 @@ class IdentityCheckTest {
     private final List<GroupIdentity> written = new ArrayList<>();
 
     private IdentityCheck checkOf(GroupIdentity stored) {
+        return checkOf(stored, 0);
+    }
+
+    private IdentityCheck checkOf(GroupIdentity stored, long term) {
         var node = new FakeNode("n0");
-        var state = PersistedState.<byte[]>bootstrap(Membership.of(node.nodeIds()));
+        var empty = PersistedState.<byte[]>bootstrap(Membership.of(node.nodeIds()));
+        var state = new PersistedState<>(new HardState(term, HardState.NO_VOTE), empty.snapshot(), empty.entries());
         var core = new RaftCore<>("n0", RaftSettings.defaults(), value -> 1, node.random(), state, 0);
         LogStorage<?> storage = mock();
         when(storage.identity()).thenReturn(stored);
@@ -50,6 +56,17 @@ class IdentityCheckTest {
         assertThat(check.admits("n1", heartbeat(7L))).isTrue();
         assertThat(check.problem()).isEmpty();
         assertThat(written).isEmpty();
+    }
+
+    @Test
+    void firstLeaderThatWasDeposedBeforeItsFirstCommitIsIgnoredButNotReported() {
+        var check = checkOf(new GroupIdentity(7, true, Position.START, 0), 2);
+
+        assertThat(check.admits("n1", heartbeat(-8L))).isFalse();
+        assertThat(check.problem()).isEmpty();
+
+        assertThat(check.admits("n1", heartbeat(8L))).isFalse();
+        assertThat(check.problem()).isPresent();
     }
 
     @Test
