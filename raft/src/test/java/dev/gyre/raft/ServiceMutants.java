@@ -155,7 +155,7 @@ final class ServiceMutants {
                     "leaders of another group are followed",
                     "bootstrap/IdentityCheck",
                     "reportStranger(src, other);\n        }\n        return false;",
-                    "return true;"),
+                    "}\n        return true;"),
             new Mutant(
                     "votes though its log is gone",
                     "bootstrap/ParticipationGuard",
