@@ -112,7 +112,7 @@ abstract class LaunchFixture {
     Ended run(Map<String, String> environment, String... command) throws Exception {
         var builder = new ProcessBuilder(command).directory(folder.toFile());
         builder.environment().remove("JAVA_HOME");
-        builder.environment().remove("GYRE_JAVA");
+        builder.environment().keySet().removeIf(name -> name.startsWith("GYRE_"));
         builder.environment().put("HOME", folder.toString());
         builder.environment().putAll(environment);
         var out = folder.resolve("out" + System.identityHashCode(builder));
