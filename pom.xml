@@ -397,6 +397,7 @@
         <raft.join.seeds>40</raft.join.seeds>
         <raft.disk.seeds>1000</raft.disk.seeds>
         <raft.churn.groups>10000</raft.churn.groups>
+        <gyre.lines>2000000</gyre.lines>
         <replica.seeds>10000</replica.seeds>
         <journal.seeds>100</journal.seeds>
         <cuts.seeds>100</cuts.seeds>

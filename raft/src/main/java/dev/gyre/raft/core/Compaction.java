@@ -5,8 +5,8 @@ package dev.gyre.raft.core;
  * last snapshot is held in memory, so these settings also bound the memory of a group.
  *
  * @param snapshotAfterBytes the size of the entries applied since the last snapshot above which the group requests a
- *     new one; positive. If twice the size of the last snapshot is more, that is the threshold instead, up to eight times this
- *     value
+ *     new one; positive. If twice the size of the last snapshot is more, that is the threshold instead, up to eight
+ *     times this value
  * @param retainedBytes how much of the log that a snapshot covers stays in memory, so that a follower that lags
  *     slightly does not need the snapshot; at least 0
  * @param chunkBytes the number of snapshot bytes in one message; positive
