@@ -439,6 +439,7 @@
                 <raft.join.seeds>${raft.join.seeds}</raft.join.seeds>
                 <raft.disk.seeds>${raft.disk.seeds}</raft.disk.seeds>
                 <raft.churn.groups>${raft.churn.groups}</raft.churn.groups>
+                <gyre.lines>${gyre.lines}</gyre.lines>
                 <replica.seeds>${replica.seeds}</replica.seeds>
                 <journal.seeds>${journal.seeds}</journal.seeds>
                 <cuts.seeds>${cuts.seeds}</cuts.seeds>
