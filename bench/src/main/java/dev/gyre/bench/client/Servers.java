@@ -60,7 +60,8 @@ public final class Servers implements AutoCloseable {
         for (int i = 0; i < Layout.SERVERS; i++) {
             while (!readiness.isReady(i)) {
                 if (!processes.get(i).isAlive()) {
-                    throw new IOException(Layout.id(i) + " has ended with exit code " + processes.get(i).exitValue());
+                    throw new IOException(Layout.id(i) + " has ended with exit code "
+                            + processes.get(i).exitValue());
                 }
                 if (System.nanoTime() - start > Client.TIMEOUT.toNanos()) {
                     throw new IOException(Layout.id(i) + " is not ready after " + Client.TIMEOUT.toSeconds() + " s");

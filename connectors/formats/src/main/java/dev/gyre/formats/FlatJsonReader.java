@@ -87,8 +87,7 @@ final class FlatJsonReader<T> {
     }
 
     /** Returns the record in {@code text}, or null if Jackson must read the line. */
-    @Nullable
-    T read(String text) {
+    @Nullable T read(String text) {
         int length = text.length();
         if (length > MAX_LINE_CHARS) {
             return null;

@@ -171,8 +171,7 @@ final class FlatRecord {
     }
 
     /** Returns the values of the components of {@code payload}. A nested record is replaced by the array of its own. */
-    @Nullable
-    Object[] values(Object payload) throws ReflectiveOperationException {
+    @Nullable Object[] values(Object payload) throws ReflectiveOperationException {
         var values = new @Nullable Object[accessors.length];
         for (int i = 0; i < values.length; i++) {
             var value = accessors[i].invoke(payload);

@@ -68,8 +68,7 @@ final class IncomingHeaderScanner {
      * Scans a line that is only the body of a message. Returns null if it may be anything else: a whole message, which
      * has a field {@code body}, or a malformed line.
      */
-    @Nullable
-    IncomingHeader scanBare(byte[] bytes, int end, long lineNumber, String from, String receiver) {
+    @Nullable IncomingHeader scanBare(byte[] bytes, int end, long lineNumber, String from, String receiver) {
         start(bytes, 0, end);
         try {
             if (!scanBody(true)) {

@@ -67,8 +67,7 @@ public final class ClientGateway {
     }
 
     /** Returns the queue of a client, or null if it has disconnected or belongs to another node. */
-    @Nullable
-    ClientQueue queueOf(ClientId client) {
+    @Nullable ClientQueue queueOf(ClientId client) {
         return client.node().equals(nodeId) ? queues.get(client.connection()) : null;
     }
 

@@ -56,8 +56,7 @@ final class PackedValues<E> {
     }
 
     /** Returns the block to {@link #add} an entry to, or null if the entry is too large to be packed. */
-    @Nullable
-    Block blockFor(Entry.Data<E> entry) {
+    @Nullable Block blockFor(Entry.Data<E> entry) {
         int needed = Integer.BYTES + packer.sizeBytes(entry.value());
         if (needed > MAX_VALUE_BYTES) {
             return null;

@@ -57,8 +57,7 @@ final class ProgressTracker {
         return all;
     }
 
-    @Nullable
-    Progress find(String member) {
+    @Nullable Progress find(String member) {
         for (var peer : all) {
             if (peer.member().equals(member)) {
                 return peer;

@@ -153,7 +153,15 @@ public final class AeronNode implements ClusteredService {
     }
 
     @Override
-    public void onNewLeadershipTermEvent(long term, long position, long timestamp, long termPosition, int leader, int logSession, TimeUnit unit, int version) {
+    public void onNewLeadershipTermEvent(
+            long term,
+            long position,
+            long timestamp,
+            long termPosition,
+            int leader,
+            int logSession,
+            TimeUnit unit,
+            int version) {
         publish(readyFile, new byte[0]);
     }
 

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The part of a real-time host that receives and sends messages. Its methods are called on the node's thread. */
 public interface Transport {
     /** Returns the next incoming message, usually from the node's {@link Inbox}, or null if there is none. */
-    @Nullable
-    IncomingMessage poll();
+    @Nullable IncomingMessage poll();
 
     /**
      * Sends a message, or buffers it until {@link #flush}, without waiting for the receiver.
