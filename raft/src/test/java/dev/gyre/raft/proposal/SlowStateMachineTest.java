@@ -182,11 +182,11 @@ class SlowStateMachineTest {
         entryBytes = 1 << 20;
         commit(150);
         assertThat(admission.shouldDrop(append)).as("it may be fast").isFalse();
-        while (queue.unappliedEntries() > 70) {
+        while (queue.unappliedEntries() > 35) {
             turn();
         }
         assertThat(admission.shouldDrop(append)).isTrue();
-        while (queue.unappliedEntries() > 60) {
+        while (queue.unappliedEntries() > 30) {
             turn();
         }
         assertThat(admission.shouldDrop(append)).isFalse();
