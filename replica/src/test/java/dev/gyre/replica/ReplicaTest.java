@@ -14,6 +14,7 @@ import dev.gyre.net.Address;
 import dev.gyre.net.NetSettings;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
+import dev.gyre.raft.core.Timing;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -100,7 +101,12 @@ class ReplicaTest {
 
     @Test
     void repliesRefusalsTimersAndRandomNumbersAreTheSameThroughEveryMember() {
-        try (var cluster = NetCluster.start(folder, BANK);
+        // A change of leader would turn a refusal into an unknown outcome, and the large command can stall a node.
+        var usual = RaftSettings.defaults();
+        var patient = Timing.of(Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofMillis(50));
+        var spec = BANK.withRaftSettings(
+                new RaftSettings(patient, usual.limits(), usual.compaction(), usual.leaseDrift()));
+        try (var cluster = NetCluster.start(folder, spec);
                 var client = ReplicaClient.connect(
                         cluster.address(cluster.follower()).toString(), Bank.class)) {
             var exact = new BigDecimal("0.10000000000000000000000010");

@@ -140,6 +140,7 @@ final class Leadership {
     private Promise<ReplicaProtocol> forward(String target, ReplicaProtocol request) {
         var reply = new Promise<ReplicaProtocol>();
         forwarded.add(reply);
+        node.peers().recommendNode(target);
         node.network().rpc(target, request, forwardTimeout).whenDone(outcome -> {
             if (forwarded.remove(reply)) {
                 // It is this node that the leader has denied, as a non-member, so the client should try another.
