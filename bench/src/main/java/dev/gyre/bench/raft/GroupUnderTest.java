@@ -15,7 +15,7 @@ public interface GroupUnderTest extends AutoCloseable {
      */
     void submit(byte[] value, Completion completion);
 
-    /** What each replica has applied. */
+    /** Returns a digest of the operations that each replica has applied. */
     List<AppliedDigest> applied();
 
     /** The number of the replica that leads, or -1. */

@@ -84,7 +84,7 @@ public interface HostPort {
         return PeerDirectory.NONE;
     }
 
-    /** Tells a client that another node would serve it faster, if the host and the client support that. */
+    /** Recommends another node to a client, if the host and the client support that. */
     default void recommend(String client, String node) {}
 
     /** Returns the authorizer for requests of clients. */

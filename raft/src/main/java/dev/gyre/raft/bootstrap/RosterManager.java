@@ -42,7 +42,7 @@ final class RosterManager {
     private Roster roster;
     private SortedSet<String> members = new TreeSet<>();
 
-    /** The same as {@link #members}, in a form that is cheap to search for the sender of each message. */
+    /** A copy of {@link #members} as a list, which is faster to search for the sender of each message. */
     private List<String> memberList = List.of();
 
     private boolean excludesSelf;

@@ -123,7 +123,7 @@ final class PackedTable implements SlotTable {
         }
     }
 
-    /** Has no branch that depends on what it reads. A free element of the index leads to the unused start of the rows. */
+    /** Reads without branching on the data. For a free element of the index, it reads the unused start of the rows. */
     @Override
     public long prefetch(int hash) {
         int row = (int) index[hash & (index.length - 1)];
