@@ -49,10 +49,17 @@ final class FlinkCluster implements AutoCloseable {
         cluster.start();
     }
 
-    /** Returns an environment that takes checkpoints only on the test's request and at the end. */
+    /**
+     * Returns an environment that takes checkpoints only on the test's request and at the end.
+     *
+     * <p>The minimum pause delays the first periodic checkpoint, which could otherwise overlap the end of a short job.
+     * A task that finishes with that checkpoint declines the final one, which Flink requests only once, and the other
+     * tasks then wait for a whole interval.
+     */
     static StreamExecutionEnvironment environment(int parallelism) {
         var configuration = new Configuration();
         configuration.set(CheckpointingOptions.CHECKPOINTING_INTERVAL, Duration.ofHours(1));
+        configuration.set(CheckpointingOptions.MIN_PAUSE_BETWEEN_CHECKPOINTS, Duration.ofHours(1));
         configuration.set(RestartStrategyOptions.RESTART_STRATEGY, "fixed-delay");
         configuration.set(RestartStrategyOptions.RESTART_STRATEGY_FIXED_DELAY_ATTEMPTS, RESTARTS);
         configuration.set(RestartStrategyOptions.RESTART_STRATEGY_FIXED_DELAY_DELAY, Duration.ofMillis(100));
