@@ -6,6 +6,7 @@ import dev.gyre.raft.replicated.Growth;
 import dev.gyre.raft.replicated.StateMachine;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * The replicated state machine of the store. Every replica applies the same writes in the same order, so {@link #serve}
@@ -22,6 +23,11 @@ public record KvStore(SortedMap<String, String> values) implements StateMachine<
     @Override
     public Growth growthOf(KvMsg request) {
         return request instanceof KvMsg.Delete ? Growth.NONE : Growth.POSSIBLE;
+    }
+
+    @Override
+    public Optional<KvStore> copyForSnapshot() {
+        return Optional.of(new KvStore(new TreeMap<>(values)));
     }
 
     @Override

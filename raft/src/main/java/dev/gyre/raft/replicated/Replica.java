@@ -21,6 +21,16 @@ final class Replica<M, S extends StateMachine<M>> {
     @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
     record Encoded(byte[] json, long sizeBytes) {}
 
+    /**
+     * An encoding of the state that has been prepared.
+     *
+     * @param task encodes the state, on any thread
+     * @param isOfCopy whether the task reads a copy. If not, the caller must keep writes and reads away from the state
+     *     until {@link #finish}, and this class does not examine it either
+     */
+    record Encoding(Callable<Encoded> task, boolean isOfCopy, StateQuota.Mark mark) {}
+
+    private final Class<S> states;
     private final StateCodec<S> codec;
     private final StateQuota quota;
     private S state;
@@ -32,6 +42,7 @@ final class Replica<M, S extends StateMachine<M>> {
     private Optional<String> defect = Optional.empty();
 
     Replica(NodeContext<?, ?> node, String group, Class<M> messages, Class<S> states, S first, long quotaBytes) {
+        this.states = states;
         codec = StateCodec.of(states, first, messages);
         state = first;
         quota = new StateQuota(quotaBytes, this::measure, node::nowNanos, node.monitoring(), group);
@@ -78,28 +89,32 @@ final class Replica<M, S extends StateMachine<M>> {
     }
 
     /**
-     * Returns a task that encodes the current state on any thread. Until {@link #takeBack} is called, the caller must
-     * keep writes and reads away from the state, and this class does not examine it either.
+     * Prepares to encode the current state.
+     *
+     * @param mayCopy whether to use the state's {@linkplain StateMachine#copyForSnapshot copy}, if it offers one
      */
-    Callable<Encoded> lend() {
-        isLent = true;
-        var lent = state;
-        return () -> {
-            try {
-                var json = codec.encode(lent);
-                return new Encoded(json, StateSize.of(json));
-            } catch (UnrestorableStateException e) {
-                throw new RpcError(ErrorCode.ABORT, String.valueOf(e.getMessage()));
-            }
-        };
+    Encoding prepare(boolean mayCopy) {
+        Optional<S> copy = mayCopy ? state.copyForSnapshot().map(states::cast) : Optional.empty();
+        isLent = copy.isEmpty();
+        var source = copy.orElse(state);
+        return new Encoding(() -> encode(source), copy.isPresent(), quota.mark());
     }
 
-    /** Ends the loan of the state, given the outcome of its task, and returns the JSON or the reason why there is none. */
-    Outcome<byte[]> takeBack(Outcome<Encoded> outcome) {
+    private Encoded encode(S source) {
+        try {
+            var json = codec.encode(source);
+            return new Encoded(json, StateSize.of(json));
+        } catch (UnrestorableStateException e) {
+            throw new RpcError(ErrorCode.ABORT, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Ends an encoding, given the outcome of its task, and returns the JSON or the reason why there is none. */
+    Outcome<byte[]> finish(Encoding encoding, Outcome<Encoded> outcome) {
         isLent = false;
         try {
             var encoded = outcome.orThrow();
-            quota.measured(encoded.sizeBytes());
+            quota.measuredAt(encoding.mark(), encoded.sizeBytes());
             defect = Optional.empty();
             return new Outcome.Ok<>(encoded.json());
         } catch (RpcError e) {

@@ -19,11 +19,11 @@ final class ReplicaStateAdmin<M, S extends StateMachine<M>> implements StateAdmi
             RaftOptions<Command<M>> options,
             Replica<M, S> replica) {
         this.replica = replica;
-        encoder = new StateEncoder(node, raft, replica);
-        backups = new Backups(node, encoder::linearizableCopy);
         int maxEntryBytes =
                 Math.min(options.codec().maxBytes(), options.settings().limits().maxEntryBytes());
         restores = new Restores<>(node, raft, replica, maxEntryBytes);
+        encoder = new StateEncoder(node, raft, replica, restores::isIdle);
+        backups = new Backups(node, encoder::linearizableCopy);
     }
 
     StateEncoder encoder() {

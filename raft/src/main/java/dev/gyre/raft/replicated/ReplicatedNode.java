@@ -80,8 +80,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Snapshots.</b> The node stores the state as JSON when the log has grown, and restores it after a restart. If
  * the state could not be restored exactly, the node logs an error, keeps its log and continues to serve. The state is
- * encoded and decoded on a background thread. Meanwhile the node applies no writes and answers no reads, but it keeps
- * its leadership, votes and replicates.
+ * encoded and decoded on a background thread. Meanwhile the node keeps its leadership, votes and replicates. It
+ * applies writes and answers reads during the encoding only if the state implements
+ * {@link StateMachine#copyForSnapshot}.
  *
  * <p><b>Access control.</b> A request without a {@link dev.gyre.core.Requires} annotation requires the read role if it
  * is a read, and otherwise the write role.
@@ -256,7 +257,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
     private void snapshot(Outcome<StateEncoder.Copy> encoded) {
         try {
             var copy = encoded.orThrow();
-            raft.snapshot(copy.index(), restores.snapshotOf(copy.json()));
+            raft.snapshot(copy.index(), restores.snapshotOf(copy.index(), copy.json()));
         } catch (RpcError unrestorable) {
             // The node keeps its log and continues to serve. Raft asks again when the log has grown further.
             log.error("{} at index {}: {}", nodeId, raft.status().appliedIndex(), unrestorable.text());

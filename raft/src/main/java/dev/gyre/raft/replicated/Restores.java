@@ -291,9 +291,17 @@ final class Restores<M, S extends StateMachine<M>> {
         }
     }
 
-    /** Returns the snapshot of this replica, given the encoded state of the service. */
-    byte[] snapshotOf(byte[] state) {
-        return upload == null ? state : upload.prependTo(state);
+    /** Returns whether no upload is in progress. */
+    boolean isIdle() {
+        return upload == null;
+    }
+
+    /**
+     * Returns the snapshot of this replica at {@code index}, given the encoded state of the service. Later entries may
+     * have been applied only if this object {@linkplain #isIdle was idle} at that index.
+     */
+    byte[] snapshotOf(long index, byte[] state) {
+        return upload == null || upload.id() > index ? state : upload.prependTo(state);
     }
 
     /** Reads a snapshot that {@link #snapshotOf} has returned, on any thread. */

@@ -1,5 +1,7 @@
 package dev.gyre.raft.replicated;
 
+import java.util.Optional;
+
 /**
  * The state that a {@link ReplicatedNode} replicates, together with the logic that serves requests. Implement it with a
  * record. The components of the record, as JSON, are the snapshot. They may be mutable collections;
@@ -20,8 +22,8 @@ package dev.gyre.raft.replicated;
  * }</pre>
  *
  * <p>The methods of this interface are called on the node's thread, and must not block. For a snapshot or a backup,
- * another thread reads the components and constructs a copy, while the node calls only {@link #isRead}. The state needs no
- * synchronization.
+ * another thread encodes the state while the node calls only {@link #isRead}, or it encodes the result of
+ * {@link #copyForSnapshot}. The state needs no synchronization.
  *
  * @param <M> the sealed interface of the requests and replies
  */
@@ -55,5 +57,25 @@ public interface StateMachine<M> {
      */
     default Growth growthOf(M request) {
         return Growth.UNKNOWN;
+    }
+
+    /**
+     * Returns a copy of this state for a snapshot or a backup, so that the node can serve requests while another thread
+     * encodes the copy. The default implementation returns nothing, and requests then wait until the state is encoded.
+     * Copying collections is usually many times faster than encoding them.
+     *
+     * <pre>{@code
+     * public Optional<KvStore> copyForSnapshot() {
+     *     return Optional.of(new KvStore(new TreeMap<>(values)));
+     * }
+     * }</pre>
+     *
+     * <p>The copy may share immutable objects with this state, but nothing that {@link #serve} can change. Otherwise a
+     * snapshot may include later writes, which a restart then applies twice. The simulator reports this mistake.
+     *
+     * @return an equal state of the same type, or nothing
+     */
+    default Optional<? extends StateMachine<M>> copyForSnapshot() {
+        return Optional.empty();
     }
 }

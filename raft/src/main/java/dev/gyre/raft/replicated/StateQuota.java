@@ -31,6 +31,9 @@ final class StateQuota {
     /** A state of this size is measured within a few milliseconds. */
     private static final long SMALL_BYTES = 1 << 20;
 
+    /** A point in the history of the state. */
+    record Mark(long measurements, long appliedBytes) {}
+
     private final long limitBytes;
     private final LongSupplier meter;
     private final LongSupplier clockNanos;
@@ -40,6 +43,7 @@ final class StateQuota {
     private final Map<Class<?>, Boolean> hasGrown = new LinkedHashMap<>();
 
     private long sizeBytes;
+    private long measurements;
 
     /** The bytes of the commands that were applied since the last measurement; 0 if {@link #sizeBytes} is exact. */
     private long appliedBytes = 1;
@@ -138,10 +142,25 @@ final class StateQuota {
     /** Records the size of the current state, which the caller has had to encode or decode anyway. */
     void measured(long bytes) {
         sizeBytes = bytes;
+        measurements++;
         appliedBytes = 0;
         sizeGauge.accept((double) bytes);
         if (!isExceeded()) {
             hasGrown.clear();
+        }
+    }
+
+    /** Returns the current point, for {@link #measuredAt}. */
+    Mark mark() {
+        return new Mark(measurements, appliedBytes);
+    }
+
+    /** Records the size that the state had at {@code mark}, unless it has been measured or replaced since. */
+    void measuredAt(Mark mark, long bytes) {
+        if (mark.measurements() == measurements) {
+            long appliedSince = appliedBytes - mark.appliedBytes();
+            measured(bytes);
+            appliedBytes = appliedSince;
         }
     }
 

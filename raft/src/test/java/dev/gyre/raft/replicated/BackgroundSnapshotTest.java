@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +52,7 @@ class BackgroundSnapshotTest {
     // Static, because the state's record cannot refer to anything that is not part of a snapshot.
     private static volatile Gate encoding = Gate.of("none");
     private static volatile Gate decoding = Gate.of("none");
+    private static volatile boolean copiesItself;
 
     sealed interface Msg {
         record Add(String line) implements Msg {}
@@ -71,6 +73,11 @@ class BackgroundSnapshotTest {
         public List<String> lines() {
             encoding.pass();
             return lines;
+        }
+
+        @Override
+        public Optional<Journal> copyForSnapshot() {
+            return copiesItself ? Optional.of(new Journal(new ArrayList<>(lines))) : Optional.empty();
         }
 
         @Override
@@ -115,6 +122,7 @@ class BackgroundSnapshotTest {
 
     @AfterEach
     void stop() {
+        copiesItself = false;
         encoding.opened().complete(null);
         decoding.opened().complete(null);
         host.nodeIds().forEach(host::kill);
@@ -191,6 +199,29 @@ class BackgroundSnapshotTest {
         encoding.opened().complete(null);
         assertThat(new String(((Admin.BackupOk) backup.join().orThrow()).bytes(), UTF_8))
                 .contains("[\"first\"]");
+    }
+
+    @Test
+    void stateThatCopiesItselfServesRequestsWhileItIsEncoded() {
+        copiesItself = true;
+        encoding = Gate.of("n0");
+        add("x".repeat(5000));
+        patiently().until(encoding.reached()::isDone);
+
+        add("later");
+        awaitLines("n0", 2);
+        var backup = admin.call("n0", new Admin.Backup(0, 0), PATIENCE);
+        awaitLines("n0", 2);
+        assertThat(backup).isNotDone();
+
+        encoding.opened().complete(null);
+        assertThat(new String(((Admin.BackupOk) backup.join().orThrow()).bytes(), UTF_8))
+                .as("a backup does not share the older copy")
+                .contains("\"later\"");
+        patiently().until(() -> statusOfLeader().snapshotIndex() > 0);
+        host.kill("n0");
+        host.start("n0", Msg.class, BackgroundSnapshotTest::replica);
+        awaitLines("n0", 2);
     }
 
     @Test

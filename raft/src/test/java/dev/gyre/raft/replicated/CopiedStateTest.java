@@ -1,0 +1,89 @@
+package dev.gyre.raft.replicated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.core.Monitoring;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.simulation.FaultKind;
+import dev.gyre.core.simulation.Simulation;
+import dev.gyre.raft.RaftEvent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Snapshots of a state that copies itself, and changes while the copy is encoded. */
+class CopiedStateTest {
+    sealed interface Msg {
+        record Add(long number) implements Msg {}
+
+        record Done() implements Msg {}
+    }
+
+    record Numbers(List<Long> all, boolean sharesItsList) implements StateMachine<Msg> {
+        @Override
+        public boolean isRead(Msg request) {
+            return false;
+        }
+
+        @Override
+        public Msg serve(Msg request) {
+            all.add(((Msg.Add) request).number());
+            return new Msg.Done();
+        }
+
+        @Override
+        public Optional<Numbers> copyForSnapshot() {
+            return Optional.of(new Numbers(sharesItsList ? all : new ArrayList<>(all), sharesItsList));
+        }
+    }
+
+    /** The simulator compares each restored state with the state that the replicas had at its index. */
+    private static void simulate(boolean sharesItsList) {
+        Simulation.of(
+                        Msg.class,
+                        (NodeContext<Msg, RaftEvent<Command<Msg>>> node) -> new ReplicatedNode<>(
+                                node, Msg.class, Numbers.class, new Numbers(new ArrayList<>(), sharesItsList)))
+                .faults(FaultKind.USUAL)
+                .earlySnapshots(true)
+                .sweep(1, 5, run -> {
+                    var client = run.client();
+                    run.every(Duration.ofMillis(20), () -> {
+                        var unused = client.call(run.anyNode(), new Msg.Add(run.nowNanos()), Duration.ofSeconds(2));
+                    });
+                });
+    }
+
+    @Test
+    void simulatorAcceptsAnIndependentCopyAndReportsASharedOne() {
+        simulate(false);
+
+        assertThatThrownBy(() -> simulate(true)).hasMessageContaining("state.all is of size");
+    }
+
+    @Test
+    void quotaCountsTheWritesThatFollowedTheCopy() {
+        var quota = new StateQuota(10_000, () -> 20_000, () -> 0, Monitoring.NONE, "raft");
+        var mark = quota.mark();
+        quota.applied(4_000);
+        quota.measuredAt(mark, 5_000);
+        assertThat(quota.lastSizeBytes()).isEqualTo(5_000);
+
+        quota.applied(1_000);
+
+        assertThat(quota.isExceeded()).isTrue();
+    }
+
+    @Test
+    void sizeOfACopyDoesNotReplaceALaterMeasurement() {
+        var quota = new StateQuota(10_000, () -> 0, () -> 0, Monitoring.NONE, "raft");
+        var mark = quota.mark();
+        quota.measured(20_000);
+
+        quota.measuredAt(mark, 5_000);
+
+        assertThat(quota.isExceeded()).isTrue();
+    }
+}
