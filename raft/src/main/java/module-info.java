@@ -16,5 +16,6 @@ module dev.gyre.raft {
     opens dev.gyre.raft.replicated to
             com.fasterxml.jackson.databind;
     opens dev.gyre.raft.wire to
-            com.fasterxml.jackson.databind;
+            com.fasterxml.jackson.databind,
+            dev.gyre.core;
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import dev.gyre.core.Role;
+import dev.gyre.core.json.CompactForm;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ public final class PayloadType<M> {
     private final Optional<Role> requiredRole;
     private final boolean isEmpty;
     private final Optional<FlatRecord> flat;
+    private final @Nullable CompactForm<Object> compactForm;
     private volatile @Nullable ObjectReader reader;
     private volatile @Nullable JsonSerializer<Object> fields;
 
@@ -36,6 +38,22 @@ public final class PayloadType<M> {
         this.payloadClass = payloadClass;
         this.flat = FlatRecord.of(payloadClass);
         this.isEmpty = payloadClass.getRecordComponents().length == 0;
+        this.compactForm = compactFormOf(payloadClass);
+    }
+
+    @SuppressWarnings("unchecked") // a record names a form of its own type
+    private static @Nullable CompactForm<Object> compactFormOf(Class<?> payloadClass) {
+        var declared = payloadClass.getAnnotation(CompactForm.Of.class);
+        if (declared == null) {
+            return null;
+        }
+        try {
+            var constructor = declared.value().getDeclaredConstructor();
+            constructor.setAccessible(true);
+            return (CompactForm<Object>) constructor.newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("the compact form of " + payloadClass + " cannot be created", e);
+        }
     }
 
     /** Returns the wire name, such as {@code echo_ok}. */
@@ -54,6 +72,11 @@ public final class PayloadType<M> {
      */
     public Optional<Role> requiredRole() {
         return requiredRole;
+    }
+
+    /** Returns the compact form that the record declares, or null if it has none. */
+    public @Nullable CompactForm<Object> compactForm() {
+        return compactForm;
     }
 
     /** Returns the description for the fast path, if the record is flat. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     msg_id       8 bytes
  *     in_reply_to  8 bytes
  *     type         1 byte for its length, then its name in UTF-8
- *     payload      the rest, as written by {@link SmilePayloads}
+ *     payload      the rest, as written by {@link Payloads}
  * </pre>
  *
  * <p>A heartbeat ends after its kind. A reader skips frames of unknown kinds, so that a later release can add some.
@@ -68,14 +68,15 @@ record Frame(OptionalLong msgId, OptionalLong inReplyTo, String type, ByteBuffer
     static <M> void write(
             ByteBuf out, int protocol, OptionalLong msgId, OptionalLong inReplyTo, M payload, PayloadTypes<M> types) {
         int before = out.writerIndex();
-        var type = types.of(payload).name();
+        var payloadType = types.of(payload);
+        var type = payloadType.name();
         try {
             out.writeInt(0).writeByte(MESSAGE);
             out.writeByte((msgId.isPresent() ? HAS_ID : 0) | (inReplyTo.isPresent() ? HAS_REPLY : 0));
             msgId.ifPresent(out::writeLong);
             inReplyTo.ifPresent(out::writeLong);
             writeType(out, type);
-            SmilePayloads.write(payload, protocol, new ByteBufOutputStream(out));
+            Payloads.write(payloadType, payload, protocol, new ByteBufOutputStream(out));
             int length = out.writerIndex() - before - LENGTH_BYTES;
             if (length > MAX_BYTES) {
                 throw new MessageTooLarge(type, length, MAX_BYTES);

@@ -34,12 +34,15 @@ record Hello(
         Optional<String> host,
         Optional<Address> advertised) {
     /** The newest protocol of this release. */
-    static final int VERSION = 2;
+    static final int VERSION = 3;
 
     static final int OLDEST = 1;
 
     /** The first protocol with {@link dev.gyre.core.json.WireFeature#PACKED}. */
     static final int PACKED_SINCE = 2;
+
+    /** The first protocol with {@link dev.gyre.core.json.CompactForm}. */
+    static final int COMPACT_SINCE = 3;
 
     /** The first bytes of every hello. */
     static final String START = "{\"gyre\":";

@@ -50,7 +50,7 @@ record PeerMessage(
             throw new MalformedPayload("the type \"" + frame.type() + "\" is not one of "
                     + types.byName().keySet());
         }
-        return SmilePayloads.read(type, frame.payload());
+        return Payloads.read(type, frame.payload());
     }
 
     @Override

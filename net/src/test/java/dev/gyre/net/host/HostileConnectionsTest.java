@@ -87,10 +87,10 @@ class HostileConnectionsTest {
     void nodeOfALaterProtocolIsRefusedUnlessItStillSpeaksThisOne() throws Exception {
         try (var later = new LineClient(node.address());
                 var tooLate = new LineClient(node.address())) {
-            assertThat(later.ask(HELLO.strip().replace("\"gyre\":1", "\"gyre\":3,\"more\":true")))
+            assertThat(later.ask(HELLO.strip().replace("\"gyre\":1", "\"gyre\":99,\"more\":true")))
                     .contains("\"node\":\"n0\"");
-            assertThat(tooLate.ask(HELLO.strip().replace("\"gyre\":1,\"oldest\":1", "\"gyre\":4,\"oldest\":3")))
-                    .contains("refused", "supports protocol versions 3 to 4");
+            assertThat(tooLate.ask(HELLO.strip().replace("\"gyre\":1,\"oldest\":1", "\"gyre\":99,\"oldest\":98")))
+                    .contains("refused", "supports protocol versions 98 to 99");
         }
     }
 

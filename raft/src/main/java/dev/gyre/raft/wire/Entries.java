@@ -69,6 +69,11 @@ public final class Entries {
         return new Entries(new InProcess<>(entries, codec));
     }
 
+    /** Returns entries that another process has packed. */
+    static Entries ofPacked(byte[] bytes) {
+        return new Entries(new Packed(bytes));
+    }
+
     /** Returns whether there are no entries. */
     public boolean isEmpty() {
         return switch (form) {
@@ -122,12 +127,17 @@ public final class Entries {
                 && own.codec == others.codec;
     }
 
-    private Object encode(InProcess<?> local, boolean mayPack) {
-        if (mayPack && packed == null) {
+    /** Returns the entries as {@link PackedEntries} writes them, or null if they cannot be packed. */
+    byte @Nullable [] packed() {
+        if (packed == null && form instanceof InProcess<?> local) {
             packed = local.pack();
         }
-        var bytes = packed;
-        return mayPack && bytes != null ? bytes : local.list();
+        return form instanceof Packed received ? received.bytes : packed;
+    }
+
+    private Object encode(InProcess<?> local, boolean mayPack) {
+        var bytes = mayPack ? packed() : null;
+        return bytes != null ? bytes : local.list();
     }
 
     static final class Writer extends JsonSerializer<Entries> {

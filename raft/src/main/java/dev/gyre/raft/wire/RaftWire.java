@@ -2,6 +2,7 @@ package dev.gyre.raft.wire;
 
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
+import dev.gyre.core.json.CompactForm;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.SnapshotChunk;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * new nodes and combine heartbeats.
  *
  * <p>Nullable components are absent in messages from releases that do not know them. A component called {@code life}
- * identifies an incarnation of a node.
+ * identifies an incarnation of a node. A message with a new component must not fit its {@link CompactForms compact form}.
  */
 @Requires(Role.PEER)
 public sealed interface RaftWire {
@@ -32,7 +33,8 @@ public sealed interface RaftWire {
          * Returns the number of the group. It is negative until an entry is known to be committed in the group, 0 in a
          * group that was founded without a number, and absent if the sender has none.
          */
-        @Nullable Long id();
+        @Nullable
+        Long id();
 
         /** Returns the term of the message. */
         long term();
@@ -41,7 +43,8 @@ public sealed interface RaftWire {
     /** A message that only a leader sends. */
     sealed interface OfLeader extends Identified {
         /** Returns the leader's roster, if it accompanies this message. */
-        @Nullable Roster roster();
+        @Nullable
+        Roster roster();
     }
 
     /**
@@ -127,6 +130,7 @@ public sealed interface RaftWire {
     record RaftVoteReply(String group, long term, boolean granted) implements OfGroup {}
 
     /** See {@link dev.gyre.raft.core.Message.AppendEntries}. */
+    @CompactForm.Of(CompactForms.Append.class)
     record RaftAppend(
             String group,
             long term,
@@ -143,6 +147,7 @@ public sealed interface RaftWire {
     }
 
     /** See {@link dev.gyre.raft.core.Message.AppendAck}. */
+    @CompactForm.Of(CompactForms.AppendAck.class)
     record RaftAppendAck(String group, long term, long match) implements OfGroup {}
 
     /** See {@link dev.gyre.raft.core.Message.AppendReject}. */
@@ -153,6 +158,7 @@ public sealed interface RaftWire {
      *
      * @param silent the members that do not answer the leader; absent if all do
      */
+    @CompactForm.Of(CompactForms.Heartbeat.class)
     record RaftHeartbeat(
             String group,
             long term,
@@ -170,6 +176,7 @@ public sealed interface RaftWire {
     }
 
     /** See {@link dev.gyre.raft.core.Message.HeartbeatAck}. */
+    @CompactForm.Of(CompactForms.HeartbeatAck.class)
     record RaftHeartbeatAck(String group, long term, long round) implements OfGroup {}
 
     /** See {@link dev.gyre.raft.core.Message.InstallSnapshot}. */
@@ -250,6 +257,7 @@ public sealed interface RaftWire {
      * @param slow present if the sender's leaders send heartbeats less often than their settings specify
      * @param draining present if the sender is being drained, and accepts no leadership
      */
+    @CompactForm.Of(CompactForms.Beats.class)
     record RaftBeats(
             List<Beat> beats,
             @Nullable Long life,
