@@ -12,12 +12,14 @@ module dev.gyre.stream {
 
     exports dev.gyre.stream;
     exports dev.gyre.stream.api;
+    exports dev.gyre.stream.autoscale;
     exports dev.gyre.stream.codec;
     exports dev.gyre.stream.connector;
     exports dev.gyre.stream.control;
     exports dev.gyre.stream.exchange;
     exports dev.gyre.stream.http;
     exports dev.gyre.stream.io;
+    exports dev.gyre.stream.metrics;
     exports dev.gyre.stream.snapshot;
     exports dev.gyre.stream.testing;
     exports dev.gyre.stream.writeahead;
@@ -27,6 +29,8 @@ module dev.gyre.stream {
     opens dev.gyre.stream.http to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.manifest to
+            com.fasterxml.jackson.databind;
+    opens dev.gyre.stream.metrics to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.node to
             com.fasterxml.jackson.databind;

@@ -38,6 +38,17 @@ public interface Monitoring {
      */
     default void unregisterMeter(String name, String which) {}
 
+    /**
+     * Returns a view whose meters have a further label. Meters of the same name should all have the same labels. The
+     * default implementation returns this object, and so ignores the label.
+     *
+     * @param label lower-case words joined by underscores, other than {@code node} and {@code of}
+     * @param value any text
+     */
+    default Monitoring withMeterLabel(String label, String value) {
+        return this;
+    }
+
     /** Reports that {@code component} cannot serve. The node is not ready until the component calls {@link #ready}. */
     default void notReady(String component, String reason) {}
 

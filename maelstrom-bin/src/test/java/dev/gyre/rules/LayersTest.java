@@ -169,6 +169,8 @@ class LayersTest {
                 "window",
                 "operator",
                 "state",
+                "autoscale",
+                "metrics",
                 "control",
                 "exchange",
                 "snapshot",

@@ -10,6 +10,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.node.JobConsole;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
@@ -74,6 +75,7 @@ import java.util.stream.Stream;
  * <pre>
  * {"type":"job_status"}
  * {"type":"job_graph"}
+ * {"type":"job_metrics"}
  * {"type":"rescale","workers":4}
  * {"type":"resume_job"}
  * {"type":"job_savepoint","folder":"/backups/new"}
@@ -307,6 +309,7 @@ public final class ClusterJob {
         return node.embed(
                 JobMessage.class,
                 (NodeContext<JobMessage, JobNode.Signal> own) -> new JobNode(own, nodeSettings, groups)
+                        .autoscaled(job.autoscaler())
                         .startingFrom(job.readableSavepoint())
                         .withoutSavepoint(job.missingSavepoint()));
     }
@@ -418,6 +421,14 @@ public final class ClusterJob {
      */
     public List<SourceStatus> sources() {
         return node.sources();
+    }
+
+    /**
+     * Returns the metrics of the job over all workers, which are two to three seconds old. A node that has not heard from
+     * a leader for two heartbeat timeouts returns those of its own worker.
+     */
+    public JobMetrics metrics() {
+        return node.metrics();
     }
 
     /**

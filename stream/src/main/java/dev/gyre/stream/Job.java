@@ -5,6 +5,7 @@ import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.checkpoint.SavepointFolder;
 import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.codec.Types;
@@ -60,13 +61,17 @@ public final class Job {
     /** The folder given to {@link #startingFrom}, if it did not exist. */
     private final Optional<Path> missingFolder;
 
+    private final Optional<AutoscalerSettings> autoscaler;
+
     private Job(
             String name,
             Plan plan,
             Types types,
             SortedMap<String, Object> initialValues,
             Optional<Savepoint> savepoint,
-            Optional<Path> missingFolder) {
+            Optional<Path> missingFolder,
+            Optional<AutoscalerSettings> autoscaler) {
+        this.autoscaler = autoscaler;
         this.savepoint = savepoint;
         this.missingFolder = missingFolder;
         this.name = name;
@@ -114,7 +119,13 @@ public final class Job {
         definition.accept(flow);
         var types = flow.types.with(graph.types().toArray(Class<?>[]::new));
         return new Job(
-                name, graph.finish(keyGroups, types), types, graph.initialValues(), Optional.empty(), Optional.empty());
+                name,
+                graph.finish(keyGroups, types),
+                types,
+                graph.initialValues(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /**
@@ -143,10 +154,32 @@ public final class Job {
             }
         }
         if (Files.notExists(folder)) {
-            return new Job(name, plan, types, initialValues, Optional.empty(), Optional.of(folder));
+            return new Job(name, plan, types, initialValues, Optional.empty(), Optional.of(folder), autoscaler);
         }
         var opened = new SavepointFolder(folder).open(plan.groups());
-        return new Job(name, plan, types, initialValues, Optional.of(opened), Optional.empty());
+        return new Job(name, plan, types, initialValues, Optional.of(opened), Optional.empty(), autoscaler);
+    }
+
+    /**
+     * Returns a copy of this job that adapts its number of workers to its load, by live rescales.
+     *
+     * <pre>{@code
+     * Job elastic = job.autoscaled(AutoscalerSettings.between(1, 4));
+     * }</pre>
+     *
+     * <p>The job uses only workers that exist: the threads of {@link LocalJob.Settings#upTo}, or the live nodes of its
+     * cluster. Its {@linkplain LocalJob#metrics metrics} include the recommended number, which may be higher. These
+     * settings are not part of snapshots, and may be changed at any restart.
+     *
+     * @see dev.gyre.stream.autoscale.Autoscaler
+     */
+    public Job autoscaled(AutoscalerSettings settings) {
+        return new Job(name, plan, types, initialValues, savepoint, missingFolder, Optional.of(settings));
+    }
+
+    /** Returns the settings given to {@link #autoscaled}, if any. */
+    public Optional<AutoscalerSettings> autoscaler() {
+        return autoscaler;
     }
 
     /**

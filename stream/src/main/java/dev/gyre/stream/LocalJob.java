@@ -9,6 +9,7 @@ import dev.gyre.core.host.LocalSettings;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlSettings;
@@ -20,6 +21,7 @@ import dev.gyre.stream.local.JobLifecycle;
 import dev.gyre.stream.local.Milestone;
 import dev.gyre.stream.local.RehearsalLoad;
 import dev.gyre.stream.local.SnapshotCheck;
+import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
@@ -301,6 +303,7 @@ public final class LocalJob implements AutoCloseable {
                     true,
                     settings.restarts);
             ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(node, nodeSettings)
+                    .autoscaled(job.autoscaler())
                     .startingFrom(job.readableSavepoint())
                     .withoutSavepoint(job.missingSavepoint());
             host.start(id, JobMessage.class, factory);
@@ -375,8 +378,8 @@ public final class LocalJob implements AutoCloseable {
      * @throws JobException if a source {@linkplain dev.gyre.stream.api.Source#checkInputAtStart cannot be read}, if the
      *     job is durable or takes periodic snapshots and the initial value of some state cannot be serialized, or if
      *     the job does not fit the snapshot to resume from. The snapshot is left intact
-     * @throws IllegalArgumentException if the settings have more workers than the job has key groups, or if the job
-     *     needs its {@linkplain Job#startingFrom savepoint} and that does not exist
+     * @throws IllegalArgumentException if the settings have more workers than the job has key groups or fewer than its
+     *     {@linkplain Job#autoscaled autoscaler} may use, or if the job needs its {@linkplain Job#startingFrom savepoint} and that does not exist
      * @throws InterruptedException if the calling thread is interrupted; the job is then closed
      */
     public static LocalJob start(Job job, Settings settings) throws InterruptedException {
@@ -389,6 +392,7 @@ public final class LocalJob implements AutoCloseable {
                     "job \"" + job.name() + "\" has " + groups + " key groups, so it cannot run on " + settings.workers
                             + " workers: use fewer workers, or pass more key groups to Job.named");
         }
+        job.autoscaler().ifPresent(autoscaler -> checkBounds(job, autoscaler, settings));
         checkSources(job);
         if (settings.data.filter(Files::exists).isEmpty()) { // otherwise only the control log tells what is needed
             refusalOfFirstStart(job, job.readableSavepoint()).ifPresent(refusal -> {
@@ -410,6 +414,15 @@ public final class LocalJob implements AutoCloseable {
         } catch (InterruptedException | RuntimeException e) {
             started.close();
             throw e;
+        }
+    }
+
+    private static void checkBounds(Job job, AutoscalerSettings autoscaler, Settings settings) {
+        if (!autoscaler.isAdviceOnly() && autoscaler.maxWorkers() > settings.maxWorkers) {
+            throw new IllegalArgumentException(
+                    "job \"" + job.name() + "\" is autoscaled up to " + autoscaler.maxWorkers()
+                            + " workers, but its settings allow only " + settings.maxWorkers + ": add upTo("
+                            + autoscaler.maxWorkers() + ") to the settings");
         }
     }
 
@@ -692,6 +705,14 @@ public final class LocalJob implements AutoCloseable {
      */
     public List<SourceStatus> sources() {
         return lifecycle.sources();
+    }
+
+    /**
+     * Returns the metrics of the job, its workers, operators and partitions, without blocking. The figures are up to two
+     * seconds old, and the counts of records are final once the job has completed.
+     */
+    public JobMetrics metrics() {
+        return lifecycle.metrics();
     }
 
     private String nextId() {

@@ -1,5 +1,6 @@
 package dev.gyre.net.metrics;
 
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.Arrays;
 import java.util.List;
@@ -38,10 +39,10 @@ final class DurationHistogram {
     /** A registry that exports the buckets themselves, and so needs no timer. */
     interface Exporter {
         /** Adds a histogram; {@code name} has the prefix {@code gyre_} but no unit. */
-        void export(String name, String help, String node, String which, DurationHistogram histogram);
+        void export(String name, String help, Tags tags, DurationHistogram histogram);
 
         /** Removes a histogram that was added with these arguments. */
-        void withdraw(String name, String node, String which);
+        void withdraw(String name, Tags tags);
     }
 
     private final AtomicLongArray counts = new AtomicLongArray(BOUNDS_NANOS.length + 1);

@@ -32,7 +32,7 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
     /** Enough for thousands of Raft groups; a service that labels meters by key must not exhaust the memory. */
     static final int MAX_SERIES = 100_000;
 
-    private record Id(String name, String which) {}
+    private record Id(String name, String which, Tags labels) {}
 
     private sealed interface Series {}
 
@@ -51,6 +51,7 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
     private record TimerSeries(DurationHistogram histogram) implements Series {}
 
     private final String node;
+    private final Monitoring unlabeled = new View(Tags.empty());
     private final Map<Id, Series> series = new ConcurrentHashMap<>();
     private final Map<String, String> helpByName = new HashMap<>();
 
@@ -71,25 +72,32 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
 
     @Override
     public DoubleConsumer gauge(String name, String help, String which) {
-        return series(new Id(name, which), help, GaugeSeries.class, () -> new GaugeSeries(new AtomicLong()))::set;
+        return unlabeled.gauge(name, help, which);
     }
 
     @Override
     public LongConsumer counter(String name, String help, String which) {
-        var count = series(new Id(name, which), help, CounterSeries.class, () -> new CounterSeries(new AtomicLong()))
-                .count();
-        return increment -> count.addAndGet(Math.max(0, increment));
+        return unlabeled.counter(name, help, which);
     }
 
     @Override
     public LongConsumer timer(String name, String help, String which) {
-        return series(new Id(name, which), help, TimerSeries.class, () -> new TimerSeries(new DurationHistogram()))
-                .histogram()::record;
+        return unlabeled.timer(name, help, which);
+    }
+
+    @Override
+    public void unregisterMeter(String name, String which) {
+        unlabeled.unregisterMeter(name, which);
+    }
+
+    @Override
+    public Monitoring withMeterLabel(String label, String value) {
+        return unlabeled.withMeterLabel(label, value);
     }
 
     /** Sets a gauge of {@link dev.gyre.core.NodeContext#gauge}, which has no help text of its own. */
     public void set(String name, String which, double value) {
-        if (series.get(new Id(name, which)) instanceof GaugeSeries gauge) {
+        if (series.get(new Id(name, which, Tags.empty())) instanceof GaugeSeries gauge) {
             gauge.set(value);
         } else {
             gauge(name, "", which).accept(value);
@@ -120,9 +128,7 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
         return created;
     }
 
-    @Override
-    public synchronized void unregisterMeter(String name, String which) {
-        var id = new Id(name, which);
+    private synchronized void remove(Id id) {
         series.remove(id);
         Objects.requireNonNullElse(removals.remove(id), List.<Runnable>of()).forEach(Runnable::run);
     }
@@ -137,12 +143,12 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
 
     private void register(Id id, Series each, MeterRegistry registry) {
         var name = "gyre." + id.name.replace('_', '.');
-        var tags = Tags.of("node", node, "of", id.which);
+        var tags = id.labels.and("node", node, "of", id.which);
         var help = helpByName.getOrDefault(id.name, "");
         var removal = removals.computeIfAbsent(id, unused -> new ArrayList<>());
         if (each instanceof TimerSeries(var histogram) && registry instanceof DurationHistogram.Exporter exporter) {
-            exporter.export("gyre_" + id.name, help, node, id.which, histogram);
-            removal.add(() -> exporter.withdraw("gyre_" + id.name, node, id.which));
+            exporter.export("gyre_" + id.name, help, tags, histogram);
+            removal.add(() -> exporter.withdraw("gyre_" + id.name, tags));
             return;
         }
         Meter meter = switch (each) {
@@ -186,5 +192,55 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
         return reasons.entrySet().stream()
                 .map(entry -> entry.getKey() + ": " + entry.getValue())
                 .toList();
+    }
+
+    /** The meters that have certain labels in addition to {@code node} and {@code of}. */
+    private final class View implements Monitoring {
+        private final Tags labels;
+
+        View(Tags labels) {
+            this.labels = labels;
+        }
+
+        @Override
+        public DoubleConsumer gauge(String name, String help, String which) {
+            return series(new Id(name, which, labels), help, GaugeSeries.class, () -> new GaugeSeries(new AtomicLong()))
+                    ::set;
+        }
+
+        @Override
+        public LongConsumer counter(String name, String help, String which) {
+            var id = new Id(name, which, labels);
+            var count = series(id, help, CounterSeries.class, () -> new CounterSeries(new AtomicLong()))
+                    .count();
+            return increment -> count.addAndGet(Math.max(0, increment));
+        }
+
+        @Override
+        public LongConsumer timer(String name, String help, String which) {
+            var id = new Id(name, which, labels);
+            return series(id, help, TimerSeries.class, () -> new TimerSeries(new DurationHistogram()))
+                    .histogram()::record;
+        }
+
+        @Override
+        public void unregisterMeter(String name, String which) {
+            remove(new Id(name, which, labels));
+        }
+
+        @Override
+        public Monitoring withMeterLabel(String label, String value) {
+            return new View(labels.and(label, value));
+        }
+
+        @Override
+        public void notReady(String component, String reason) {
+            NodeMonitor.this.notReady(component, reason);
+        }
+
+        @Override
+        public void ready(String component) {
+            NodeMonitor.this.ready(component);
+        }
     }
 }

@@ -2,6 +2,8 @@ package dev.gyre.net.metrics;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -83,18 +85,24 @@ final class ScrapeRegistry extends PrometheusMeterRegistry implements DurationHi
     }
 
     @Override
-    public void export(String name, String help, String node, String which, DurationHistogram histogram) {
+    public void export(String name, String help, Tags tags, DurationHistogram histogram) {
         families.computeIfAbsent(withUnit(name), unused -> new Family(help, new ConcurrentHashMap<>()))
                 .histograms()
-                .put(Labels.of("node", node, "of", which), histogram);
+                .put(labels(tags), histogram);
     }
 
     @Override
-    public void withdraw(String name, String node, String which) {
+    public void withdraw(String name, Tags tags) {
         families.computeIfPresent(withUnit(name), (unused, family) -> {
-            family.histograms().remove(Labels.of("node", node, "of", which));
+            family.histograms().remove(labels(tags));
             return family.histograms().isEmpty() ? null : family;
         });
+    }
+
+    private static Labels labels(Tags tags) {
+        return Labels.of(
+                tags.stream().map(Tag::getKey).toList(),
+                tags.stream().map(Tag::getValue).toList());
     }
 
     private static String withUnit(String name) {

@@ -68,6 +68,10 @@ record HttpReply(int status, String type, String body, Map<String, String> extra
         return new HttpReply(OK, JSON, json + "\n", Map.of());
     }
 
+    static HttpReply json(String json) {
+        return new HttpReply(OK, JSON, json + "\n", Map.of());
+    }
+
     static HttpReply metrics(String text) {
         return new HttpReply(OK, PROMETHEUS, text, Map.of());
     }

@@ -1,9 +1,9 @@
 package dev.gyre.stream.http;
 
 import dev.gyre.core.Monitoring;
-import dev.gyre.stream.control.SourceStatus;
-import dev.gyre.stream.node.SourceMeters;
-import java.util.List;
+import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.node.JobMeters;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongConsumer;
@@ -11,14 +11,25 @@ import java.util.function.LongConsumer;
 /** One scrape of a job's meters in the text format of Prometheus, with the names that they have in a cluster. */
 final class PrometheusText implements Monitoring {
     /** The lines of each meter, which the format requires to be adjacent. */
-    private final TreeMap<String, StringBuilder> meters = new TreeMap<>();
+    private final SortedMap<String, StringBuilder> meters;
 
-    private PrometheusText() {}
+    /** The labels of this view, each followed by a comma. */
+    private final String labels;
 
-    static String of(List<SourceStatus> sources) {
-        var text = new PrometheusText();
-        sources.forEach(status -> new SourceMeters(text, status.source()).update(status));
-        return text.meters.isEmpty() ? "# The job has not started yet.\n" : String.join("", text.meters.values());
+    private PrometheusText(SortedMap<String, StringBuilder> meters, String labels) {
+        this.meters = meters;
+        this.labels = labels;
+    }
+
+    static String of(JobMetrics metrics) {
+        var text = new PrometheusText(new TreeMap<>(), "");
+        new JobMeters(text, metrics.job()).update(metrics);
+        return String.join("", text.meters.values());
+    }
+
+    @Override
+    public Monitoring withMeterLabel(String label, String value) {
+        return new PrometheusText(meters, labels + label(label, value) + ",");
     }
 
     @Override
@@ -32,9 +43,12 @@ final class PrometheusText implements Monitoring {
     }
 
     private void add(String name, String type, String help, String which, String value) {
-        var label = which.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
         var header = "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n";
         meters.computeIfAbsent(name, absent -> new StringBuilder(header))
-                .append(name + "{of=\"" + label + "\"} " + value + "\n");
+                .append(name + "{" + labels + label("of", which) + "} " + value + "\n");
+    }
+
+    private static String label(String name, String value) {
+        return name + "=\"" + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + "\"";
     }
 }

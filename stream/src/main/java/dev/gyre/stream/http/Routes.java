@@ -90,7 +90,8 @@ final class Routes implements HttpHandler {
         post("/savepoint", this::savepoint, FOLDER);
         get("/graph", query -> HttpReply.text(running.job().describe()));
         get("/graph.svg", query -> HttpReply.drawing(running.job().toSvg()));
-        get("/metrics", query -> HttpReply.metrics(PrometheusText.of(running.sources())));
+        get("/metrics", query -> HttpReply.metrics(PrometheusText.of(running.metrics())));
+        get("/metrics.json", query -> HttpReply.json(running.metrics().toJson()));
         // The page contains nothing about the job, and has to load before it can ask for a token.
         routes.put("/", new Route("GET", Optional.empty(), List.of(), query -> HttpReply.page()));
     }

@@ -6,8 +6,9 @@ import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.node.JobSettings;
-import dev.gyre.stream.node.SourceBoard;
+import dev.gyre.stream.node.MetricsBoard;
 import dev.gyre.stream.stage.OperatorNotice;
 import java.time.Duration;
 import java.util.Collection;
@@ -33,7 +34,7 @@ public final class JobLifecycle {
     /** By worker, the latest notices of its operators. */
     private final ConcurrentSkipListMap<Integer, List<OperatorNotice>> notices = new ConcurrentSkipListMap<>();
 
-    private final SourceBoard sourceBoard = new SourceBoard();
+    private final MetricsBoard metricsBoard = new MetricsBoard();
     private final Gate gate;
 
     private volatile Optional<CommittedSnapshot> lastSnapshot = Optional.empty();
@@ -112,7 +113,12 @@ public final class JobLifecycle {
 
     /** Returns the status of each source over all workers. */
     public List<SourceStatus> sources() {
-        return sourceBoard.sources();
+        return metricsBoard.sources();
+    }
+
+    /** Returns the metrics of the job. They exist once the workers are {@linkplain #awaitWorkers registered}. */
+    public JobMetrics metrics() {
+        return metricsBoard.metrics().orElseThrow();
     }
 
     /** Returns whether an earlier run had left the job complete. */
@@ -154,8 +160,8 @@ public final class JobLifecycle {
         }
 
         @Override
-        public SourceBoard sourceBoard() {
-            return sourceBoard;
+        public MetricsBoard metricsBoard() {
+            return metricsBoard;
         }
 
         @Override

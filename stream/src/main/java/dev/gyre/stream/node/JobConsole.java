@@ -49,6 +49,12 @@ public final class JobConsole implements Service<JobControl, Void> {
                     submit(new Request.Resume(nextId()), new JobControl.ResumeJobOk(), message);
                 case JobControl.JobStatus() -> replyWithStatus(message);
                 case JobControl.JobGraph() -> network.reply(message, graph);
+                case JobControl.JobMetrics(var withGraph) -> {
+                    var metrics = job.metrics();
+                    var svg = Boolean.TRUE.equals(withGraph) ? graph.svg() : null;
+                    network.reply(message, new JobControl.JobMetricsOk(metrics, svg));
+                }
+                case JobControl.JobMetricsOk reply -> throw notARequest();
                 case JobControl.RescaleOk reply -> throw notARequest();
                 case JobControl.ResumeJobOk reply -> throw notARequest();
                 case JobControl.JobStatusOk reply -> throw notARequest();

@@ -47,6 +47,23 @@ public sealed interface JobControl {
      */
     record JobGraphOk(String text, String svg) implements JobControl {}
 
+    /**
+     * Requests the job's metrics.
+     *
+     * @param withGraph whether the reply should include a drawing of them; null means false
+     */
+    @Requires(Role.READ)
+    record JobMetrics(@Nullable Boolean withGraph) implements JobControl {}
+
+    /**
+     * The reply to {@link JobMetrics}.
+     *
+     * @param svg the job's graph with the metrics on it, as an SVG document; null unless it was requested
+     */
+    record JobMetricsOk(
+            dev.gyre.stream.metrics.JobMetrics metrics,
+            @Nullable String svg) implements JobControl {}
+
     /** Requests the job's status. */
     @Requires(Role.READ)
     record JobStatus() implements JobControl {}

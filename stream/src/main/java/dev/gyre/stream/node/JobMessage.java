@@ -32,10 +32,10 @@ public sealed interface JobMessage {
     /**
      * A worker's report to the coordinator. Nodes other than the leader ignore it.
      *
-     * @param sources with a heartbeat in a cluster, the condition of the worker's sources
+     * @param sources with a heartbeat in a cluster, the worker's metrics
      */
     @Requires(Role.MEMBER)
-    record Reported(int worker, Report report, Optional<SourceReport> sources) implements JobMessage {}
+    record Reported(int worker, Report report, Optional<MetricsReport> sources) implements JobMessage {}
 
     /** A worker's observation for the coordinator. Nodes other than the leader ignore it. */
     @Requires(Role.MEMBER)
@@ -44,10 +44,10 @@ public sealed interface JobMessage {
     /**
      * The coordinator's request to repeat all reports that are still valid, with its notice for the status.
      *
-     * @param sources in a cluster, the condition of the sources at all workers, for the receiver's status
+     * @param sources in a cluster, the metrics of all workers, for the receiver's status
      */
     @Requires(Role.MEMBER)
-    record Solicited(Solicitation solicitation, Optional<String> notice, Optional<SourceReport> sources)
+    record Solicited(Solicitation solicitation, Optional<String> notice, Optional<MetricsReport> sources)
             implements JobMessage {}
 
     /** A client's request. {@link Request.Status} requires the read role, and all others the admin role. */

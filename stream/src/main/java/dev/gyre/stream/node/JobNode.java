@@ -18,6 +18,7 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
+import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.control.Answer;
@@ -34,6 +35,7 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.Solicitation;
 import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.FrameTransport;
 import java.time.Duration;
@@ -77,13 +79,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final SavepointWriter savepoints;
     private final JobLog jobLog;
     private final InitialSavepoint initialSavepoint;
-    private final SourceBoard sourceBoard;
-    private final SourceMonitor sourceMonitor;
-    /** In a cluster, the condition of the sources at all workers that a leader has sent last. */
-    private Optional<SourceReport> leadersSources = Optional.empty();
-    /** When that report is outdated. It outlasts an election, so that the figures do not drop to this node's own. */
-    private long leadersSourcesExpireNanos;
-
+    private final JobMonitor monitor;
+    private Optional<AutoscaleDriver> autoscaler = Optional.empty();
     private Optional<String> leader = Optional.empty();
     private boolean isReadPending;
     private boolean isRefused;
@@ -154,14 +151,14 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.parts =
                 new SnapshotParts(settings.stores().open(home), node.nodeIds().indexOf(node.nodeId()));
         this.savepoints = new SavepointWriter(node, state, parts.store(), this::ask);
-        this.sourceBoard = settings.watcher().sourceBoard();
-        this.sourceMonitor = new SourceMonitor(node, node.nodeIds().indexOf(node.nodeId()), sourceBoard);
+        this.monitor =
+                new JobMonitor(node, settings, state, () -> node.nodeIds().indexOf(node.nodeId()), this::isLeader);
         this.supervisor = new WorkerSupervisor(
                 node,
                 settings,
                 parts,
                 state,
-                sourceMonitor,
+                monitor.worker(),
                 this::sendReport,
                 this::sendObservation,
                 delay -> node.timers().after(delay, new Signal.Turn()),
@@ -192,6 +189,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 beginWhenCaughtUp();
                 reconcileMembers();
                 supervisor.tick();
+                monitor.tick();
+                autoscaler.ifPresent(driver -> driver.tick(isLeader() && supervisor.hasBegun()));
                 savepoints.renewLease();
                 coordinate(new ControlInput.Tick());
             }
@@ -212,7 +211,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             case JobMessage.Linked(var link) -> supervisor.transport().receiveLinkMessage(message.src(), link);
             case JobMessage.Reported(var worker, var report, var sources) -> {
                 if (isMember(message.src())) {
-                    sources.ifPresent(own -> sourceBoard.put(worker, own));
+                    sources.ifPresent(own -> monitor.receiveFromWorker(worker, own));
                     reported(worker, report);
                 }
             }
@@ -223,9 +222,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             }
             case JobMessage.Solicited(var solicitation, var notice, var sources) -> {
                 coordinator.showNotice(notice);
-                leadersSources = sources;
-                leadersSourcesExpireNanos = node.nowNanos()
-                        + 2 * settings.control().heartbeatTimeout().toNanos();
+                monitor.receiveFromLeader(sources);
                 supervisor.repeat();
             }
             case JobMessage.Asked(var request) -> ask(request, message);
@@ -263,6 +260,12 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             coordinator.lackSavepoint();
             initialSavepoint.missing(reason);
         });
+        return this;
+    }
+
+    /** Makes the job scale itself, if {@code policy} is present. Call this right after construction. */
+    public JobNode autoscaled(Optional<AutoscalerSettings> policy) {
+        autoscaler = policy.map(present -> new AutoscaleDriver(node, present, state, monitor, this::ask));
         return this;
     }
 
@@ -318,24 +321,18 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         var notices = new ArrayList<>(jobLog.exclusions());
         initialSavepoint.notice().ifPresent(notices::add);
         notices.addAll(supervisor.notices());
-        notices.addAll(sourceReport().notices());
+        notices.addAll(monitor.sources().notices());
         return notices;
     }
 
     /** Returns the status of each source over all workers. A node that is cut off knows only its own worker. */
     public List<SourceStatus> sources() {
-        return sourceReport().sources();
+        return monitor.sources().sources();
     }
 
-    private SourceReport sourceReport() {
-        if (settings.startsTogether()) {
-            return sourceBoard.sum();
-        }
-        sourceBoard.retain(worker ->
-                worker == supervisor.id() || (isLeader() && state.alive().contains(worker)));
-        return leadersSources
-                .filter(report -> !isLeader() && node.nowNanos() - leadersSourcesExpireNanos < 0)
-                .orElseGet(sourceBoard::sum);
+    /** Returns the metrics over all workers. A node that is cut off knows only its own worker. */
+    public JobMetrics metrics() {
+        return monitor.metrics();
     }
 
     private void retryRequests() {
@@ -388,8 +385,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         if (leader.get().equals(node.nodeId())) {
             reported(supervisor.id(), report);
         } else {
-            boolean hasSources = report instanceof Report.Alive && !settings.startsTogether();
-            var sources = Optional.of(sourceMonitor.latest()).filter(own -> hasSources);
+            var sources = report instanceof Report.Alive ? monitor.reportForLeader() : Optional.<MetricsReport>empty();
             node.network().send(leader.get(), new JobMessage.Reported(supervisor.id(), report, sources));
         }
     }
@@ -411,6 +407,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     log.debug("{}: {} -> {}", node.nodeId(), entry, decision);
                     if (supervisor.hasBegun()) {
                         jobLog.decided(decision);
+                        monitor.decided(decision);
                     }
                     supervisor.apply(decision);
                     if (supervisor.hasBegun() && isLeader()) {
@@ -505,7 +502,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     }
 
     private void solicit(Solicitation solicitation) {
-        var sources = settings.startsTogether() ? Optional.<SourceReport>empty() : Optional.of(sourceReport());
+        var sources = monitor.reportForFollowers();
         for (int worker : solicitation.workers()) {
             if (worker == supervisor.id()) {
                 node.signals().send(new Signal.Repeat());

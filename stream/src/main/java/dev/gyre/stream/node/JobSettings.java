@@ -149,9 +149,9 @@ public record JobSettings(
             return List.of(notices);
         }
 
-        /** Called once for the board on which this node publishes the condition of its sources. */
-        default SourceBoard sourceBoard() {
-            return new SourceBoard();
+        /** Called once for the board on which this node publishes its metrics. */
+        default MetricsBoard metricsBoard() {
+            return new MetricsBoard();
         }
 
         /** Called when a snapshot has been committed. */

@@ -67,7 +67,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final WorkerIncarnation incarnation;
     private final StepScheduler steps;
     private final PartitionDiscovery discovery;
-    private final SourceMonitor sourceMonitor;
+    private final WorkerMonitor monitor;
     private final SnapshotRequester snapshotRequester;
     private final SnapshotParts parts;
     private final FrameTransport transport;
@@ -99,7 +99,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             JobSettings settings,
             SnapshotParts parts,
             ControlState state,
-            SourceMonitor sourceMonitor,
+            WorkerMonitor monitor,
             Consumer<Report> coordinator,
             Consumer<Observation> observations,
             Consumer<Duration> stepTimer,
@@ -119,7 +119,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         this.transport = settings.transportMode()
                 .open(new FrameTransport.Context(node, new FrameSender(node), transportTimer, this));
         this.discovery = new PartitionDiscovery(settings, state, node.nodeId(), workerId, observations);
-        this.sourceMonitor = sourceMonitor;
+        this.monitor = monitor;
         this.snapshotRequester = new SnapshotRequester(settings.control(), state, observations);
         this.observations = observations;
         this.outputFolders = new OutputFolders(settings, program, state, node.nodeIds(), workerId);
@@ -179,13 +179,15 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
         guarded(() -> {
             long now = node.nowNanos();
+            monitor.stepBegins();
             boolean isBusy = NonInlinedCall.get(() -> current.step(now, node::nowNanos));
+            monitor.stepEnded(isBusy);
             heap.check(current::keyedOperators);
             if (discovery.wakeAt() <= now) {
                 discovery.listDueSources(current, reports, now);
             }
-            if (sourceMonitor.isDue(now)) {
-                sampleSources();
+            if (monitor.isDue(now)) {
+                measure();
             }
             snapshotRequester.update(generation, current.pendingOutput());
             if (isBusy) {
@@ -269,16 +271,15 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         if (current != null) {
             guarded(() -> snapshotRequester.repeat(generation, current.pendingOutput()));
         }
-        if (sourceMonitor.isDue(node.nowNanos())) {
-            sampleSources();
+        if (monitor.isDue(node.nowNanos())) {
+            measure();
         }
     }
 
-    /** Measures the sources. The nodes of a process share the source objects, so only one asks for warnings. */
-    private void sampleSources() {
-        var current = worker;
-        if (current != null) {
-            guarded(() -> sourceMonitor.sample(current.sources(), !settings.startsTogether() || discovery.isLister()));
+    /** Measures the worker. The nodes of a process share the source objects, so only one asks for warnings. */
+    private void measure() {
+        if (worker != null) {
+            guarded(() -> monitor.sample(!settings.startsTogether() || discovery.isLister()));
         }
     }
 
@@ -325,7 +326,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         var current = worker;
         worker = null;
         if (current != null) {
-            sourceMonitor.end(current.sources(), state.phase() == JobPhase.COMPLETE);
+            monitor.end(state.phase() == JobPhase.COMPLETE);
             current.close();
         }
     }
@@ -408,7 +409,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
 
     private void stop(boolean isComplete) {
         if (isComplete) {
-            sampleSources(); // for the warnings of the last partitions
+            measure(); // for the warnings of the last partitions
         }
         closeWorker();
         if (hasBegun()) {
@@ -599,7 +600,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 this::scheduleStep,
                 discovery::isMissing);
         worker = new Worker(settings.plan(), setup, output);
-        sourceMonitor.begin(worker.sources());
+        monitor.begin(worker.stages());
         return worker;
     }
 

@@ -53,6 +53,13 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         return operator instanceof FailedRecordSkipper guard ? guard.next : operator;
     }
 
+    /** Returns whether {@code operator} guards another vertex of the graph, whose name it shares. */
+    public static boolean isSeparateGuard(Operator operator) {
+        return operator instanceof SourceGuard
+                || operator instanceof JoinFilter
+                || (operator instanceof FailedRecordSkipper guard && guard.guardsSink);
+    }
+
     @Override
     public void record(Object key, int hash, Object value, long time) {
         try {
@@ -94,6 +101,26 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         return failures.notice();
     }
 
+    @Override
+    public long recordsOut(long recordsIn) {
+        return (guardsSink ? recordsIn : next.recordsOut(recordsIn - failures.count)) + failures.diverted();
+    }
+
+    @Override
+    public long lateRecords() {
+        return guardsSink ? 0 : next.lateRecords();
+    }
+
+    @Override
+    public long failedRecords() {
+        return failures.count;
+    }
+
+    @Override
+    public long currentWatermark(long inputWatermark) {
+        return guardsSink ? inputWatermark : next.currentWatermark(inputWatermark);
+    }
+
     /** The number of failed records and a description of the last one, for the job's status. */
     private static final class FailureCount {
         final boolean diverts;
@@ -107,6 +134,10 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         void add(FailedRecord<Object> failed) {
             count++;
             last = DisplayText.of(failed.record()) + "\", " + DisplayText.of(failed.exception());
+        }
+
+        long diverted() {
+            return diverts ? count : 0;
         }
 
         Optional<Notice> notice() {
@@ -146,6 +177,16 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         public Optional<Notice> notice() {
             return failures.notice();
         }
+
+        @Override
+        public long recordsOut(long recordsIn) {
+            return recordsIn - failures.count + failures.diverted();
+        }
+
+        @Override
+        public long failedRecords() {
+            return failures.count;
+        }
     }
 
     /** The guard for a source, which directly follows it and takes the input that it rejects. */
@@ -178,17 +219,31 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         public Optional<Notice> notice() {
             return failures.notice();
         }
+
+        @Override
+        public long recordsOut(long recordsIn) {
+            return recordsIn + failures.diverted();
+        }
+
+        @Override
+        public long failedRecords() {
+            return failures.count;
+        }
     }
 
     /** The branch that passes on only the records that have not failed. */
     public static final class SuccessBranch extends Operator {
+        private long dropped;
+
         public SuccessBranch(Operator next) {
             super(next);
         }
 
         @Override
         public void record(Object key, int hash, Object value, long time) {
-            if (!(value instanceof Failed)) {
+            if (value instanceof Failed) {
+                dropped++;
+            } else {
                 next.record(key, hash, value, time);
             }
         }
@@ -197,10 +252,17 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         public void numbers(Numbers numbers) {
             next.numbers(numbers);
         }
+
+        @Override
+        public long recordsOut(long recordsIn) {
+            return recordsIn - dropped;
+        }
     }
 
     /** The branch that passes on only the failed records, each as a {@link FailedRecord}. */
     public static final class FailureBranch extends Operator implements FanOut.Selective {
+        private long emitted;
+
         public FailureBranch(Operator next) {
             super(next);
         }
@@ -208,6 +270,7 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         @Override
         public void record(Object key, int hash, Object value, long time) {
             if (value instanceof Failed(var failed)) {
+                emitted++;
                 next.record(key, hash, failed, time);
             }
         }
@@ -220,5 +283,10 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
 
         @Override
         public void numbers(Numbers numbers) {}
+
+        @Override
+        public long recordsOut(long recordsIn) {
+            return emitted;
+        }
     }
 }

@@ -14,6 +14,7 @@ public final class HandlerOperator extends Operator implements Output<Object> {
     private int hash;
     private long time = NO_TIME;
     private long lastWatermark = NO_TIME;
+    private long emitted;
 
     public HandlerOperator(Supplier<Handler<Object, Object>> factory, Operator next) {
         super(next);
@@ -50,11 +51,18 @@ public final class HandlerOperator extends Operator implements Output<Object> {
 
     @Override
     public void emit(Object value) {
+        emitted++;
         next.record(key, hash, value, time);
     }
 
     @Override
     public void emit(Object value, long ownTime) {
+        emitted++;
         next.record(key, hash, value, ownTime);
+    }
+
+    @Override
+    public long recordsOut(long recordsIn) {
+        return emitted;
     }
 }

@@ -19,6 +19,7 @@ import dev.gyre.stream.state.StateTable;
 import dev.gyre.stream.state.StateTypeSignature;
 import dev.gyre.stream.state.TypeCheck;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +69,9 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     /** The state at the barrier of groups that were changed before the current snapshot could write them. */
     private final @Nullable GroupState[] frozen;
 
+    /** By group, the size of the sections that hold it in the latest snapshot. */
+    private final long[] storedBytes;
+
     private final int shift;
     private @Nullable GroupSnapshotOutput output;
     /** The groups that the current snapshot has yet to write, or null if no snapshot is in progress. */
@@ -104,6 +108,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         this.unchanged = new BitSet(groups);
         this.incremental = new BitSet(groups);
         this.frozen = new GroupState[groups];
+        this.storedBytes = new long[groups];
         this.shift = Assignment.shiftOf(groups);
     }
 
@@ -314,7 +319,9 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         if (state == null || (isStored && output.reuse(name, group))) {
             return;
         }
-        if (!state.isEmpty()) {
+        if (state.isEmpty()) {
+            storedBytes[group] = 0;
+        } else {
             var to = output;
             NonInlinedCall.run(() -> write(group, state, to)); // or each caller would be compiled with all codecs
             if (!output.isForSnapshot()) {
@@ -340,7 +347,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
                 changing.observeChangedTypes(keyTypes, stateTypes);
                 checkTypes();
                 changing.writeChanges(changes.get());
-                to.end();
+                storedBytes[group] += to.end();
                 return;
             }
         }
@@ -348,6 +355,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         checkTypes();
         state.write(to.begin(name, group));
         int bytes = to.end();
+        storedBytes[group] = bytes;
         if (owned(group) instanceof IncrementalState live) {
             live.recordFullSize(bytes);
         }
@@ -405,6 +413,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         var writable = groups[group];
         var state = writable == null ? unseal(group) : writable;
         groups[group] = null; // the new owner has it
+        storedBytes[group] = 0;
         return state.isEmpty() ? Optional.empty() : Optional.of(state);
     }
 
@@ -495,6 +504,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
      * @param bytes the size of the group's full section
      */
     public final void markStored(int group, int bytes) {
+        storedBytes[group] = bytes;
         unchanged.set(group);
         incremental.set(group);
         if (sealed[group] instanceof IncrementalState state) {
@@ -554,6 +564,21 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
      */
     public final Optional<PermanentFailure> explain(ClassCastException failure) {
         return typeCheck == null ? Optional.empty() : typeCheck.explain(failure, stateTypes);
+    }
+
+    /** Returns the number of {@linkplain GroupState#entries entries} in all owned groups. */
+    public final long stateEntries() {
+        long entries = 0;
+        for (int group = 0; group < groups.length; group++) {
+            var state = owned(group);
+            entries += state == null ? 0 : state.entries();
+        }
+        return entries;
+    }
+
+    /** Returns the size of the owned groups in the latest snapshot. A group that has moved here since then counts as 0. */
+    public final long storedBytes() {
+        return Arrays.stream(storedBytes).sum();
     }
 
     @Override

@@ -8,15 +8,24 @@ public final class LateSplit {
 
     /** The branch that passes on only the records that are not late. */
     public static final class OnTime extends Operator {
+        private long dropped;
+
         public OnTime(Operator next) {
             super(next);
         }
 
         @Override
         public void record(Object key, int hash, Object value, long time) {
-            if (!(value instanceof LateRecord)) {
+            if (value instanceof LateRecord) {
+                dropped++;
+            } else {
                 next.record(key, hash, value, time);
             }
+        }
+
+        @Override
+        public long recordsOut(long recordsIn) {
+            return recordsIn - dropped;
         }
     }
 
@@ -28,6 +37,7 @@ public final class LateSplit {
     public static final class TooLate extends Operator implements FanOut.Selective {
         private final int side;
         private boolean isIdleSent;
+        private long emitted;
 
         public TooLate(int side, Operator next) {
             super(next);
@@ -38,6 +48,7 @@ public final class LateSplit {
         public void record(Object key, int hash, Object value, long time) {
             if (value instanceof LateRecord(var late, int from) && from == side) {
                 isIdleSent = false;
+                emitted++;
                 next.record(key, hash, late, time);
             }
         }
@@ -85,6 +96,11 @@ public final class LateSplit {
         public void endBatch() {
             next.endBatch();
             idle();
+        }
+
+        @Override
+        public long recordsOut(long recordsIn) {
+            return emitted;
         }
     }
 }

@@ -123,4 +123,27 @@ public abstract class Operator {
     public void end() {
         next.end();
     }
+
+    /**
+     * Returns how many records this operator has passed on, given how many it has received. An operator that passes on
+     * exactly one for each needs no counter. Any other overrides this, and counts whichever case is rarer.
+     */
+    public long recordsOut(long recordsIn) {
+        return recordsIn;
+    }
+
+    /** Returns how many records this operator has dropped or diverted because they were late. */
+    public long lateRecords() {
+        return 0;
+    }
+
+    /** Returns how many records this operator has skipped or diverted because they failed. */
+    public long failedRecords() {
+        return 0;
+    }
+
+    /** Returns the watermark that this operator has reached, given that of its input. */
+    public long currentWatermark(long inputWatermark) {
+        return inputWatermark;
+    }
 }

@@ -12,6 +12,7 @@ public final class Split extends Operator implements IntConsumer, FanOut.Selecti
     private final int branch;
     private final BiConsumer<Object, IntConsumer> router;
     private boolean isSelected;
+    private long emitted;
 
     /**
      * Creates the operator for one branch.
@@ -29,6 +30,7 @@ public final class Split extends Operator implements IntConsumer, FanOut.Selecti
     @Override
     public void record(Object key, int hash, Object value, long time) {
         if (selects(value)) {
+            emitted++;
             next.record(key, hash, value, time);
         }
     }
@@ -36,6 +38,7 @@ public final class Split extends Operator implements IntConsumer, FanOut.Selecti
     @Override
     public void offer(Object key, int hash, Object value, long time, UnaryOperator<Object> copier) {
         if (selects(value)) {
+            emitted++;
             next.record(key, hash, copier.apply(value), time);
         }
     }
@@ -57,5 +60,10 @@ public final class Split extends Operator implements IntConsumer, FanOut.Selecti
                     + ", but the branches are numbered from 0 to " + (branches - 1));
         }
         isSelected |= chosen == branch;
+    }
+
+    @Override
+    public long recordsOut(long recordsIn) {
+        return emitted;
     }
 }

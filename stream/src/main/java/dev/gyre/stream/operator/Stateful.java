@@ -26,6 +26,7 @@ public final class Stateful extends KeyedStateOperator<SlotTable> implements Sta
     private Object key = NO_KEY;
     private int hash;
     private long time;
+    private long emitted;
 
     public Stateful(
             String name,
@@ -79,11 +80,13 @@ public final class Stateful extends KeyedStateOperator<SlotTable> implements Sta
 
     @Override
     public void emit(Object value) {
+        emitted++;
         next.record(key, hash, value, time);
     }
 
     @Override
     public void emit(Object value, long ownTime) {
+        emitted++;
         next.record(key, hash, value, ownTime);
     }
 
@@ -100,5 +103,10 @@ public final class Stateful extends KeyedStateOperator<SlotTable> implements Sta
     @Override
     protected SlotTable readChanges(SlotTable state, ValueReader in) {
         return state.readFrom(in);
+    }
+
+    @Override
+    public long recordsOut(long recordsIn) {
+        return emitted;
     }
 }

@@ -42,6 +42,7 @@ public final class Stateless {
     /** Passes on the records that match a predicate. */
     public static final class Filter extends Operator {
         private final Predicate<Object> predicate;
+        private long emitted;
 
         public Filter(Predicate<Object> predicate, Operator next) {
             super(next);
@@ -57,14 +58,21 @@ public final class Stateless {
                 throw RecordFailure.of(this, value, e);
             }
             if (passes) {
+                emitted++;
                 next.record(key, hash, value, time);
             }
+        }
+
+        @Override
+        public long recordsOut(long recordsIn) {
+            return emitted;
         }
     }
 
     /** Replaces each value with the result of a function, or drops the record if the result is empty. */
     public static final class FilterMap extends Operator {
         private final Function<Object, Optional<Object>> function;
+        private long emitted;
 
         public FilterMap(Function<Object, Optional<Object>> function, Operator next) {
             super(next);
@@ -80,8 +88,14 @@ public final class Stateless {
                 throw RecordFailure.of(this, value, e);
             }
             if (result.isPresent()) {
+                emitted++;
                 next.record(key, hash, result.get(), time);
             }
+        }
+
+        @Override
+        public long recordsOut(long recordsIn) {
+            return emitted;
         }
     }
 
@@ -91,6 +105,7 @@ public final class Stateless {
         private Object key = NO_KEY;
         private int hash;
         private long time;
+        private long emitted;
 
         public FlatMap(BiConsumer<Object, Output<Object>> function, Operator next) {
             super(next);
@@ -111,12 +126,19 @@ public final class Stateless {
 
         @Override
         public void emit(Object value) {
+            emitted++;
             next.record(key, hash, value, time);
         }
 
         @Override
         public void emit(Object value, long ownTime) {
+            emitted++;
             next.record(key, hash, value, ownTime);
+        }
+
+        @Override
+        public long recordsOut(long recordsIn) {
+            return emitted;
         }
     }
 

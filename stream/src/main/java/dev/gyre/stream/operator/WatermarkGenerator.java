@@ -52,6 +52,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     private Optional<String> unitWarning = Optional.empty();
 
     private boolean isUnitChecked;
+    private long late;
     private final Tally droppedLate = new Tally();
     private final Tally droppedEarly = new Tally();
     private final Tally unconfirmedJumps = new Tally();
@@ -153,9 +154,12 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             return;
         }
         boolean isLate = findsLate && time <= (isStrict ? watermarkOf(partition.latest) : partition.lateThrough);
-        if (isLate && !bounds.keepsLate()) {
-            droppedLate.add(time);
-            return;
+        if (isLate) {
+            late++;
+            if (!bounds.keepsLate()) {
+                droppedLate.add(time);
+                return;
+            }
         }
         next.record(key, hash, isLate ? new LateRecord(value) : value, time);
     }
@@ -357,6 +361,21 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         return unitWarning.isEmpty() && slowest.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Notice(0, unitWarning.orElse(""), slowest));
+    }
+
+    @Override
+    public long recordsOut(long recordsIn) {
+        return recordsIn - droppedLate.count - droppedEarly.count;
+    }
+
+    @Override
+    public long lateRecords() {
+        return late;
+    }
+
+    @Override
+    public long currentWatermark(long inputWatermark) {
+        return lastWatermark;
     }
 
     @Override

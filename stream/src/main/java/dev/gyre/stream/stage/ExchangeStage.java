@@ -54,6 +54,7 @@ public final class ExchangeStage extends Stage {
 
     private boolean isLeaving;
     private long handOverNanos;
+    private long recordsIn;
 
     /**
      * Creates the stage.
@@ -96,6 +97,16 @@ public final class ExchangeStage extends Stage {
         return plan.kind() == IntakeKind.LOCAL ? head.downstreamWatermark() : intake.frontier();
     }
 
+    @Override
+    long recordsIn() {
+        return recordsIn;
+    }
+
+    @Override
+    long inputWatermark() {
+        return intake.frontier();
+    }
+
     /** Prepares the stage of a joining worker. The worker sends the marker itself, before any other item. */
     public void join(Rescale rescale) {
         version = rescale.version();
@@ -116,7 +127,8 @@ public final class ExchangeStage extends Stage {
 
     /** Processes one item or a part of one, if there is one and the chain has room. Returns whether it did. */
     public boolean step(LongSupplier clock) {
-        return chain.isReady() && processNext(clock);
+        backpressured.set(!chain.isReady(), clock);
+        return !backpressured.holds() && processNext(clock);
     }
 
     /** Processes one item or a part of one, whether or not the chain has room. Returns false if there is none. */
@@ -126,11 +138,12 @@ public final class ExchangeStage extends Stage {
             debloater.idle();
             return false;
         }
+        long before = clock.getAsLong();
         try {
             if (item == null) {
-                NonInlinedCall.run(() -> fireTimers(clock.getAsLong()));
+                NonInlinedCall.run(() -> fireTimers(before));
             } else if (item instanceof Records records) {
-                process(records, clock);
+                process(records, before, clock);
             } else {
                 NonInlinedCall.run(() -> process(item, clock));
             }
@@ -139,6 +152,7 @@ public final class ExchangeStage extends Stage {
         } catch (Exception | Error e) {
             throw chain.failure(name(), e);
         }
+        busyNanos += clock.getAsLong() - before;
         hasUnflushed = true;
         return true;
     }
@@ -167,7 +181,7 @@ public final class ExchangeStage extends Stage {
         sayGoodbye();
     }
 
-    private void process(Records records, LongSupplier clock) {
+    private void process(Records records, long before, LongSupplier clock) {
         int left = records.size() - offset;
         boolean isWriting = chain.mayWriteOnChange();
         int limit = isWriting ? Math.min(batchSize.size(), RECORDS_WHILE_WRITING) : batchSize.size();
@@ -175,7 +189,7 @@ public final class ExchangeStage extends Stage {
         if (!keyedNames.isEmpty()) {
             CollisionWarning.setOperators(keyedNames);
         }
-        long before = clock.getAsLong();
+        recordsIn += count;
         NonInlinedCall.run(() -> feeders[intake.edge()].feed(records, offset, offset + count));
         long after = clock.getAsLong();
         if (!isWriting) { // that would say nothing about the records that follow

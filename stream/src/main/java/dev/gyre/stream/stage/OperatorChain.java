@@ -32,6 +32,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -46,6 +47,7 @@ import java.util.stream.Collectors;
  * @param generatorVertices the vertex of each of those
  * @param names the name of each operator, for error messages and notices
  * @param noticeProviders the operators that can have notices
+ * @param byVertex the operator of each vertex that has one, by the vertex's id
  */
 public record OperatorChain(
         List<Operator> heads,
@@ -55,7 +57,8 @@ public record OperatorChain(
         List<AbstractWatermarkGenerator> watermarkGenerators,
         List<Vertex> generatorVertices,
         Map<Operator, String> names,
-        List<NoticeSource> noticeProviders) {
+        List<NoticeSource> noticeProviders,
+        Map<Integer, Operator> byVertex) {
     /** The interval at which a full sink is polled. Sinks do not signal when they are ready again. */
     public static final long SINK_POLL_NANOS = 1_000_000;
 
@@ -293,12 +296,16 @@ public record OperatorChain(
                     new ArrayList<>(),
                     new ArrayList<>(),
                     new IdentityHashMap<>(),
-                    new ArrayList<>());
+                    new ArrayList<>(),
+                    new TreeMap<>());
             var next = downstreamOf(root, chain);
             if (root.part() instanceof Vertex.Part.Exchanges(var factory)) {
                 var ports = factory.create(site, next);
                 ports.forEach(port -> register(port, root, chain));
                 chain.heads.addAll(ports);
+                if (ports.size() > 1) { // a join, as opposed to an exchange that only feeds the next vertex
+                    chain.byVertex.put(root.id(), ports.getFirst());
+                }
             } else {
                 chain.heads.add(next);
             }
@@ -322,6 +329,7 @@ public record OperatorChain(
                     var next = downstreamOf(vertex, chain);
                     var operator = callUserCode(vertex, () -> factory.create(site, next));
                     register(operator, vertex, chain);
+                    chain.byVertex.put(vertex.id(), operator);
                     yield operator;
                 }
                 case Vertex.Part.Writes(var sink, var onError) -> open(vertex, sink, onError, chain);
@@ -339,6 +347,7 @@ public record OperatorChain(
             var end = new SinkOperator(
                     vertex.name(), callUserCode(vertex, () -> opener.open(vertex.name(), sink, onError)));
             chain.sinks.add(end);
+            chain.byVertex.put(vertex.id(), end);
             chain.names.put(end, vertex.name());
             return end;
         }

@@ -60,6 +60,9 @@ public final class PartitionReaders {
     private int cursor;
     private boolean hadMore;
 
+    /** The records that a partition has emitted since it was opened, and its lag at the last {@link #sample}. */
+    record Progress(String partition, long records, Lag lag) {}
+
     /** A partition that is being read. */
     private static final class Reader {
         final String name;
@@ -68,6 +71,9 @@ public final class PartitionReaders {
         long polledAt = Long.MIN_VALUE;
         ReadStatus status = ReadStatus.CAUGHT_UP;
         boolean isForgotten;
+        long emitted;
+        /** The lag at the last {@link #sample}. */
+        Lag lag = Lag.UNKNOWN;
 
         Reader(String name, Source.Partition<Object> partition) {
             this.name = name;
@@ -227,7 +233,9 @@ public final class PartitionReaders {
         hadMore = false;
         next.polledAt = nowNanos;
         long emittedBefore = output.emitted();
-        switch (NonInlinedCall.get(() -> next.partition.poll(output, max))) {
+        var polled = NonInlinedCall.get(() -> next.partition.poll(output, max));
+        next.emitted += output.emitted() - emittedBefore;
+        switch (polled) {
             case Polled.More more -> hadMore = true;
             case Polled.Later(var waitNanos) -> next.wakeAt = nowNanos + Math.max(1, waitNanos);
             case Polled.Finished over
@@ -278,12 +286,20 @@ public final class PartitionReaders {
             }
             var lag = Lag.UNKNOWN;
             for (var reader : open) {
-                lag = lag.plus(reader.partition.inputLag());
+                reader.lag = reader.partition.inputLag();
+                lag = lag.plus(reader.lag);
                 warnings.addAll(reader.partition.partitionWarnings());
             }
             warnings.addAll(finalWarnings);
             return new SourceSample(open.size(), unreachable.size(), lag, List.copyOf(warnings));
         });
+    }
+
+    /** Returns how far each open partition has been read. This calls no user code. */
+    List<Progress> progress() {
+        return open.stream()
+                .map(reader -> new Progress(reader.name, reader.emitted, reader.lag))
+                .toList();
     }
 
     private List<String> namesWith(ReadStatus status) {

@@ -8,6 +8,7 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.NonInlinedCall;
+import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.state.CollisionWarning;
 import java.util.Map;
@@ -43,7 +44,6 @@ public final class SourceStage extends Stage {
     private boolean mayGetPartitions;
 
     private boolean sentIdle;
-    private boolean wasBackpressured;
 
     /** Creates the stage of {@code source}, without any partitions. */
     public SourceStage(
@@ -68,6 +68,16 @@ public final class SourceStage extends Stage {
     /** Returns the number of records that the partitions have emitted. */
     public long emitted() {
         return output.emitted();
+    }
+
+    @Override
+    long recordsIn() {
+        return emitted();
+    }
+
+    @Override
+    long inputWatermark() {
+        return Operator.NO_TIME;
     }
 
     /** Drops a partition that the job has forgotten. Do not call this before a rescale has been committed. */
@@ -101,10 +111,11 @@ public final class SourceStage extends Stage {
 
     private boolean read(long nowNanos, LongSupplier clock) {
         if (partitions.isEmpty()) {
+            backpressured.set(false, clock);
             announceNoPartitions();
             return false;
         }
-        if (wasBackpressured) {
+        if (backpressured.holds()) {
             head.partitionEvent(new PartitionEvent.Resumed(nowNanos));
         }
         if (!keyedNames.isEmpty()) {
@@ -114,12 +125,15 @@ public final class SourceStage extends Stage {
         int asked = Math.min(maxRecords, batchSize.size());
         boolean hasRead = !isPaused && chain.isReady() && partitions.poll(nowNanos, asked);
         if (hasRead) {
+            backpressured.set(false, () -> before);
             batchSize.record(partitions.hadMore() ? asked : 1, clock.getAsLong() - before);
             NonInlinedCall.run(head::endBatch);
+            busyNanos += clock.getAsLong() - before;
             maxRecords = chain.maxRecordsAfter(partitions.hadMore() ? asked : 0);
         }
-        wasBackpressured = !chain.isReady();
-        boolean isQuiet = !wasBackpressured && (!hasRead || (!partitions.isEmpty() && partitions.isNoneDue(nowNanos)));
+        backpressured.set(!chain.isReady(), clock);
+        boolean isQuiet =
+                !backpressured.holds() && (!hasRead || (!partitions.isEmpty() && partitions.isNoneDue(nowNanos)));
         if (isQuiet) {
             head.partitionEvent(new PartitionEvent.Quiet(nowNanos));
         }

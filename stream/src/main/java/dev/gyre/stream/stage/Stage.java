@@ -14,6 +14,10 @@ public abstract sealed class Stage permits SourceStage, ExchangeStage {
 
     final Operator head;
     final AdaptiveBatchSize batchSize = new AdaptiveBatchSize();
+    /** The time during which the chain had no room for output. */
+    final TimeInState backpressured = new TimeInState();
+    /** The time spent in the chain and, in a source stage, in the source. */
+    long busyNanos;
     /** The version of the latest rescale portion whose marker this stage has sent. */
     long version;
 
@@ -40,6 +44,12 @@ public abstract sealed class Stage permits SourceStage, ExchangeStage {
     public final String name() {
         return plan.root().name();
     }
+
+    /** Returns the number of records that have entered the chain. */
+    abstract long recordsIn();
+
+    /** Returns the watermark that has entered the chain, or {@link Operator#NO_TIME}. */
+    abstract long inputWatermark();
 
     /** Returns whether the stage has sent and received everything that moves up to the given version. */
     abstract boolean hasRescaled(long toVersion);

@@ -36,6 +36,16 @@ public final class Stages {
         return exchanges;
     }
 
+    /** Returns the sources, then the exchanges. */
+    List<Stage> all() {
+        return all;
+    }
+
+    /** Returns whether some stage had no room for its output when it last tried to run. */
+    boolean isBackpressured() {
+        return !holdsForAll(stage -> !stage.backpressured.holds());
+    }
+
     public int size() {
         return all.size();
     }

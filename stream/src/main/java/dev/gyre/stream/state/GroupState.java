@@ -8,6 +8,9 @@ public interface GroupState {
     /** Returns whether this state equals that of a new key group, and so needs to be neither stored nor migrated. */
     boolean isEmpty();
 
+    /** Returns the number of keys. A key counts once for each window in which it has an accumulator of its own. */
+    long entries();
+
     /**
      * Reports the types of the keys, and of those values whose type the user chose. A table of plain numbers or strings
      * may pass on just one of its entries; any other state passes on all of them.

@@ -37,8 +37,14 @@ public interface StateTable extends GroupState {
         return size() == 0;
     }
 
+    @Override
+    default long entries() {
+        return size();
+    }
+
     /** Returns the value of {@code key}, or null if it has none. */
-    @Nullable Object get(Object key, int hash);
+    @Nullable
+    Object get(Object key, int hash);
 
     /**
      * Sets the value of {@code key}.

@@ -44,7 +44,8 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
      * The table of the selected window if there is just one and it has not fired. This saves two loads in the common
      * case.
      */
-    @Nullable SlotTable onlyTable;
+    @Nullable
+    SlotTable onlyTable;
 
     /** The consecutive windows that were selected last, among which records that are out of order alternate. */
     private final List<Pane> recent = new ArrayList<>(0);
@@ -112,6 +113,19 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     @Override
     int size() {
         return pending.size() + fired.size();
+    }
+
+    @Override
+    public long entries() {
+        return entries(pending.values()) + entries(fired.values());
+    }
+
+    private static long entries(Iterable<Pane> panes) {
+        long entries = 0;
+        for (var pane : panes) {
+            entries += pane.table.size();
+        }
+        return entries;
     }
 
     /**

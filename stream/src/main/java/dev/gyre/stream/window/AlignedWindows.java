@@ -96,6 +96,7 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
     @Override
     public void fire(AlignedWindowState.Pane pane, Object key, int hash, Object accumulator) {
         var result = Aggregates.result(aggregate, accumulator, lateness > 0, types);
+        emitted++;
         next.record(key, hash, new WindowResult<>(pane.start, pane.end(), result), pane.last);
     }
 

@@ -57,7 +57,10 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
     /** The key groups below this one have already processed the watermark that is being approached. */
     private int advancedGroups;
 
-    private long dropped;
+    /** The number of records passed on. Subclasses count their own. */
+    long emitted;
+
+    private long late;
     private long lastDroppedTime;
     /** An empty group that is as far in time as any that was re-keyed, so that nothing closed opens again. */
     private @Nullable G furthestMoved;
@@ -91,6 +94,11 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
         abstract int size();
 
         abstract void writeEntries(ValueWriter out);
+
+        @Override
+        public long entries() {
+            return size();
+        }
 
         /** Reads and adds one of the entries that {@link #writeEntries} has written. */
         abstract void readEntry(ValueReader in);
@@ -239,10 +247,11 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
 
     /** Diverts or drops a late record of the given input. */
     final void handleLate(int side, Object key, int hash, Object value, long time) {
+        late += value instanceof PreAggregatedValue partial ? partial.records() : 1;
         if (keepsLate) {
+            emitted++;
             next.record(key, hash, new LateRecord(value, side), time);
         } else {
-            dropped += value instanceof PreAggregatedValue partial ? partial.records() : 1;
             lastDroppedTime = time;
         }
     }
@@ -250,14 +259,24 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
     @Override
     public Optional<Notice> notice() {
         boolean feedsUpdates = lateness > 0 && readers == Readers.SOME_WINDOWS;
-        if (dropped == 0) {
+        if (late == 0 || keepsLate) {
             return feedsUpdates ? Optional.of(new Notice(0, FEEDS_UPDATES)) : Optional.empty();
         }
         return Optional.of(new Notice(
-                dropped,
+                late,
                 "were late and were dropped, most recently one with timestamp " + EventTime.instant(lastDroppedTime)
                         + " at watermark " + EventTime.instant(watermark)
                         + ": wait longer with maxOutOfOrderness(…) or allowedLateness(…), or divert them with lateTo(…)"
                         + (feedsUpdates ? ". The operator also " + FEEDS_UPDATES : "")));
+    }
+
+    @Override
+    public final long recordsOut(long recordsIn) {
+        return emitted;
+    }
+
+    @Override
+    public final long lateRecords() {
+        return late;
     }
 }

@@ -33,6 +33,7 @@ public abstract class JoinOperator<G extends EventTimeOperator.TimedGroup> exten
 
     /** Applies the join function to {@code own}, a record of {@code side}, and its partner, and emits the result. */
     final void emitPair(int side, Object key, int hash, Object own, Object other, long time) {
+        emitted++;
         next.record(key, hash, side == LEFT ? function.apply(own, other) : function.apply(other, own), time);
     }
 

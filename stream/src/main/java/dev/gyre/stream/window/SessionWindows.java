@@ -57,6 +57,7 @@ public final class SessionWindows extends EventTimeOperator<SessionWindowState> 
     @Override
     public void fire(KeySessions.Session session) {
         var result = Aggregates.result(aggregate, session.accumulator, lateness > 0, types);
+        emitted++;
         next.record(
                 session.owner.key,
                 session.owner.hash,

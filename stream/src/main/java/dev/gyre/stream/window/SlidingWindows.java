@@ -297,6 +297,7 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
 
     private void emit(Object key, int hash, long start, long last, Object accumulator) {
         var result = Aggregates.result(aggregate, accumulator, lateness > 0, types);
+        emitted++;
         next.record(key, hash, new WindowResult<>(start, EventTime.plus(last, 1), result), last);
     }
 

@@ -182,11 +182,13 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
 
     @Override
     public void emit(Object value) {
+        emitted++;
         next.record(entry.key, entry.hash, value, outTime);
     }
 
     @Override
     public void emit(Object value, long ownTime) {
+        emitted++;
         next.record(entry.key, entry.hash, value, ownTime);
     }
 

@@ -283,6 +283,11 @@ public final class Worker {
         return stages.haveEnded();
     }
 
+    /** Returns all stages. */
+    public Stages stages() {
+        return stages;
+    }
+
     /** Returns the stages that read the sources. */
     public List<SourceStage> sources() {
         return stages.sources();

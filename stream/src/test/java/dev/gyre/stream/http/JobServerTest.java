@@ -2,14 +2,11 @@ package dev.gyre.stream.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
-import dev.gyre.stream.control.SourceStatus;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,23 +37,9 @@ class JobServerTest {
             var metrics = job.get("/metrics");
             assertThat(metrics.headers().firstValue("Content-Type").orElseThrow())
                     .contains("version=0.0.4");
-            assertThat(metrics.body()).contains("gyre_source_records_total{of=\"numbers\"} 100000\n");
+            assertThat(metrics.body())
+                    .contains("gyre_source_records_total{job_name=\"sums <&>\",of=\"numbers\"} 100000\n");
         }
-    }
-
-    @Test
-    void metricsGroupTheSourcesByMeterAndEscapeTheirNames() {
-        var text = PrometheusText.of(List.of(
-                SourceStatus.of("a\"\\", 1, 0, 5, 0, Lag.ofTime(Duration.ofMillis(1500))),
-                SourceStatus.of("b", 1, 0, 6, 0, Lag.UNKNOWN)));
-        assertThat(text)
-                .doesNotContain("lag_records", "lag_seconds{of=\"b\"}")
-                .contains("gyre_source_lag_seconds{of=\"a\\\"\\\\\"} 1.5\n")
-                .contains("""
-                        # TYPE gyre_source_records_total counter
-                        gyre_source_records_total{of="a\\"\\\\"} 5
-                        gyre_source_records_total{of="b"} 6
-                        """);
     }
 
     @Test

@@ -22,6 +22,11 @@ import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.metrics.OperatorMetrics;
+import dev.gyre.stream.metrics.PartitionMetrics;
+import dev.gyre.stream.metrics.Recommendation;
+import dev.gyre.stream.metrics.StageMetrics;
+import dev.gyre.stream.metrics.WorkerMetrics;
 import dev.gyre.stream.transport.CachingFrameCodec;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.JobFrameCodec;
@@ -52,9 +57,24 @@ class JobMessageTest {
             new Observation.SnapshotWanted(3, 9, true),
             new Observation.InputSeen(3, "lines", "/in at node n2", List.of("a"), List.of("b"), true, 1000));
 
-    private static final SourceReport SOURCES = new SourceReport(
+    private static final MetricsReport SOURCES = new MetricsReport(
             List.of(SourceStatus.of("lines", 2, 1, 300, 12.5, Lag.ofBytes(7))),
-            List.of(new SourceReport.Warning("lines", "a.log was truncated", 1)));
+            List.of(new MetricsReport.Warning("lines", "a.log was truncated", 1)),
+            Optional.of(new Measurements(
+                    List.of(new PartitionMetrics(
+                            "lines",
+                            "a.log",
+                            3,
+                            1.5,
+                            Optional.empty(),
+                            Optional.of(7L),
+                            Optional.empty(),
+                            Optional.of(9L))),
+                    List.of(new StageMetrics("lines", 5, 6, 0.5, 0.25)),
+                    List.of(new OperatorMetrics(
+                            "sum", "lines", 3, 2, 1.5, 1, 1, 0, Optional.of(9L), Optional.of(2L), Optional.empty())),
+                    List.of(new WorkerMetrics("n1", 20, 5, 6, 0.5, 0.25)))),
+            Optional.of(new Recommendation(4, "busy")));
 
     private static final List<Request> REQUESTS = List.of(
             new Request.SnapshotNow("r1"),

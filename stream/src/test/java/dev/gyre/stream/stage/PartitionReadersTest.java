@@ -56,7 +56,15 @@ class PartitionReadersTest {
         var holder = mock(AbstractWatermarkGenerator.class);
         when(holder.isPaused(anyString())).thenAnswer(call -> held.contains(call.<String>getArgument(0)));
         var chain = new OperatorChain(
-                List.of(holder), List.of(), List.of(), List.of(end), List.of(holder), List.of(), Map.of(), List.of());
+                List.of(holder),
+                List.of(),
+                List.of(),
+                List.of(end),
+                List.of(holder),
+                List.of(),
+                Map.of(),
+                List.of(),
+                Map.of());
         var output = new SourceOutput(new SinkOperator("read", (value, time) -> read.add((String) value)));
         var times = PartitionTimes.of(
                 Job.named("names", flow -> flow.source("names", new Names()).discard())

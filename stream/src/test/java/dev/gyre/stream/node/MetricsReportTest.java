@@ -4,20 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.control.SourceStatus;
-import dev.gyre.stream.node.SourceReport.Warning;
+import dev.gyre.stream.node.MetricsReport.Warning;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class SourceReportTest {
-    private static SourceReport of(Lag lag) {
-        return SourceReport.of(List.of(SourceStatus.of("in", 1, 0, 10, 2, lag)), List.of());
+class MetricsReportTest {
+    private static MetricsReport of(Lag lag) {
+        return MetricsReport.of(List.of(SourceStatus.of("in", 1, 0, 10, 2, lag)), List.of());
     }
 
     @Test
     void amountsAreAddedAndTheLongestTimeCounts() {
-        var sum = SourceReport.sum(List.of(
+        var sum = MetricsReport.sum(List.of(
                 of(Lag.ofRecords(3).plus(Lag.ofTime(Duration.ofSeconds(9)))),
                 of(Lag.ofRecords(4).plus(Lag.ofTime(Duration.ofSeconds(2)))),
                 of(Lag.ofBytes(-1)),
@@ -32,9 +32,9 @@ class SourceReportTest {
         var many = IntStream.range(0, 26)
                 .mapToObj(i -> new Warning("files", (char) ('a' + i) + ".log was truncated", 0))
                 .toList();
-        var notices = SourceReport.sum(List.of(
-                        SourceReport.of(List.of(), many),
-                        SourceReport.of(List.of(), List.of(new Warning("table", "a row is ahead", 0)))))
+        var notices = MetricsReport.sum(List.of(
+                        MetricsReport.of(List.of(), many),
+                        MetricsReport.of(List.of(), List.of(new Warning("table", "a row is ahead", 0)))))
                 .notices();
         assertThat(notices)
                 .hasSize(11)

@@ -1,23 +1,32 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.metrics.Recommendation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The status and the warnings of a job's sources, at one worker or at all of them. Its size is bounded, because it
- * travels with heartbeats.
+ * The measurements of a job and the warnings of its sources, at one worker or at all of them. Its size is bounded,
+ * because it travels with heartbeats.
  *
  * @param sources the status of each source, in order of name
  * @param warnings at most one warning of each kind
+ * @param measurements empty in most heartbeats, since they are large and change only once a second, and in all those of
+ *     earlier releases
+ * @param recommendation in the leader's report, the advice of the job's autoscaler
  */
-public record SourceReport(List<SourceStatus> sources, List<Warning> warnings) {
+public record MetricsReport(
+        List<SourceStatus> sources,
+        List<Warning> warnings,
+        Optional<Measurements> measurements,
+        Optional<Recommendation> recommendation) {
     /** The report of a node that has never had a worker. */
-    static final SourceReport EMPTY = new SourceReport(List.of(), List.of());
+    static final MetricsReport EMPTY = new MetricsReport(List.of(), List.of(), Optional.empty(), Optional.empty());
 
     /** The most kinds of warning for one source. Thousands of files may each have their own. */
     private static final int MAX_KINDS = 10;
@@ -47,7 +56,7 @@ public record SourceReport(List<SourceStatus> sources, List<Warning> warnings) {
     }
 
     /** Returns a report in which warnings of one kind, and those beyond the limit, are folded into one. */
-    static SourceReport of(Collection<SourceStatus> sources, List<Warning> warnings) {
+    static MetricsReport of(Collection<SourceStatus> sources, List<Warning> warnings) {
         var byKind = new LinkedHashMap<String, Warning>();
         var kindsBySource = new TreeMap<String, List<String>>();
         for (var warning : warnings) {
@@ -58,11 +67,12 @@ public record SourceReport(List<SourceStatus> sources, List<Warning> warnings) {
             }
             byKind.merge(kinds.contains(kind) ? kind : kinds.getLast(), warning, Warning::plus);
         }
-        return new SourceReport(List.copyOf(sources), List.copyOf(byKind.values()));
+        return new MetricsReport(
+                List.copyOf(sources), List.copyOf(byKind.values()), Optional.empty(), Optional.empty());
     }
 
-    /** Returns the reports of several workers as one. */
-    static SourceReport sum(Collection<SourceReport> reports) {
+    /** Returns the reports of several workers as one, without their measurements. */
+    static MetricsReport sum(Collection<MetricsReport> reports) {
         var sources = new TreeMap<String, SourceStatus>();
         var warnings = new ArrayList<Warning>();
         for (var report : reports) {
@@ -70,6 +80,19 @@ public record SourceReport(List<SourceStatus> sources, List<Warning> warnings) {
             warnings.addAll(report.warnings);
         }
         return of(sources.values(), warnings);
+    }
+
+    MetricsReport withMeasurements(Optional<Measurements> others) {
+        return new MetricsReport(sources, warnings, others, recommendation);
+    }
+
+    MetricsReport withRecommendation(Optional<Recommendation> other) {
+        return new MetricsReport(sources, warnings, measurements, other);
+    }
+
+    /** Returns this report, with the measurements of an earlier one from the same sender if it has none. */
+    MetricsReport after(MetricsReport earlier) {
+        return withMeasurements(measurements.or(earlier::measurements));
     }
 
     /** Returns the warnings as notices for the job's status. */

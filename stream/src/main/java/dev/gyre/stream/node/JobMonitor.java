@@ -1,0 +1,176 @@
+package dev.gyre.stream.node;
+
+import dev.gyre.core.NodeContext;
+import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.metrics.Recommendation;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+
+/**
+ * One node's view of a job's metrics.
+ *
+ * <p>The {@link WorkerMonitor} measures the node's own worker, and the {@link JobHistory} follows the job's decisions.
+ * Together they make up the node's meters. For the figures of the whole job, the workers' reports meet on a
+ * {@link MetricsBoard}. The nodes of one process share it. In a cluster, reports travel to the leader with the workers'
+ * heartbeats, and their sum returns with the leader's.
+ */
+final class JobMonitor {
+    private final NodeContext<?, ?> node;
+    private final ControlState state;
+    private final IntSupplier workerId;
+    private final BooleanSupplier isLeader;
+    private final boolean sharesBoard;
+    private final MetricsBoard board;
+    private final WorkerMonitor worker;
+    private final JobHistory history;
+    private final JobMeters meters;
+
+    /** How long the leader's report is used. It outlasts an election, so that figures do not drop to this node's own. */
+    private final long leadersLifetimeNanos;
+
+    private Optional<MetricsReport> leaders = Optional.empty();
+    private long leadersNanos;
+    private Optional<Recommendation> ownRecommendation = Optional.empty();
+    private long publishedNanos;
+    /** When measurements are next attached to a report for another node. */
+    private long attachAtNanos;
+
+    /**
+     * Creates the monitor.
+     *
+     * @param workerId returns the number of this node's worker, which is known before a worker is created
+     */
+    JobMonitor(
+            NodeContext<?, ?> node,
+            JobSettings settings,
+            ControlState state,
+            IntSupplier workerId,
+            BooleanSupplier isLeader) {
+        var job = settings.plan().manifest().job();
+        this.node = node;
+        this.state = state;
+        this.workerId = workerId;
+        this.isLeader = isLeader;
+        this.sharesBoard = settings.startsTogether();
+        this.board = settings.watcher().metricsBoard();
+        this.worker = new WorkerMonitor(node, settings.plan(), this::measured);
+        this.history = new JobHistory(job, state, node.nowNanos());
+        this.meters = new JobMeters(node.monitoring(), job);
+        this.leadersLifetimeNanos = 2 * settings.control().heartbeatTimeout().toNanos();
+        this.publishedNanos = node.nowNanos() - WorkerMonitor.INTERVAL_NANOS;
+        this.attachAtNanos = node.nowNanos();
+    }
+
+    WorkerMonitor worker() {
+        return worker;
+    }
+
+    private void measured(MetricsReport report) {
+        board.put(workerId.getAsInt(), report);
+        if (!isLeader.getAsBoolean()) {
+            attachAtNanos = node.nowNanos();
+        }
+        publish();
+    }
+
+    /** Takes note of a decision that has just been made, as opposed to one that is replayed from the log. */
+    void decided(Decision decision) {
+        history.decided(decision, node.nowNanos());
+        share();
+    }
+
+    /** Keeps the meters current while this node has no worker. */
+    void tick() {
+        if (node.nowNanos() - publishedNanos >= WorkerMonitor.INTERVAL_NANOS) {
+            publish();
+        }
+    }
+
+    /** Sets the advice of this node's autoscaler, which has one only while the node is the leader. */
+    void recommended(Optional<Recommendation> recommendation) {
+        ownRecommendation = recommendation;
+        share();
+    }
+
+    private void publish() {
+        publishedNanos = node.nowNanos();
+        share();
+        if (!sharesBoard) { // the nodes of one process have no meters of their own
+            var own = worker.latest();
+            meters.update(summary().with(own.sources(), own.measurements().orElse(Measurements.NONE)));
+        }
+    }
+
+    private void share() {
+        if (sharesBoard && isLeader.getAsBoolean()) {
+            board.put(summary());
+        }
+    }
+
+    private JobSummary summary() {
+        var recommendation = fromLeader().map(MetricsReport::recommendation).orElse(ownRecommendation);
+        return history.summary(recommendation, node.nowNanos());
+    }
+
+    /** Returns the report to send with a heartbeat to the leader. */
+    Optional<MetricsReport> reportForLeader() {
+        if (sharesBoard) {
+            return Optional.empty();
+        }
+        var own = worker.latest();
+        return Optional.of(mayAttach(2 * WorkerMonitor.INTERVAL_NANOS) ? own : own.withMeasurements(Optional.empty()));
+    }
+
+    /** Returns the report that the leader sends to the other nodes. */
+    Optional<MetricsReport> reportForFollowers() {
+        if (sharesBoard) {
+            return Optional.empty();
+        }
+        var sum = sources().withRecommendation(ownRecommendation);
+        return Optional.of(
+                mayAttach(WorkerMonitor.INTERVAL_NANOS)
+                        ? sum.withMeasurements(Optional.of(board.measurements()))
+                        : sum);
+    }
+
+    private boolean mayAttach(long pauseNanos) {
+        boolean isDue = node.nowNanos() - attachAtNanos >= 0;
+        if (isDue) {
+            attachAtNanos = node.nowNanos() + pauseNanos;
+        }
+        return isDue;
+    }
+
+    void receiveFromWorker(int from, MetricsReport report) {
+        board.put(from, report);
+    }
+
+    void receiveFromLeader(Optional<MetricsReport> report) {
+        var earlier = fromLeader().orElse(MetricsReport.EMPTY);
+        leaders = report.map(sum -> sum.after(earlier));
+        leadersNanos = node.nowNanos();
+    }
+
+    private Optional<MetricsReport> fromLeader() {
+        return leaders.filter(
+                report -> !isLeader.getAsBoolean() && node.nowNanos() - leadersNanos < leadersLifetimeNanos);
+    }
+
+    /** Returns the sources and their warnings over all workers. A node that is cut off knows only its own worker. */
+    MetricsReport sources() {
+        if (!sharesBoard) {
+            board.retain(id -> id == workerId.getAsInt()
+                    || (isLeader.getAsBoolean() && state.alive().contains(id)));
+        }
+        return fromLeader().orElseGet(board::sum);
+    }
+
+    /** Returns the metrics over all workers. A node that is cut off knows only its own worker. */
+    JobMetrics metrics() {
+        var report = sources();
+        return summary().with(report.sources(), report.measurements().orElseGet(board::measurements));
+    }
+}

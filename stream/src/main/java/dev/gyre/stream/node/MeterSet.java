@@ -1,0 +1,96 @@
+package dev.gyre.stream.node;
+
+import dev.gyre.core.Monitoring;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.function.DoubleConsumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Meters that are all set together, from totals. A meter is registered when it is first set, and removed when an update
+ * leaves it out, as happens to those of a finished partition.
+ */
+final class MeterSet {
+    private final Monitoring monitoring;
+    private final LinkedHashMap<Id, Series> series = new LinkedHashMap<>();
+
+    /** The values of the labels {@code of} and {@code partition}. */
+    record Subject(String of, Optional<String> partition) {
+        Subject(String of) {
+            this(of, Optional.empty());
+        }
+    }
+
+    private record Id(String name, Subject subject) {}
+
+    private static final class Series {
+        final DoubleConsumer setter;
+        boolean isSet;
+
+        Series(DoubleConsumer setter) {
+            this.setter = setter;
+        }
+    }
+
+    /** Turns totals into increments. A total that falls has begun again at 0. */
+    private static final class Total implements DoubleConsumer {
+        private final LongConsumer counter;
+        private long counted;
+
+        Total(LongConsumer counter) {
+            this.counter = counter;
+        }
+
+        @Override
+        public void accept(double value) {
+            long total = (long) value;
+            counter.accept(total < counted ? total : total - counted);
+            counted = total;
+        }
+    }
+
+    MeterSet(Monitoring monitoring) {
+        this.monitoring = monitoring;
+    }
+
+    void gauge(String name, String help, Subject subject, double value) {
+        set(
+                series.computeIfAbsent(
+                        new Id(name, subject), id -> new Series(view(subject).gauge(name, help, subject.of))),
+                value);
+    }
+
+    void counter(String name, String help, Subject subject, long total) {
+        var counter = series.computeIfAbsent(
+                new Id(name, subject), id -> new Series(new Total(view(subject).counter(name, help, subject.of))));
+        set(counter, (double) total);
+    }
+
+    private static void set(Series one, double value) {
+        one.setter.accept(value);
+        one.isSet = true;
+    }
+
+    boolean has(String name, Subject subject) {
+        return series.containsKey(new Id(name, subject));
+    }
+
+    /** Ends an update, and removes the meters that it has not set. */
+    void sweep() {
+        series.sequencedEntrySet().removeIf(entry -> {
+            var id = entry.getKey();
+            boolean isStale = !entry.getValue().isSet;
+            entry.getValue().isSet = false;
+            if (isStale) {
+                view(id.subject).unregisterMeter(id.name, id.subject.of);
+            }
+            return isStale;
+        });
+    }
+
+    private Monitoring view(Subject subject) {
+        return subject.partition
+                .map(name -> monitoring.withMeterLabel("partition", name))
+                .orElse(monitoring);
+    }
+}
