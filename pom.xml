@@ -39,6 +39,7 @@
     <module>connectors/kafka</module>
     <module>connectors/jdbc</module>
     <module>connectors/formats</module>
+    <module>connectors/s3</module>
     <module>connectors/flink</module>
     <module>connectors/orders</module>
     <module>examples</module>
@@ -135,6 +136,11 @@
       <dependency>
         <groupId>dev.gyre</groupId>
         <artifactId>gyre-jdbc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
+        <artifactId>gyre-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

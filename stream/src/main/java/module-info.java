@@ -24,6 +24,8 @@ module dev.gyre.stream {
     exports dev.gyre.stream.testing;
     exports dev.gyre.stream.writeahead;
 
+    uses dev.gyre.stream.snapshot.Bucket.Provider;
+
     opens dev.gyre.stream.control to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.http to

@@ -22,6 +22,7 @@ final class Project {
             "connectors/kafka",
             "connectors/jdbc",
             "connectors/formats",
+            "connectors/s3",
             "connectors/flink",
             "connectors/orders",
             "examples",

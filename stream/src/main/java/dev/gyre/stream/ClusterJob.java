@@ -18,8 +18,8 @@ import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.node.MembershipAdminMessage;
 import dev.gyre.stream.node.MembershipAdminService;
-import dev.gyre.stream.snapshot.DirectorySnapshots;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.TransportMode;
 import java.nio.file.Path;
@@ -185,8 +185,8 @@ public final class ClusterJob {
          * them. Use this if snapshots are too large to keep in the memory of every node. Each worker's live state must
          * still fit its heap.
          *
-         * <p>While the folder is unreachable, the job keeps running without snapshots and says so in its status. Choose
-         * the place of snapshots before the first start: existing ones are not moved.
+         * <p>While the folder is unreachable, the job keeps running without snapshots and says so in its status. A job
+         * that has its last snapshot elsewhere resumes from there. For a bucket, see {@link Job#snapshotsIn}.
          *
          * @param folder must exist, and show the same files at all nodes. Any number of jobs and clusters may share it
          */
@@ -235,10 +235,12 @@ public final class ClusterJob {
             return new Settings(workers, controllers, interval, timeout, timing, links, snapshots, folder, limit);
         }
 
-        private SnapshotStores stores(String job) {
-            return snapshotFolder
-                    .map(folder -> DirectorySnapshots.shared(folder, job))
-                    .orElseGet(() -> ReplicatedSnapshots.stores(snapshots));
+        private SnapshotStores stores(Job job) {
+            var replicated = ReplicatedSnapshots.stores(snapshots);
+            return job.snapshotLocation()
+                    .or(() -> snapshotFolder.map(SnapshotLocation::of))
+                    .map(location -> replicated.movedTo(location, job.name()))
+                    .orElse(replicated);
         }
 
         private ControlSettings control() {
@@ -299,7 +301,7 @@ public final class ClusterJob {
                 settings.timing(),
                 true,
                 settings.controllers(),
-                settings.stores(job.name()),
+                settings.stores(job),
                 () -> {},
                 new JobSettings.Watcher() {},
                 TransportMode.OverLinks.asBytes(settings.links(), job.plan(), job.types()),
@@ -317,7 +319,8 @@ public final class ClusterJob {
     /**
      * Runs this process as a node that has nothing but a job. Call it from {@code main}. Like {@link Node#run}, it
      * takes the node's addresses and data folder from the command line, and ends the process when the node stops. The
-     * node keeps running after the job has completed.
+     * node keeps running after the job has completed. If the environment variable {@code GYRE_SNAPSHOTS} is set, it
+     * names the {@linkplain SnapshotLocation location} of snapshots, in place of any that the program has chosen.
      *
      * <pre>{@code
      * public static void main(String[] arguments) {
@@ -344,7 +347,7 @@ public final class ClusterJob {
             LongSupplier records) {
         var groups = RaftGroups.embed(node);
         membership(node, groups);
-        var built = job.apply(node);
+        var built = SnapshotsVariable.applyTo(job.apply(node));
         return new JobConsole(node, embedJobNode(node, groups, built, settings), graph(built), records);
     }
 

@@ -1,11 +1,13 @@
 package dev.gyre.stream;
 
+import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
+import dev.gyre.stream.checkpoint.BucketReader;
 import dev.gyre.stream.checkpoint.SavepointFolder;
 import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.codec.Types;
@@ -17,6 +19,7 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.io.LogSource;
 import dev.gyre.stream.local.SnapshotCheck;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -58,8 +61,10 @@ public final class Job {
     private final SortedMap<String, Object> initialValues;
 
     private final Optional<Savepoint> savepoint;
-    /** The folder given to {@link #startingFrom}, if it did not exist. */
-    private final Optional<Path> missingFolder;
+    /** Why the savepoint given to {@link #startingFrom} is not available, if it is not. */
+    private final Optional<String> whyMissing;
+
+    private final Optional<SnapshotLocation> snapshotLocation;
 
     private final Optional<AutoscalerSettings> autoscaler;
 
@@ -69,11 +74,13 @@ public final class Job {
             Types types,
             SortedMap<String, Object> initialValues,
             Optional<Savepoint> savepoint,
-            Optional<Path> missingFolder,
+            Optional<String> whyMissing,
+            Optional<SnapshotLocation> snapshotLocation,
             Optional<AutoscalerSettings> autoscaler) {
         this.autoscaler = autoscaler;
+        this.snapshotLocation = snapshotLocation;
         this.savepoint = savepoint;
-        this.missingFolder = missingFolder;
+        this.whyMissing = whyMissing;
         this.name = name;
         this.plan = plan;
         this.types = types;
@@ -125,7 +132,34 @@ public final class Job {
                 graph.initialValues(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
+    }
+
+    /**
+     * Returns a copy of this job that keeps its snapshots in a bucket or a shared folder, whether it runs as a
+     * {@link LocalJob} or as a {@link ClusterJob}. This takes precedence over the folder in their settings.
+     *
+     * <pre>{@code
+     * Job durable = job.snapshotsIn(SnapshotLocation.of("s3://my-bucket/production"));
+     * }</pre>
+     *
+     * <p>A job that has snapshots elsewhere resumes from the last one there, and then deletes it. A job that starts with
+     * no data of its own resumes from the last snapshot in the bucket, and fences the cluster that wrote it. So two
+     * deployments of a job need different prefixes. See {@code docs/connectors/s3.md}.
+     *
+     * @throws IllegalStateException if the location is in a bucket, and {@code gyre-s3} is not on the class path
+     */
+    public Job snapshotsIn(SnapshotLocation location) {
+        if (location.folder().isEmpty()) {
+            location.open(); // reports a missing provider now
+        }
+        return new Job(name, plan, types, initialValues, savepoint, whyMissing, Optional.of(location), autoscaler);
+    }
+
+    /** Returns the location given to {@link #snapshotsIn}, if any. */
+    Optional<SnapshotLocation> snapshotLocation() {
+        return snapshotLocation;
     }
 
     /**
@@ -145,6 +179,41 @@ public final class Job {
      *     groups, or if the job reads a {@link LogSource}, whose positions are meaningless in another cluster
      */
     public Job startingFrom(Path folder) {
+        requireNoLogSource();
+        return Files.notExists(folder)
+                ? lacking(folder + " is not a savepoint: the folder does not exist")
+                : from(new SavepointFolder(folder).open(plan.groups()));
+    }
+
+    /**
+     * Returns a copy of this job that starts from a savepoint in a bucket, like {@link #startingFrom(Path)}. This method
+     * blocks while it reads the savepoint's listing. A prefix without objects, or a server that cannot be reached, is
+     * reported only when a job that needs the savepoint is started.
+     *
+     * @throws IllegalArgumentException as {@link #startingFrom(Path)} does
+     * @throws IllegalStateException if {@code gyre-s3} is not on the class path
+     */
+    public Job startingFrom(SnapshotLocation location) {
+        if (location.folder().isPresent()) {
+            return startingFrom(location.folder().get());
+        }
+        requireNoLogSource();
+        try {
+            return from(new BucketReader(location).savepoint(plan.groups()));
+        } catch (RpcError e) {
+            return lacking(e.text());
+        }
+    }
+
+    private Job from(Savepoint first) {
+        return new Job(name, plan, types, initialValues, Optional.of(first), Optional.empty(), snapshotLocation, autoscaler);
+    }
+
+    private Job lacking(String why) {
+        return new Job(name, plan, types, initialValues, Optional.empty(), Optional.of(why), snapshotLocation, autoscaler);
+    }
+
+    private void requireNoLogSource() {
         for (var vertex : plan.vertices()) {
             if (vertex.part() instanceof Vertex.Part.Reads(LogSource<?> log)) {
                 throw new IllegalArgumentException(
@@ -153,11 +222,6 @@ public final class Job {
                                 + " are meaningless in another cluster");
             }
         }
-        if (Files.notExists(folder)) {
-            return new Job(name, plan, types, initialValues, Optional.empty(), Optional.of(folder), autoscaler);
-        }
-        var opened = new SavepointFolder(folder).open(plan.groups());
-        return new Job(name, plan, types, initialValues, Optional.of(opened), Optional.empty(), autoscaler);
     }
 
     /**
@@ -174,7 +238,7 @@ public final class Job {
      * @see dev.gyre.stream.autoscale.Autoscaler
      */
     public Job autoscaled(AutoscalerSettings settings) {
-        return new Job(name, plan, types, initialValues, savepoint, missingFolder, Optional.of(settings));
+        return new Job(name, plan, types, initialValues, savepoint, whyMissing, snapshotLocation, Optional.of(settings));
     }
 
     /** Returns the settings given to {@link #autoscaled}, if any. */
@@ -201,8 +265,8 @@ public final class Job {
 
     /** Returns why the job cannot start without a snapshot of its own, if the folder of its savepoint did not exist. */
     Optional<String> missingSavepoint() {
-        return missingFolder.map(
-                folder -> folder + " is not a savepoint: the folder does not exist. Job \"" + name
+        return whyMissing.map(
+                why -> why + ". Job \"" + name
                         + "\" needs it until it has a snapshot of its own: correct the path, or remove the call of startingFrom");
     }
 
@@ -227,7 +291,24 @@ public final class Job {
      * @see LocalJob#check
      */
     public CompatibilityReport check(Path savepoint) {
-        return SnapshotCheck.dryRun(new SavepointFolder(savepoint).open(), plan, types);
+        return SnapshotCheck.dryRun(new SavepointFolder(savepoint).open(), Optional.empty(), plan, types);
+    }
+
+    /**
+     * Runs the dry run of {@link #check(Path)} on a savepoint in a bucket.
+     *
+     * @throws IllegalArgumentException if the location is not a complete savepoint, or cannot be read
+     * @throws IllegalStateException if the savepoint is damaged
+     */
+    public CompatibilityReport check(SnapshotLocation savepoint) {
+        if (savepoint.folder().isPresent()) {
+            return check(savepoint.folder().get());
+        }
+        try {
+            return SnapshotCheck.dryRun(new BucketReader(savepoint).savepoint(), Optional.of(savepoint), plan, types);
+        } catch (RpcError e) {
+            throw new IllegalArgumentException(e.text(), e);
+        }
     }
 
     /**

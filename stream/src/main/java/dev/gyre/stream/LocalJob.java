@@ -1,6 +1,7 @@
 package dev.gyre.stream;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.LocalClient;
 import dev.gyre.core.host.LocalHost;
@@ -10,6 +11,7 @@ import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
+import dev.gyre.stream.checkpoint.BucketReader;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlSettings;
@@ -27,6 +29,7 @@ import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.snapshot.DirectorySnapshots;
 import dev.gyre.stream.snapshot.MemorySnapshots;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.TransportMode;
@@ -269,17 +272,18 @@ public final class LocalJob implements AutoCloseable {
         }
     }
 
-    private LocalJob(Job job, Settings settings) {
+    private LocalJob(Job job, Settings settings, boolean isInBucket) {
         this.job = job;
         directory = settings.snapshots.map(DirectorySnapshots::new);
         var memory = new MemorySnapshots();
         stores = loop -> directory.map(folder -> folder.store(loop)).orElseGet(() -> memory.store(loop));
         lifecycle = new JobLifecycle(
                 settings.maxWorkers,
-                settings.data.isPresent() || job.readableSavepoint().isPresent(),
+                settings.data.isPresent() || job.readableSavepoint().isPresent() || isInBucket,
                 (own, adopted) -> own.isPresent()
                         ? refusal(job, new SnapshotCheck(own.get(), stores))
-                        : refusalOfFirstStart(job, adopted),
+                        : refusalOfFirstStart(job, adopted.filter(first -> !SnapshotLocation.isUrl(first.folder())))
+                                .filter(refusal -> !isInBucket),
                 failure -> permanentFailure = new JobException(job.name(), failure));
         var local = settings.data.map(LocalSettings.defaults()::dataIn).orElse(LocalSettings.defaults());
         host = LocalHost.of(settings.maxWorkers, local);
@@ -295,7 +299,7 @@ public final class LocalJob implements AutoCloseable {
                     TIMING,
                     settings.data.isPresent(),
                     1,
-                    SnapshotStores.of(stores.apply(loop)),
+                    located(SnapshotStores.of(stores.apply(loop))),
                     loop::run,
                     lifecycle.watcher(id.equals(LEADER)),
                     new TransportMode.Direct(),
@@ -310,6 +314,24 @@ public final class LocalJob implements AutoCloseable {
         }
     }
 
+    private SnapshotStores located(SnapshotStores own) {
+        return job.snapshotLocation()
+                .map(location -> own.movedTo(location, job.name()))
+                .orElse(own);
+    }
+
+    /** Returns whether the job's bucket has a job to resume, and reports a bucket that cannot be used. */
+    private static boolean isInBucket(Job job) {
+        try {
+            return job.snapshotLocation()
+                    .filter(location -> location.folder().isEmpty())
+                    .filter(location -> new BucketReader(location.ofJob(job.name())).holdsJob())
+                    .isPresent();
+        } catch (RpcError e) {
+            throw new JobException(job.name(), new PermanentFailure("snapshots", "cannot be stored: " + e.text(), e));
+        }
+    }
+
     private static Optional<RuntimeException> refusal(Job job, SnapshotCheck check) {
         return check.refusal(job.plan()).map(failure -> new JobException(job.name(), failure));
     }
@@ -318,7 +340,7 @@ public final class LocalJob implements AutoCloseable {
     private static Optional<RuntimeException> refusalOfFirstStart(Job job, Optional<Savepoint> savepoint) {
         return job.missingSavepoint()
                 .<RuntimeException>map(IllegalArgumentException::new)
-                .or(() -> savepoint.flatMap(first -> refusal(job, SnapshotCheck.of(first))));
+                .or(() -> savepoint.flatMap(first -> refusal(job, SnapshotCheck.of(first, job.snapshotLocation()))));
     }
 
     /** An executor that runs tasks on a node's thread. The snapshot store uses it to deliver its results. */
@@ -376,6 +398,7 @@ public final class LocalJob implements AutoCloseable {
      * those. A mismatch that shows later is thrown by {@link #await()}.
      *
      * @throws JobException if a source {@linkplain dev.gyre.stream.api.Source#checkInputAtStart cannot be read}, if the
+     *     job's {@linkplain Job#snapshotsIn bucket} cannot be used, if the
      *     job is durable or takes periodic snapshots and the initial value of some state cannot be serialized, or if
      *     the job does not fit the snapshot to resume from. The snapshot is left intact
      * @throws IllegalArgumentException if the settings have more workers than the job has key groups or fewer than its
@@ -394,12 +417,14 @@ public final class LocalJob implements AutoCloseable {
         }
         job.autoscaler().ifPresent(autoscaler -> checkBounds(job, autoscaler, settings));
         checkSources(job);
-        if (settings.data.filter(Files::exists).isEmpty()) { // otherwise only the control log tells what is needed
+        boolean isInBucket = isInBucket(job);
+        // With an earlier run, only the control log tells what is needed.
+        if (!isInBucket && settings.data.filter(Files::exists).isEmpty()) {
             refusalOfFirstStart(job, job.readableSavepoint()).ifPresent(refusal -> {
                 throw refusal;
             });
         }
-        var started = new LocalJob(job, settings);
+        var started = new LocalJob(job, settings, isInBucket);
         try {
             if (!started.lifecycle.awaitWorkers(TIMEOUT)) {
                 throw new IllegalStateException(
@@ -569,10 +594,21 @@ public final class LocalJob implements AutoCloseable {
      *     the future completes with {@link Answer.Elsewhere}
      */
     public CompletableFuture<Answer> savepoint(Path folder) {
-        return client.call(
-                        LEADER,
-                        new JobMessage.JobSavepoint(folder.toAbsolutePath().toString()),
-                        SAVEPOINT_TIMEOUT)
+        return savepointAt(folder.toAbsolutePath().toString());
+    }
+
+    /**
+     * Writes a savepoint into a bucket, like {@link #savepoint(Path)}.
+     *
+     * @param location a prefix that has no objects yet. If it names neither an endpoint nor a region, it is on the
+     *     server of the job's {@linkplain Job#snapshotsIn snapshots}
+     */
+    public CompletableFuture<Answer> savepoint(SnapshotLocation location) {
+        return savepointAt(location.toString());
+    }
+
+    private CompletableFuture<Answer> savepointAt(String place) {
+        return client.call(LEADER, new JobMessage.JobSavepoint(place), SAVEPOINT_TIMEOUT)
                 .thenApply(outcome -> answer(nextId(), outcome, false));
     }
 
@@ -595,13 +631,16 @@ public final class LocalJob implements AutoCloseable {
                     .or(job::readableSavepoint)
                     .orElseThrow(() -> new IllegalStateException("job \"" + job.name()
                             + "\" has no snapshot to check a program against: call snapshot() first"));
-            return SnapshotCheck.dryRun(first, next.plan(), next.types());
+            return SnapshotCheck.dryRun(first, job.snapshotLocation(), next.plan(), next.types());
         }
         var isChecked = new AtomicBoolean();
         try {
             var snapshot = leaseLastSnapshot();
             renewLease(snapshot, isChecked);
-            return new SnapshotCheck(snapshot, stores).dryRun(next.plan(), next.types());
+            return job.snapshotLocation()
+                    .map(location -> SnapshotCheck.of(snapshot, location.ofJob(job.name())))
+                    .orElseGet(() -> new SnapshotCheck(snapshot, stores))
+                    .dryRun(next.plan(), next.types());
         } finally {
             isChecked.set(true);
         }

@@ -3,13 +3,11 @@ package dev.gyre.stream.checkpoint;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
-import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.snapshot.SnapshotStore;
@@ -33,13 +31,7 @@ import java.util.function.Function;
  * @param path the folder
  */
 public record SavepointFolder(Path path) {
-    private static final String LISTING = "savepoint.json";
-    private static final int VERSION = 1;
-    private static final JsonRecords<Listing> JSON = JsonRecords.of(Listing.class);
-
-    /** The content of the listing. Its JSON type is part of the stored format. */
-    @JsonTypeName("manifest")
-    record Listing(int version, int groups, CommittedSnapshot snapshot) {}
+    private static final String LISTING = SavepointListing.NAME;
 
     /**
      * Opens the savepoint for a job, like {@link #open()}.
@@ -48,12 +40,7 @@ public record SavepointFolder(Path path) {
      * @throws IllegalArgumentException if the folder is not a complete savepoint, or does not fit the job
      */
     public Savepoint open(int groups) {
-        var savepoint = open();
-        if (savepoint.groups() != groups) {
-            throw new IllegalArgumentException("the savepoint in " + path + " has " + savepoint.groups()
-                    + " key groups, but the job has " + groups + ": pass the savepoint's number to Job.named");
-        }
-        return savepoint;
+        return SavepointListing.requireGroups(open(), groups);
     }
 
     /**
@@ -65,26 +52,23 @@ public record SavepointFolder(Path path) {
         if (Files.notExists(path)) {
             throw new IllegalArgumentException(path + " is not a savepoint: the folder does not exist");
         }
-        Listing listing;
+        byte[] listing;
         try {
-            listing = JSON.decode(Files.readAllBytes(path.resolve(LISTING)));
+            listing = Files.readAllBytes(path.resolve(LISTING));
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException(
                     path + " is not a savepoint, or not a complete one: it has no " + LISTING, e);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException e) {
             throw new IllegalArgumentException(path.resolve(LISTING) + " cannot be read: " + e, e);
         }
-        if (listing.version != VERSION) {
-            throw new IllegalArgumentException("the savepoint in " + path + " has version " + listing.version
-                    + ", but this program reads version " + VERSION + ": use the program that wrote it");
-        }
-        for (var object : listing.snapshot.objects()) {
+        var savepoint = SavepointListing.decode(listing, path.toAbsolutePath().toString());
+        for (var object : savepoint.snapshot().objects()) {
             if (!Files.isReadable(file(object))) {
                 throw new IllegalArgumentException(
                         "the savepoint in " + path + " lacks the file " + object + ": copy the whole folder");
             }
         }
-        return new Savepoint(path.toAbsolutePath().toString(), listing.groups, listing.snapshot);
+        return savepoint;
     }
 
     /**
@@ -136,7 +120,7 @@ public record SavepointFolder(Path path) {
     /** Writes the listing durably. Call this after all objects have been written. */
     public CommittedSnapshot complete(int groups, CommittedSnapshot snapshot) throws IOException {
         syncNames(path);
-        write(LISTING, 0, JSON.encode(new Listing(VERSION, groups, snapshot)));
+        write(LISTING, 0, SavepointListing.encode(groups, snapshot));
         syncNames(path);
         syncNames(path.resolve(".."));
         return snapshot;

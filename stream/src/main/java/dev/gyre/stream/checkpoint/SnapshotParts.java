@@ -6,6 +6,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.Report;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.snapshot.SnapshotStore.Stored;
 import dev.gyre.stream.snapshot.SnapshotStore.Writing;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,7 @@ public final class SnapshotParts {
     private static final long MAX_BYTES_IN_FLIGHT = 16 << 20;
 
     private final SnapshotStore store;
-    private final int workerId;
+    private final IntSupplier workerId;
 
     /** By snapshot, this worker's uploads whose snapshot is neither committed nor aborted. */
     private final TreeMap<Long, Upload> uploads = new TreeMap<>();
@@ -52,6 +54,11 @@ public final class SnapshotParts {
     }
 
     public SnapshotParts(SnapshotStore store, int workerId) {
+        this(store, () -> workerId);
+    }
+
+    /** Creates the parts of a worker whose number is -1 until it is known, which is before its first write. */
+    public SnapshotParts(SnapshotStore store, IntSupplier workerId) {
         this.store = store;
         this.workerId = workerId;
     }
@@ -65,6 +72,7 @@ public final class SnapshotParts {
      */
     public SnapshotStore storeToRestoreFrom(ControlState state, NodeContext<?, ?> node) {
         return state.savepoint()
+                .filter(first -> !SnapshotLocation.isUrl(first.folder()))
                 .map(first -> new SavepointFolder(Path.of(first.folder())).store(node::background))
                 .orElse(store);
     }
@@ -130,7 +138,8 @@ public final class SnapshotParts {
         if (upload != null && upload.stored != null) {
             upload.stored.whenDone(outcome -> {
                 if (outcome instanceof Outcome.Ok) {
-                    delete(upload.object);
+                    store.deleteAborted(upload.object)
+                            .whenDone(deleted -> log.debug("deletion of {}: {}", upload.object, deleted));
                 }
             });
         } else if (upload != null && upload.writing != null) {
@@ -160,7 +169,7 @@ public final class SnapshotParts {
      * needs. The first worker does this for all, and spares the objects of other clusters.
      */
     private void deleteOrphans(ControlState state, long committed) {
-        if (!store.isOfOneJob() || state.workers().isEmpty() || state.workers().getFirst() != workerId) {
+        if (!store.isOfOneJob() || state.workers().isEmpty() || state.workers().getFirst() != workerId.getAsInt()) {
             return;
         }
         var kept = new TreeSet<String>();
@@ -180,7 +189,7 @@ public final class SnapshotParts {
 
     /** Deletes an object if this worker wrote it. */
     private void delete(String object) {
-        if (object.contains("-of-" + workerId + "-")) {
+        if (object.contains("-of-" + workerId.getAsInt() + "-")) {
             store.delete(object).whenDone(outcome -> log.debug("deletion of {}: {}", object, outcome));
         }
     }

@@ -21,6 +21,12 @@ public record ClusterIdentity(String id, long lastUnnamedSnapshot) {
         return "snapshot-" + snapshot + "-by-" + id + "-of-" + worker + "-in-" + generation + "-" + incarnation;
     }
 
+    /** Returns the snapshot for which any cluster wrote an object, or empty if the name is not that of a part. */
+    public static Optional<Long> snapshotOfAny(String object) {
+        var name = OBJECT.matcher(object);
+        return name.matches() ? Optional.of(Long.parseLong(name.group(1))) : Optional.empty();
+    }
+
     /** Returns the snapshot for which this cluster wrote an object, or empty if the object is not this cluster's. */
     public Optional<Long> snapshotOf(String object) {
         var name = OBJECT.matcher(object);

@@ -51,6 +51,7 @@ final class ControlEntryPlanner {
     private long failedSince;
     private Optional<Savepoint> initialSavepoint = Optional.empty();
     private boolean lacksSavepoint;
+    private EntryGate gate = EntryGate.OPEN;
     private Optional<String> clusterId = Optional.empty();
     /** For each snapshot that is being copied to a savepoint, the time until which it is retained. */
     private final TreeMap<Long, Long> pinnedUntil = new TreeMap<>();
@@ -97,6 +98,10 @@ final class ControlEntryPlanner {
         initialSavepoint = Optional.of(savepoint);
     }
 
+    void passThrough(EntryGate entryGate) {
+        gate = entryGate;
+    }
+
     void lackSavepoint() {
         lacksSavepoint = true;
     }
@@ -129,11 +134,12 @@ final class ControlEntryPlanner {
         generation.age(state.generation(), nowNanos);
         retainsOnlyLast |= state.snapshotTrouble().isPresent();
         pinnedUntil.values().removeIf(until -> nowNanos - until >= 0);
-        if (state.generation() == 0 && initialSavepoint.isPresent()) {
-            return Optional.of(new ControlEntry.AdoptSavepoint(initialSavepoint.get()));
+        var origin = state.generation() == 0 ? gate.origin(initialSavepoint) : Optional.<Savepoint>empty();
+        if (origin.isPresent()) {
+            return Optional.of(new ControlEntry.AdoptSavepoint(origin.get()));
         }
         for (var rule : rules) {
-            var entry = rule.apply(nowNanos);
+            var entry = rule.apply(nowNanos).flatMap(gate::admit);
             if (entry.isPresent()) {
                 return entry;
             }
@@ -168,7 +174,8 @@ final class ControlEntryPlanner {
         return state.operation()
                 .filter(one -> one instanceof Operation.Rescaling && hasLasted(settings.rescaleTimeout(), nowNanos))
                 .map(one -> "a rescale takes longer than " + settings.rescaleTimeout() + ": " + one.describe())
-                .or(() -> heard.inputDispute(InputViews.NOTICE_AFTER, nowNanos));
+                .or(() -> heard.inputDispute(InputViews.NOTICE_AFTER, nowNanos))
+                .or(gate::notice);
     }
 
     /** Returns whether the current operation, or the absence of one, has lasted longer than {@code time}. */

@@ -144,6 +144,16 @@ public final class ControlState {
         return job.programs.of(worker).map(ProgramDescription::fingerprint).equals(Optional.of(program.fingerprint()));
     }
 
+    /** Returns the program of the latest incarnation of a worker, unless it has not described one. */
+    public Optional<ProgramDescription> programOf(int worker) {
+        return job.programs.of(worker);
+    }
+
+    /** Returns the program of the current generation, unless there is none or it is of an earlier release. */
+    public Optional<ProgramDescription> runningProgram() {
+        return job.programs.running();
+    }
+
     /** Returns whether a worker is registered and not lost. */
     public boolean isAlive(int worker) {
         return job.workers.isAlive(worker);

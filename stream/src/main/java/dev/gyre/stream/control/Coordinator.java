@@ -75,6 +75,11 @@ public final class Coordinator {
         planner.startFrom(savepoint);
     }
 
+    /** Has {@code gate} admit each entry before it is proposed. Call this before the first step. */
+    public void passThrough(EntryGate gate) {
+        planner.passThrough(gate);
+    }
+
     /** Keeps this coordinator from starting a job that has never run, because it cannot read the job's savepoint. */
     public void lackSavepoint() {
         planner.lackSavepoint();

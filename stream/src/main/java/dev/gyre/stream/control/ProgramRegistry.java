@@ -46,6 +46,10 @@ final class ProgramRegistry {
         return Optional.ofNullable(byWorker.get(worker));
     }
 
+    Optional<ProgramDescription> running() {
+        return current;
+    }
+
     /** Returns the program that took the last committed snapshot. */
     Optional<ProgramDescription> ofSnapshot() {
         return ofSnapshot;

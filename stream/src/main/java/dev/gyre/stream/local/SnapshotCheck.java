@@ -22,6 +22,10 @@ import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.io.LogSource;
 import dev.gyre.stream.manifest.Compatibility;
 import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.snapshot.Background;
+import dev.gyre.stream.snapshot.BucketSnapshots;
+import dev.gyre.stream.snapshot.DirectorySnapshots;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.stage.OperatorChain;
 import java.nio.file.Path;
@@ -61,8 +65,24 @@ public final class SnapshotCheck {
         });
     }
 
-    /** Returns the check of a savepoint. */
-    public static SnapshotCheck of(Savepoint savepoint) {
+    /** Returns the check of a snapshot in a bucket, or in a job's part of a shared folder. */
+    public static SnapshotCheck of(CommittedSnapshot snapshot, SnapshotLocation location) {
+        return new SnapshotCheck(
+                snapshot,
+                loop -> location.folder()
+                        .map(folder -> DirectorySnapshots.visiting(folder, Background.INLINE))
+                        .orElseGet(() -> new BucketSnapshots(location, Background.INLINE)));
+    }
+
+    /**
+     * Returns the check of a savepoint.
+     *
+     * @param known a location with the provider for a savepoint in a bucket
+     */
+    public static SnapshotCheck of(Savepoint savepoint, Optional<SnapshotLocation> known) {
+        if (SnapshotLocation.isUrl(savepoint.folder())) {
+            return of(savepoint.snapshot(), SnapshotLocation.resolve(savepoint.folder(), known));
+        }
         var folder = new SavepointFolder(Path.of(savepoint.folder()));
         return new SnapshotCheck(savepoint.snapshot(), loop -> folder.store(SnapshotCheck::readNow));
     }
@@ -97,7 +117,8 @@ public final class SnapshotCheck {
     }
 
     /** Runs the {@linkplain #dryRun(Plan, Types) dry run} for a savepoint, from which not every job can start. */
-    public static CompatibilityReport dryRun(Savepoint savepoint, Plan plan, Types types) {
+    public static CompatibilityReport dryRun(
+            Savepoint savepoint, Optional<SnapshotLocation> known, Plan plan, Types types) {
         var refusals = new ArrayList<Finding>();
         Compatibility.compareKeyGroups(savepoint.groups(), plan.program()).ifPresent(refusals::add);
         for (var vertex : plan.vertices()) {
@@ -109,7 +130,7 @@ public final class SnapshotCheck {
                                 + " cluster: upgrade the job on its own data folders instead"));
             }
         }
-        return of(savepoint).dryRun(plan, types, refusals);
+        return of(savepoint, known).dryRun(plan, types, refusals);
     }
 
     private CompatibilityReport dryRun(Plan plan, Types types, List<Finding> refusals) {

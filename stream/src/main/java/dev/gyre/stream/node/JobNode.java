@@ -21,6 +21,7 @@ import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.SnapshotParts;
+import dev.gyre.stream.checkpoint.SnapshotRouter;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlInput;
@@ -72,6 +73,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final RaftService<ControlEntry> raft;
     private final ControlState state;
     private final Coordinator coordinator;
+    private final SnapshotRouter stores;
     private final SnapshotParts parts;
     private final WorkerSupervisor supervisor;
     private final StartupMembership startupMembership;
@@ -148,9 +150,16 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.raft = groups.in(node)
                 .add(settings.startsTogether() ? withStorage : withStorage.admitting(), Signal.Decided::new);
         var home = new SnapshotStores.Home(node, groups, members, settings.timing(), settings.isDurable());
-        this.parts =
-                new SnapshotParts(settings.stores().open(home), node.nodeIds().indexOf(node.nodeId()));
-        this.savepoints = new SavepointWriter(node, state, parts.store(), this::ask);
+        this.stores = new SnapshotRouter(
+                settings.stores(),
+                home,
+                settings.plan(),
+                state,
+                () -> coordinate(new ControlInput.Tick()),
+                settings.watcher()::failed);
+        coordinator.passThrough(stores.gate());
+        this.parts = new SnapshotParts(stores, node.nodeIds().indexOf(node.nodeId()));
+        this.savepoints = new SavepointWriter(node, state, stores, settings.startsTogether(), this::ask);
         this.monitor =
                 new JobMonitor(node, settings, state, () -> node.nodeIds().indexOf(node.nodeId()), this::isLeader);
         this.supervisor = new WorkerSupervisor(
@@ -413,6 +422,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     if (supervisor.hasBegun() && isLeader()) {
                         startupMembership.apply(decision);
                     }
+                    stores.apply(decision, supervisor.hasBegun(), isLeader());
                     parts.apply(decision, state, supervisor.hasBegun());
                     settings.watcher().decided(term, decision);
                 });

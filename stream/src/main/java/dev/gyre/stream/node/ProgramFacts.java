@@ -1,20 +1,23 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.stream.checkpoint.LocationFact;
 import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 
 /** The facts about a job in which two nodes must agree before they exchange records. */
 final class ProgramFacts {
     private ProgramFacts() {}
 
     /** Describes a job. The order of its operators matters, because it determines the numbers of the edges. */
-    static ProgramDescription of(Plan plan) {
+    static ProgramDescription of(Plan plan, Optional<SnapshotLocation> snapshots) {
         var facts = new LinkedHashMap<String, String>();
         plan.vertices().forEach(vertex -> facts.put("operator " + (vertex.id() + 1), describe(vertex)));
         facts.putAll(plan.manifest().facts());
-        return ProgramDescription.of(plan.groups(), facts);
+        return LocationFact.describe(plan.groups(), snapshots, facts);
     }
 
     private static String describe(Vertex vertex) {

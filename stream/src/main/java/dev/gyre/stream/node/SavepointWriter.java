@@ -5,7 +5,8 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.checkpoint.Outcomes;
-import dev.gyre.stream.checkpoint.SavepointFolder;
+import dev.gyre.stream.checkpoint.SavepointOutput;
+import dev.gyre.stream.checkpoint.SnapshotRouter;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
@@ -13,7 +14,6 @@ import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.snapshot.SnapshotPart;
 import dev.gyre.stream.snapshot.SnapshotStore;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The writer of savepoints at the node that receives the request. It triggers a snapshot, and copies it from the
- * snapshot store into a folder while the job keeps running. One savepoint is written at a time.
+ * snapshot store into a folder or a bucket while the job keeps running. One savepoint is written at a time.
  *
  * <p>During the copy this node keeps renewing a lease on the snapshot at all nodes, so that no leader retires it. If
  * this node dies, the lease simply expires. If the snapshot is retired nevertheless, the copy fails and gets no
@@ -42,18 +42,21 @@ final class SavepointWriter {
 
     private final NodeContext<JobMessage, ?> node;
     private final ControlState state;
-    private final SnapshotStore store;
+    private final SnapshotRouter store;
+    private final boolean isLocal;
     private final Function<Request, Promise<Answer>> job;
     private @Nullable Copy current;
 
     SavepointWriter(
             NodeContext<JobMessage, ?> node,
             ControlState state,
-            SnapshotStore store,
+            SnapshotRouter store,
+            boolean isLocal,
             Function<Request, Promise<Answer>> job) {
         this.node = node;
         this.state = state;
         this.store = store;
+        this.isLocal = isLocal;
         this.job = job;
     }
 
@@ -63,16 +66,19 @@ final class SavepointWriter {
     Promise<Answer> write(String folder) {
         var id = Request.SnapshotNow.SAVEPOINT_PREFIX + node.nodeId() + "-"
                 + Long.toHexString(node.random().nextLong());
-        if (!isAbsolute(folder)) {
-            return refused(id, "the savepoint folder must be an absolute path, but was \"" + folder + "\"");
+        SavepointOutput wanted;
+        try {
+            wanted = SavepointOutput.of(folder, store.location(), isLocal, node::background);
+        } catch (IllegalArgumentException e) {
+            return refused(id, String.valueOf(e.getMessage()));
         }
-        var wanted = new SavepointFolder(Path.of(folder));
         if (current != null) {
-            return current.folder.equals(wanted)
+            return current.folder.place().equals(wanted.place())
                     ? current.answer
                     : refused(
                             id,
-                            "a savepoint is being written to " + current.folder.path() + ": retry when it is finished");
+                            "a savepoint is being written to " + current.folder.place()
+                                    + ": retry when it is finished");
         }
         var copy = new Copy(id, wanted);
         current = copy;
@@ -88,14 +94,6 @@ final class SavepointWriter {
                 .toList();
     }
 
-    private static boolean isAbsolute(String folder) {
-        try {
-            return Path.of(folder).isAbsolute();
-        } catch (InvalidPathException e) {
-            return false;
-        }
-    }
-
     private static Promise<Answer> refused(String id, String reason) {
         return Promise.of(new Outcome.Ok<>(new Answer.Refused(id, reason)));
     }
@@ -109,7 +107,7 @@ final class SavepointWriter {
 
     private final class Copy {
         private final String id;
-        private final SavepointFolder folder;
+        private final SavepointOutput folder;
         private final Promise<Answer> answer = new Promise<>();
         /** The objects that remain to be copied, each with the number of leading bytes that the snapshot needs. */
         private final NavigableMap<String, Long> ends = new TreeMap<>();
@@ -117,7 +115,7 @@ final class SavepointWriter {
         private OptionalLong inUse = OptionalLong.empty();
         private boolean hasFolder;
 
-        Copy(String id, SavepointFolder folder) {
+        Copy(String id, SavepointOutput folder) {
             this.id = id;
             this.folder = folder;
         }
@@ -136,8 +134,7 @@ final class SavepointWriter {
                 var snapshot = state.lastCommitted().orElseThrow();
                 inUse = OptionalLong.of(snapshot.snapshot());
                 renewLease();
-                var reserved = dataFolders();
-                after(node.background(() -> folder.create(reserved)), made -> {
+                after(folder.create(dataFolders()), made -> {
                     hasFolder = true;
                     measure(snapshot, 0);
                 });
@@ -162,8 +159,8 @@ final class SavepointWriter {
             if (ends.isEmpty()) {
                 int groups = state.snapshotGroups().orElse(state.groups());
                 after(
-                        node.background(() -> folder.complete(groups, snapshot)),
-                        saved -> end(new Answer.Done(id, "snapshot " + saved.snapshot() + " is in " + folder.path())));
+                        folder.complete(groups, snapshot),
+                        saved -> end(new Answer.Done(id, "snapshot " + saved.snapshot() + " is in " + folder.place())));
                 return;
             }
             var object = ends.firstKey();
@@ -171,7 +168,11 @@ final class SavepointWriter {
             after(
                     store.read(object, offset, length),
                     piece -> after(
-                            node.background(() -> folder.write(object, offset, piece)),
+                            folder.write(
+                                    object,
+                                    offset,
+                                    piece,
+                                    offset + length == ends.firstEntry().getValue()),
                             reached -> copy(snapshot, ends.remove(object, reached) ? 0 : reached)));
         }
 
@@ -180,11 +181,12 @@ final class SavepointWriter {
         }
 
         private void fail(RpcError error) {
+            folder.giveUp();
             end(
                     hasFolder
                             ? new Answer.Failed(
                                     id,
-                                    "the savepoint in " + folder.path() + " is incomplete: " + error.text()
+                                    "the savepoint in " + folder.place() + " is incomplete: " + error.text()
                                             + ". Delete the folder")
                             : new Answer.Refused(id, error.text()));
         }

@@ -4,6 +4,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Timer;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.checkpoint.LocationFact;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
@@ -112,7 +113,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         this.reports = new ReportSender(workerId, coordinator);
         this.failures = new FailureEscalator(node.nodeId(), settings, reports);
         this.notices = new OperatorNotices(node.nodeId(), workerId, settings.watcher()::shareNotices);
-        this.program = ProgramFacts.of(settings.plan());
+        this.program = ProgramFacts.of(settings.plan(), settings.stores().storeLocation());
         this.incarnation = new WorkerIncarnation(state, workerId, program);
         this.heap = new HeapWatch(settings.types());
         this.steps = new StepScheduler(node::nowNanos, stepTimer);
@@ -474,7 +475,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                     begin(started, restored, finished);
                 }
             };
-            boolean isFromEarlierRun = started.snapshot().get().generation() < firstGeneration;
+            boolean isFromEarlierRun =
+                    started.snapshot().get().generation() < firstGeneration || LocationFact.hasChanged(state);
             var store = parts.storeToRestoreFrom(state, node);
             new StateRestorer(settings.plan(), settings.types(), store, workerId, started, isFromEarlierRun)
                     .run(begin, failure -> {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,9 +49,9 @@ public final class DirectorySnapshots implements AutoCloseable {
      * The location of a job's folder within a shared folder.
      *
      * @param folder the shared folder
-     * @param leftovers a glob for the names of the objects that only this node writes
+     * @param worker returns this node's worker number, or -1 while it is unknown. Called on the node's thread
      */
-    private record Shared(Path folder, String leftovers) {}
+    private record Shared(Path folder, IntSupplier worker) {}
 
     /** The checksums of the object read last, which is likely to be read again. Used on the I/O thread only. */
     private Read lastRead = new Read("", new BlockChecksums(0, new int[0]));
@@ -89,12 +90,34 @@ public final class DirectorySnapshots implements AutoCloseable {
      * rather than here, so that a job can run while it is unavailable.
      *
      * @param shared the shared folder. It is never created, so that nothing is written to an empty mount point.
-     * @param worker this node's worker number, which is part of the names of its objects
+     * @param worker returns this node's worker number, which is part of the names of its objects, or -1
      */
-    static DirectorySnapshots below(Path shared, String job, int worker) {
-        var folder = shared.resolve("job-" + encoded(job)); // the prefix keeps a job named ".." inside
-        return new DirectorySnapshots(
-                folder, new SnapshotFileSystem(), Optional.of(new Shared(shared, "*-of-" + worker + "-*")));
+    static DirectorySnapshots below(Path shared, String job, IntSupplier worker) {
+        var folder = shared.resolve(folderName(job));
+        return new DirectorySnapshots(folder, new SnapshotFileSystem(), Optional.of(new Shared(shared, worker)));
+    }
+
+    /** Returns the name under which a job keeps its objects. The prefix keeps a job named ".." inside its location. */
+    static String folderName(String job) {
+        return "job-" + encoded(job);
+    }
+
+    /**
+     * Returns the store in a job's folder to which this node does not write, such as the one that the job has
+     * moved from. Unlike {@link #shared}, it can be opened while the node runs.
+     */
+    public static SnapshotStore visiting(Path folder, Background background) {
+        var directory = new DirectorySnapshots(folder, new SnapshotFileSystem(), Optional.empty());
+        return directory.new Store(Runnable::run) {
+            @Override
+            <T> Promise<T> submitRequest(String name, String what, Request<T> request) {
+                return background.run(() -> {
+                    synchronized (directory) {
+                        return outcome(-1, name, what, request).orThrow();
+                    }
+                });
+            }
+        };
     }
 
     /** Percent-encodes all characters except ASCII letters, digits, {@code .}, {@code _} and {@code -}. */
@@ -110,7 +133,7 @@ public final class DirectorySnapshots implements AutoCloseable {
         return name.toString();
     }
 
-    private void prepare() throws IOException {
+    private void prepare(int worker) throws IOException {
         if (shared.isEmpty()) {
             return;
         }
@@ -121,9 +144,9 @@ public final class DirectorySnapshots implements AutoCloseable {
             }
             createFolder();
         }
-        if (!areLeftoversDeleted) {
+        if (!areLeftoversDeleted && worker >= 0) {
             areLeftoversDeleted = true;
-            deleteLeftovers(shared.get().leftovers);
+            deleteLeftovers("*-of-" + worker + "-*");
         }
     }
 
@@ -160,7 +183,8 @@ public final class DirectorySnapshots implements AutoCloseable {
         return home -> home.node()
                 .<SharedFolderStoreAdapter.NoFolderMessage, Runnable, SharedFolderStoreAdapter>embed(
                         SharedFolderStoreAdapter.NoFolderMessage.class,
-                        node -> new SharedFolderStoreAdapter(node, shared, job))
+                        node -> new SharedFolderStoreAdapter(
+                                node, shared, job, () -> home.node().nodeIds().indexOf(node.nodeId())))
                 .store();
     }
 
@@ -255,7 +279,7 @@ public final class DirectorySnapshots implements AutoCloseable {
         }
     }
 
-    private final class Store implements SnapshotStore {
+    private class Store implements SnapshotStore {
         private final Loop loop;
 
         Store(Loop loop) {
@@ -264,13 +288,14 @@ public final class DirectorySnapshots implements AutoCloseable {
 
         /** A file operation that runs on the I/O thread. */
         @FunctionalInterface
-        private interface Request<T> {
+        interface Request<T> {
             Outcome<T> run() throws IOException;
         }
 
-        private <T> Promise<T> submitRequest(String name, String what, Request<T> request) {
+        <T> Promise<T> submitRequest(String name, String what, Request<T> request) {
             var promise = new Promise<T>();
-            boolean isAccepted = disk.submit(() -> finish(promise, outcome(name, what, request)));
+            int worker = shared.map(place -> place.worker.getAsInt()).orElse(-1);
+            boolean isAccepted = disk.submit(() -> finish(promise, outcome(worker, name, what, request)));
             if (!isAccepted) {
                 finish(
                         promise,
@@ -284,9 +309,9 @@ public final class DirectorySnapshots implements AutoCloseable {
             return loop.awaited(promise);
         }
 
-        private <T> Outcome<T> outcome(String name, String what, Request<T> request) {
+        <T> Outcome<T> outcome(int worker, String name, String what, Request<T> request) {
             try {
-                prepare();
+                prepare(worker);
                 return request.run();
             } catch (IOException e) {
                 return FolderErrors.failed(folder, folder.resolve(name), what, e);

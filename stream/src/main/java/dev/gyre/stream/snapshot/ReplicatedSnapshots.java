@@ -13,6 +13,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.Storage;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.core.Compaction;
@@ -21,6 +22,7 @@ import dev.gyre.raft.core.RoleName;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -144,10 +146,25 @@ public final class ReplicatedSnapshots implements SnapshotStore {
      * should use the same settings, but may differ while a change is rolled out.
      */
     public static SnapshotStores stores(Settings settings) {
-        return home -> home.node()
-                .<NoSnapshotMessage, Runnable, Host>embed(
-                        NoSnapshotMessage.class, node -> new Host(node, home, settings))
-                .store;
+        return stores(settings, GROUP);
+    }
+
+    /** Returns a factory like {@link #stores(Settings)}, for a Raft group with another name. */
+    public static SnapshotStores stores(Settings settings, String group) {
+        return new SnapshotStores() {
+            @Override
+            public SnapshotStore open(Home home) {
+                return home.node()
+                        .<NoSnapshotMessage, Runnable, Host>embed(
+                                NoSnapshotMessage.class, node -> new Host(node, home, settings, group))
+                        .store;
+            }
+
+            @Override
+            public Optional<SnapshotStore> openEarlier(Home home) {
+                return home.groups().storedNames().contains(group) ? Optional.of(open(home)) : Optional.empty();
+            }
+        };
     }
 
     /** A placeholder message type. The replicas communicate through Raft only. */
@@ -158,12 +175,18 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     private static final class Host implements Service<NoSnapshotMessage, Runnable> {
         private final NodeContext<NoSnapshotMessage, Runnable> node;
         private final RaftService<SnapshotStoreLogEntry> raft;
+        private final RaftGroups<?> groups;
+        private final String group;
         private final ReplicatedSnapshots store;
 
-        Host(NodeContext<NoSnapshotMessage, Runnable> node, SnapshotStores.Home home, Settings settings) {
+        Host(NodeContext<NoSnapshotMessage, Runnable> node, SnapshotStores.Home home, Settings settings, String group) {
+            this.group = group;
             this.node = node;
+            this.groups = home.groups();
             this.store = new ReplicatedSnapshots(settings, this);
-            this.raft = home.groups().in(node).add(options(home, settings), event -> () -> store.onRaftEvent(event));
+            this.raft = home.groups()
+                    .in(node)
+                    .add(options(home, settings).named(group), event -> () -> store.onRaftEvent(event));
             raft.restoreBy(ObjectStoreRaftSnapshot::read, image -> image.restore(store.table));
             node.timers().every(settings.patience().multipliedBy(STALL_TIMEOUTS), store::sweep);
         }
@@ -187,7 +210,6 @@ public final class ReplicatedSnapshots implements SnapshotStore {
                 defaults.compaction().chunkBytes());
         var proposing = RaftOptions.Proposing.defaults();
         var options = RaftOptions.of(new SnapshotStoreLogEntryCodec())
-                .named(GROUP)
                 .members(home.members())
                 .admitting()
                 .settings(new RaftSettings(home.timing(), defaults.limits(), compaction, defaults.leaseDrift()))
@@ -244,6 +266,15 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     @Override
     public boolean isOfOneJob() {
         return true;
+    }
+
+    /** Deletes this replica with all its objects, because the job has moved its snapshots elsewhere. */
+    public void dissolve() {
+        isLeader = false;
+        abandoned.clear();
+        host.groups
+                .delete(host.group)
+                .whenDone(deleted -> log.debug("deletion of the group {}: {}", host.group, deleted));
     }
 
     /** Returns the bytes that are charged against {@link Settings#maxBytes()} on this replica. */

@@ -8,6 +8,7 @@ import dev.gyre.core.Service;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntSupplier;
 
 /**
  * The embedded service that connects a node to snapshot storage in a shared folder. Hosts do not let the I/O thread
@@ -28,9 +29,9 @@ final class SharedFolderStoreAdapter
     /** A placeholder message type. This service exchanges no messages. */
     record NoFolderMessage() {}
 
-    SharedFolderStoreAdapter(NodeContext<NoFolderMessage, Runnable> node, Path shared, String job) {
+    SharedFolderStoreAdapter(NodeContext<NoFolderMessage, Runnable> node, Path shared, String job, IntSupplier worker) {
         this.node = node;
-        this.directory = DirectorySnapshots.below(shared, job, node.nodeIds().indexOf(node.nodeId()));
+        this.directory = DirectorySnapshots.below(shared, job, worker);
     }
 
     SnapshotStore store() {

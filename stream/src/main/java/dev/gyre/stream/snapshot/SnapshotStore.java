@@ -91,6 +91,11 @@ public interface SnapshotStore {
     /** Deletes an object. Deleting one that does not exist succeeds, so the call can be retried. */
     Promise<Deleted> delete(String name);
 
+    /** Deletes an object of a snapshot that was aborted. The default implementation calls {@link #delete}. */
+    default Promise<Deleted> deleteAborted(String name) {
+        return delete(name);
+    }
+
     /** Returns a promise of the names of all objects, in ascending order. */
     Promise<List<String>> list();
 

@@ -4,6 +4,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Timing;
+import java.util.Optional;
 
 /**
  * Internal. A factory of the {@link SnapshotStore} of each node of a job. A node calls it once, while it is being
@@ -14,9 +15,37 @@ public interface SnapshotStores {
     /** Returns the store for the node that {@code home} describes. */
     SnapshotStore open(Home home);
 
+    /** Returns where {@link #open} stores snapshots, or empty if that is the job's own storage. */
+    default Optional<SnapshotLocation> storeLocation() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns the job's own storage if an earlier run may have left a snapshot there. A node calls this once, and only
+     * if there is a {@link #storeLocation}.
+     */
+    default Optional<SnapshotStore> openEarlier(Home home) {
+        return Optional.empty();
+    }
+
+    /** Returns a factory of stores at {@code location}, which can still read the snapshot that this factory has left. */
+    default SnapshotStores movedTo(SnapshotLocation location, String job) {
+        return new LocatedStores(location, job, this);
+    }
+
     /** Returns a factory that always returns {@code store}, which must complete its promises on the node's thread. */
     static SnapshotStores of(SnapshotStore store) {
-        return home -> store;
+        return new SnapshotStores() {
+            @Override
+            public SnapshotStore open(Home home) {
+                return store;
+            }
+
+            @Override
+            public Optional<SnapshotStore> openEarlier(Home home) {
+                return Optional.of(store);
+            }
+        };
     }
 
     /**

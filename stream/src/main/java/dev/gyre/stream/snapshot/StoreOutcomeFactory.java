@@ -3,6 +3,7 @@ package dev.gyre.stream.snapshot;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
+import java.util.Optional;
 
 /** Creates the outcomes that all stores in this package have in common. */
 final class StoreOutcomeFactory {
@@ -13,6 +14,15 @@ final class StoreOutcomeFactory {
             throw new IllegalArgumentException(
                     "the offset and length of a read must not be negative, but were " + offset + " and " + length);
         }
+    }
+
+    /** Returns the error of a failed or unknown outcome. */
+    static Optional<RpcError> error(Outcome<?> outcome) {
+        return switch (outcome) {
+            case Outcome.Ok<?> ok -> Optional.empty();
+            case Outcome.Failed<?>(var error) -> Optional.of(error);
+            case Outcome.Unknown<?>(var error) -> Optional.of(error);
+        };
     }
 
     static <T> Outcome<T> ok(T value) {

@@ -191,7 +191,7 @@ class DirectorySnapshotsTest {
     @Test
     void folderOfAJobIsMadeBelowASharedOneThatIsThere() throws IOException {
         var shared = parent.resolve("shared");
-        var directory = DirectorySnapshots.below(shared, "../a job*", 1);
+        var directory = DirectorySnapshots.below(shared, "../a job*", () -> 1);
         var store = directory.store(loop);
         assertThat(error(loop.await(store.put("a", content(random(10))))).text())
                 .contains("the folder " + shared + " does not exist");

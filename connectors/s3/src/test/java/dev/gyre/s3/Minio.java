@@ -1,0 +1,120 @@
+package dev.gyre.s3;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.gyre.stream.snapshot.SnapshotLocation;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+
+/** A MinIO server on the loopback address, with one bucket. The program {@code minio} must be on the PATH. */
+final class Minio implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofSeconds(90);
+    static final String BUCKET = "snapshots";
+    static final String KEY = "key-of-the-test";
+    static final String SECRET = "secret-of-the-test";
+
+    private final Path folder;
+    private final int port = freePort();
+    private final S3Buckets buckets = buckets(KEY, SECRET);
+    private final S3Client client = S3Client.builder()
+            .endpointOverride(URI.create(endpoint()))
+            .forcePathStyle(true)
+            .region(Region.US_EAST_1)
+            .credentialsProvider(credentials(KEY, SECRET))
+            .build();
+    private Process process;
+
+    Minio(Path folder) throws IOException {
+        this.folder = folder;
+        this.process = launch();
+        try {
+            awaitReady();
+            client.createBucket(request -> request.bucket(BUCKET));
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    static int freePort() throws IOException {
+        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    private static StaticCredentialsProvider credentials(String key, String secret) {
+        return StaticCredentialsProvider.create(AwsBasicCredentials.create(key, secret));
+    }
+
+    static S3Buckets buckets(String key, String secret) {
+        var credentials = credentials(key, secret);
+        return S3Buckets.configuring(client -> client.credentialsProvider(credentials));
+    }
+
+    private Process launch() throws IOException {
+        var builder = new ProcessBuilder(
+                        "minio",
+                        "server",
+                        "--quiet",
+                        "--address=127.0.0.1:" + port,
+                        "--certs-dir=" + folder.resolve("certs"),
+                        folder.resolve("data").toString())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("minio.log").toFile());
+        builder.environment().put("MINIO_ROOT_USER", KEY);
+        builder.environment().put("MINIO_ROOT_PASSWORD", SECRET);
+        builder.environment().put("MINIO_UPDATE", "off");
+        builder.environment().put("MINIO_BROWSER", "off");
+        builder.environment().put("MINIO_CALLHOME_ENABLE", "off");
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw new IOException(
+                    "these tests need the program minio on the PATH: install conda-forge's minio-server", e);
+        }
+    }
+
+    private void awaitReady() {
+        await().atMost(PATIENCE)
+                .ignoreExceptionsInstanceOf(SdkException.class)
+                .until(() -> client.listBuckets() != null);
+    }
+
+    String endpoint() {
+        return "http://127.0.0.1:" + port;
+    }
+
+    String url(String prefix) {
+        return "s3://" + BUCKET + "/" + prefix + "?endpoint=" + endpoint() + "&region=us-east-1";
+    }
+
+    SnapshotLocation location(String prefix) {
+        return SnapshotLocation.of(url(prefix)).using(buckets);
+    }
+
+    /** Kills the server. Its data stays. */
+    void kill() {
+        process.destroyForcibly().onExit().join();
+    }
+
+    void restart() throws IOException {
+        process = launch();
+        awaitReady();
+    }
+
+    @Override
+    public void close() {
+        kill();
+        buckets.close();
+        client.close();
+    }
+}

@@ -1,0 +1,338 @@
+package dev.gyre.stream.checkpoint;
+
+import dev.gyre.core.Promise;
+import dev.gyre.stream.control.CommittedSnapshot;
+import dev.gyre.stream.control.ControlEntry;
+import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.Operation;
+import dev.gyre.stream.control.Savepoint;
+import dev.gyre.stream.control.SnapshotPart;
+import dev.gyre.stream.snapshot.BucketSnapshots;
+import dev.gyre.stream.snapshot.SnapshotLocation;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The protocol that lets a job outlive its cluster. The leader holds back two kinds of entry until a conditional write
+ * has recorded them in the bucket's {@link Pointer}:
+ *
+ * <ul>
+ *   <li><b>The commit of a snapshot.</b> Sinks commit their output only after the log has committed the snapshot, so
+ *       the pointer is never behind the visible output.
+ *   <li><b>The start of a generation.</b> The pointer may be ahead of the log, and name a snapshot that was aborted
+ *       after all. That is harmless while the generation lasts: the snapshot is complete, and neither its objects nor
+ *       its prepared output are deleted. A new generation, however, may discard that output. So the pointer is first
+ *       set back to the snapshot that the generation restores. It also gets the new generation, which bars the snapshots
+ *       of the old one, should a former leader still try to record them.
+ * </ul>
+ *
+ * <p>The pointer is never set back from a snapshot that the log could still commit, because a former leader's proposal
+ * may be on its way. Such a snapshot is aborted in the log first.
+ *
+ * <p>A cluster that has never run and finds a pointer takes the job over: it writes its own id into the pointer, and
+ * adopts the snapshot like a savepoint. From then on the conditional writes of the previous owner fail, so it can
+ * neither commit a snapshot, with its output, nor start a generation. It may still commit the output of the adopted
+ * snapshot, as the heir does, and commits are idempotent.
+ *
+ * <p>Every decision is taken on the pointer as this node saw it last. That may be outdated, but a write then fails, and
+ * an entry that an earlier pointer has recorded stays safe to propose.
+ */
+final class PointerGate {
+    private static final Logger log = LoggerFactory.getLogger(PointerGate.class);
+
+    /** The pause after a failure or a refusal, before the pointer is read again. */
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    private final ControlState state;
+    private final BucketSnapshots store;
+    private final SnapshotLocation location;
+    private final LongSupplier clock;
+    private final Runnable onChange;
+    private final Consumer<String> onRefusal;
+
+    private Pointer.@Nullable Seen seen;
+    private boolean isRequesting;
+    private boolean hasConditions;
+    private Optional<String> trouble = Optional.empty();
+    private boolean isPausing;
+    private long pausedNanos;
+
+    /**
+     * Creates the gate of one bucket.
+     *
+     * @param onChange is run when a request has finished, after which an entry may pass
+     * @param onRefusal receives the reason if this cluster must not run the job in this bucket
+     */
+    PointerGate(
+            ControlState state,
+            BucketSnapshots store,
+            LongSupplier clock,
+            Runnable onChange,
+            Consumer<String> onRefusal) {
+        this.state = state;
+        this.store = store;
+        this.location = store.location();
+        this.clock = clock;
+        this.onChange = onChange;
+        this.onRefusal = onRefusal;
+    }
+
+    /** Returns why the last entry could not pass, unless it merely waits for a request. */
+    Optional<String> trouble() {
+        return trouble;
+    }
+
+    /**
+     * Returns the savepoint from which a cluster that has never run starts, and takes the job over if the bucket has it.
+     *
+     * @param whyNoHeir why this program cannot continue the job of another cluster, if it cannot
+     */
+    Optional<Savepoint> origin(Optional<Savepoint> named, int groups, Optional<String> whyNoHeir) {
+        var known = look();
+        if (known == null) {
+            return Optional.empty();
+        }
+        if (known.pointer().isEmpty()) {
+            return named;
+        }
+        var pointer = known.pointer().get();
+        if (isOwn(pointer)) {
+            return pointer.inherited() ? Optional.of(pointer.inheritance(location)) : named;
+        }
+        whyNoHeir
+                .or(() -> whyNoHeir(pointer, named, groups))
+                .ifPresentOrElse(
+                        why -> refuse(location + " holds the job of another cluster, which this one cannot continue: "
+                                + why + ". To run a separate job, use another prefix"),
+                        () -> {
+                            log.warn(
+                                    "cluster {} takes the job in {} over from cluster {}, at snapshot {}",
+                                    cluster(),
+                                    location,
+                                    pointer.cluster(),
+                                    pointer.snapshotId());
+                            write(known, pointer.inheritedBy(cluster()));
+                        });
+        return Optional.empty();
+    }
+
+    private static Optional<String> whyNoHeir(Pointer pointer, Optional<Savepoint> named, int groups) {
+        if (pointer.groups() != groups) {
+            return Optional.of("that job has " + pointer.groups() + " key groups, but this program has " + groups);
+        }
+        if (pointer.elsewhere().equals(Optional.of(SnapshotRouter.OWN_STORAGE))) {
+            return Optional.of("that cluster was moving here, and its last snapshot is still on its own disks");
+        }
+        return named.filter(savepoint -> !pointer.origin().equals(Optional.of(Pointer.identity(savepoint))))
+                .map(savepoint -> "this program starts from the savepoint in " + savepoint.folder()
+                        + ", and that job did not. To continue it, remove the call of startingFrom");
+    }
+
+    /**
+     * Admits the start of a generation.
+     *
+     * @param elsewhere where the snapshot to restore is, unless it is in this bucket
+     */
+    Optional<ControlEntry> admitStart(ControlEntry.StartGeneration start, int groups, Optional<String> elsewhere) {
+        var known = look();
+        if (known == null) {
+            return Optional.empty();
+        }
+        var restored = state.lastCommitted().or(() -> state.savepoint().map(Savepoint::snapshot));
+        if (known.pointer().isPresent()) {
+            var pointer = known.pointer().get();
+            if (state.generation() == 0 && (!isOwn(pointer) || pointer.inherited())) {
+                return Optional.empty(); // see origin
+            }
+            if (!isOwn(pointer)) {
+                return fenced(pointer);
+            }
+            boolean isRestored = pointer.snapshotId()
+                    == restored.map(CommittedSnapshot::snapshot).orElse(0L);
+            if (pointer.generation() > start.generation()
+                    || pointer.snapshotId() >= state.nextSnapshot()
+                    || (pointer.inherited() && (!isRestored || pointer.generation() != state.generation()))) {
+                return ahead(pointer);
+            }
+            if (isInProgress(pointer.snapshotId())) {
+                return abort(pointer.snapshotId(), "generation " + start.generation() + " is about to start");
+            }
+            if (pointer.generation() == start.generation() && isRestored) {
+                return pass(start);
+            }
+        }
+        write(known, next(known, start.generation(), groups, restored, elsewhere));
+        return Optional.empty();
+    }
+
+    /** Admits the commit of the snapshot in progress. */
+    Optional<ControlEntry> admitCommit(ControlEntry.CommitSnapshot commit, Operation.Snapshot operation) {
+        var older = new TreeSet<String>();
+        commit.parts().forEach(part -> older.addAll(part.older()));
+        state.lastCommitted().ifPresent(last -> older.removeAll(last.objects()));
+        if (!older.isEmpty()) { // the log would refuse the entry
+            return abort(commit.snapshot(), "it refers to " + older + ", which the last snapshot does not need");
+        }
+        var known = look();
+        if (known == null) {
+            return Optional.empty();
+        }
+        if (known.pointer().isPresent()) {
+            var pointer = known.pointer().get();
+            if (!isOwn(pointer)) {
+                return fenced(pointer);
+            }
+            if (pointer.inherited() || pointer.snapshotId() > commit.snapshot()) {
+                return ahead(pointer);
+            }
+            if (pointer.generation() > commit.generation()) {
+                return restart(pointer);
+            }
+            if (pointer.snapshotId() == commit.snapshot()) {
+                return pass(commit);
+            }
+        }
+        var snapshot = new CommittedSnapshot(
+                commit.snapshot(),
+                commit.generation(),
+                operation.version(),
+                commit.parts().stream()
+                        .sorted(Comparator.comparingInt(SnapshotPart::worker))
+                        .toList(),
+                operation.finished(),
+                operation.finishedSources());
+        write(known, next(known, commit.generation(), state.groups(), Optional.of(snapshot), Optional.empty()));
+        return Optional.empty();
+    }
+
+    /** Starts the generation that a former leader has recorded, because the current one can commit nothing any more. */
+    private Optional<ControlEntry> restart(Pointer pointer) {
+        if (pointer.generation() > state.generation() + 1) {
+            return ahead(pointer);
+        }
+        var last = state.lastCommitted().map(CommittedSnapshot::snapshot);
+        return state.phase() == JobPhase.RUNNING
+                ? pass(new ControlEntry.StartGeneration(pointer.generation(), state.workers(), last))
+                : Optional.empty();
+    }
+
+    private Pointer next(
+            Pointer.Seen known,
+            long generation,
+            int groups,
+            Optional<CommittedSnapshot> snapshot,
+            Optional<String> elsewhere) {
+        long revision = known.pointer().map(Pointer::revision).orElse(0L) + 1;
+        var origin = known.pointer()
+                .map(Pointer::origin)
+                .orElseGet(() -> state.origin().map(Pointer::identity));
+        return new Pointer(
+                Pointer.VERSION, revision, cluster(), false, generation, groups, origin, snapshot, elsewhere);
+    }
+
+    private String cluster() {
+        return state.cluster().orElseThrow().id();
+    }
+
+    private boolean isOwn(Pointer pointer) {
+        return pointer.cluster().equals(cluster());
+    }
+
+    private boolean isInProgress(long snapshot) {
+        return state.operation().orElse(null) instanceof Operation.Snapshot begun && begun.snapshot() == snapshot;
+    }
+
+    private Optional<ControlEntry> pass(ControlEntry entry) {
+        trouble = Optional.empty();
+        return Optional.of(entry);
+    }
+
+    private Optional<ControlEntry> abort(long snapshot, String reason) {
+        return Optional.of(new ControlEntry.AbortSnapshot(snapshot, state.generation(), reason));
+    }
+
+    private Optional<ControlEntry> fenced(Pointer pointer) {
+        var reason = location + " belongs to cluster " + pointer.cluster() + ", so this cluster (" + cluster()
+                + ") is fenced, and commits no snapshot and no output. If that cluster has taken the job over, shut"
+                + " this one down. If they are separate jobs, give each its own prefix";
+        refuse(reason);
+        if (state.phase() != JobPhase.RUNNING) {
+            return Optional.empty();
+        }
+        trouble = Optional.empty(); // the status of a suspended job has the reason
+        return Optional.of(new ControlEntry.Stop(state.generation(), reason));
+    }
+
+    /** Holds the entry of a node whose log lacks what the pointer knows: a former leader, or one from a backup. */
+    private Optional<ControlEntry> ahead(Pointer pointer) {
+        refuse(location + " is at generation " + pointer.generation() + " and snapshot " + pointer.snapshotId()
+                + ", which this node's log has not reached. If the data folders were restored from a backup, start"
+                + " all nodes with empty ones, and the job resumes from the bucket");
+        return Optional.empty();
+    }
+
+    private void refuse(String reason) {
+        pause(reason);
+        onRefusal.accept(reason);
+    }
+
+    private void pause(String reason) {
+        trouble = Optional.of(reason);
+        seen = null;
+        isPausing = true;
+        pausedNanos = clock.getAsLong();
+    }
+
+    /** Returns the pointer as it was seen last, or else begins to read it and returns null. */
+    private Pointer.@Nullable Seen look() {
+        isPausing = isPausing && clock.getAsLong() - pausedNanos < RETRY_DELAY.toNanos();
+        if (state.cluster().isEmpty() || isRequesting || isPausing) {
+            return null;
+        }
+        var known = seen;
+        if (known == null) {
+            boolean mustProbe = !hasConditions;
+            request(store.request(bucket -> {
+                var current = Pointer.read(bucket, location);
+                if (mustProbe) {
+                    Pointer.requireConditions(bucket, location);
+                }
+                return Optional.of(current);
+            }));
+        }
+        return known;
+    }
+
+    private void write(Pointer.Seen before, Pointer pointer) {
+        request(store.request(bucket -> pointer.replace(before, bucket)));
+    }
+
+    /** Awaits a request whose result is the bucket's pointer, or empty after a conflict. */
+    private void request(Promise<Optional<Pointer.Seen>> request) {
+        isRequesting = true;
+        seen = null;
+        boolean isAsynchronous = !request.isDone();
+        request.whenDone(outcome -> {
+            isRequesting = false;
+            Outcomes.error(outcome)
+                    .ifPresentOrElse(
+                            error -> pause("the job commits no snapshot and no output, and cannot start or recover,"
+                                    + " until it can update its bucket: " + error.text()),
+                            () -> {
+                                hasConditions = true;
+                                seen = outcome.orThrow().orElse(null);
+                            });
+            if (isAsynchronous) { // otherwise the coordinator is on the stack, and its next tick continues
+                onChange.run();
+            }
+        });
+    }
+}

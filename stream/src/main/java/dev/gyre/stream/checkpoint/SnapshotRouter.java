@@ -1,0 +1,256 @@
+package dev.gyre.stream.checkpoint;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.control.ClusterIdentity;
+import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.EntryGate;
+import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.snapshot.BucketSnapshots;
+import dev.gyre.stream.snapshot.FallbackReader;
+import dev.gyre.stream.snapshot.ReplicatedSnapshots;
+import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.stream.snapshot.SnapshotStore;
+import dev.gyre.stream.snapshot.SnapshotStores;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The snapshot store of a node, which passes each request to the store that the job's log names for it. This is how a
+ * job moves between stores.
+ *
+ * <p>The location is a {@linkplain LocationFact fact of the program}, so it changes only with a new generation. That
+ * generation reads the last snapshot where it was taken, and writes a complete one to the new location. When the old
+ * snapshot is retired, it is deleted at the old location. Nothing is copied, so the job can return to the old location
+ * at any time before.
+ *
+ * <p>All methods must be called on the node's thread.
+ */
+public final class SnapshotRouter implements SnapshotStore {
+    /** Stands for the URL of the storage that a job uses without a location. Part of the stored format. */
+    static final String OWN_STORAGE = "the job's own storage";
+
+    private static final Logger log = LoggerFactory.getLogger(SnapshotRouter.class);
+
+    /** Listing a bucket costs as much as a write, so after undisturbed snapshots it is swept only this often. */
+    private static final int SNAPSHOTS_PER_SWEEP = 60;
+
+    private final NodeContext<?, ?> node;
+    private final ControlState state;
+    private final OpenStores stores;
+    private final BucketGates gates;
+    private final TreeMap<String, FallbackReader> readers = new TreeMap<>();
+
+    /** The location of the last committed snapshot that this node has applied. */
+    private Optional<String> lastLocation = Optional.empty();
+
+    /** The location that the job has moved from, while snapshots are retained there. */
+    private Optional<String> leftLocation = Optional.empty();
+
+    private long firstSnapshotAfterMove;
+    private boolean isLive;
+    private int snapshotsUntilSweep;
+    private boolean isSweeping;
+
+    /**
+     * Opens the node's stores. Call this while the node is being constructed.
+     *
+     * @param onChange is run when an entry that the {@link #gate} has held may be able to pass
+     * @param onRefusal receives the reason if this cluster must not run the job in its bucket
+     */
+    public SnapshotRouter(
+            SnapshotStores factory,
+            SnapshotStores.Home home,
+            Plan plan,
+            ControlState state,
+            Runnable onChange,
+            Consumer<? super PermanentFailure> onRefusal) {
+        this.node = home.node();
+        this.state = state;
+        this.stores = new OpenStores(factory, home);
+        this.gates = new BucketGates(state, stores, plan, node::nowNanos, onChange, onRefusal);
+    }
+
+    /** Returns the gate through which the coordinator's entries have to pass. */
+    public EntryGate gate() {
+        return gates;
+    }
+
+    /** Returns the location that this node is configured with, unless it uses the job's own storage. */
+    public Optional<SnapshotLocation> location() {
+        return stores.location();
+    }
+
+    /**
+     * Follows a decision. Call this before {@link SnapshotParts#apply}.
+     *
+     * @param live false while the decision is only replayed from the log
+     */
+    public void apply(Decision decision, boolean live, boolean isLeader) {
+        isLive = live;
+        switch (decision) {
+            case Decision.GenerationStarted started -> {
+                snapshotsUntilSweep = 0;
+                lastLocation = state.lastCommitted().map(last -> LocationFact.of(state.snapshotProgram()));
+            }
+            case Decision.SnapshotAborted aborted -> snapshotsUntilSweep = 0;
+            case Decision.SnapshotCommitted(var snapshot) -> {
+                noteLocation(snapshot.snapshot());
+                if (live && isLeader && --snapshotsUntilSweep < 0) {
+                    sweep(snapshot.snapshot());
+                }
+            }
+            case Decision.SnapshotRetired retired when live -> retired(retired, isLeader);
+            default -> {}
+        }
+    }
+
+    private void noteLocation(long snapshot) {
+        var location = LocationFact.of(state.snapshotProgram());
+        if (lastLocation.isPresent() && !lastLocation.get().equals(location)) {
+            leftLocation = lastLocation;
+            firstSnapshotAfterMove = snapshot;
+            if (isLive) {
+                log.info("{}: snapshots have moved from {} to {}", node.nodeId(), lastLocation.get(), location);
+            }
+        }
+        lastLocation = Optional.of(location);
+    }
+
+    private void retired(Decision.SnapshotRetired retired, boolean isLeader) {
+        if (isLeader && leftLocation.isPresent() && retired.snapshot() < firstSnapshotAfterMove) {
+            var left = stores.at(leftLocation.get());
+            if (!(left instanceof ReplicatedSnapshots)) { // which is dissolved as a whole
+                retired.objects().forEach(object -> deleteUnlessCopied(left, object));
+            }
+        }
+        boolean isReplicaUnused = state.committed().size() == 1
+                && !LocationFact.of(state.snapshotProgram()).equals(OWN_STORAGE)
+                && !LocationFact.of(state.runningProgram()).equals(OWN_STORAGE);
+        if (isReplicaUnused) {
+            stores.dissolveEarlierReplica();
+        }
+    }
+
+    /** Spares an object that the user has copied to the new location, because the original may serve another job. */
+    private void deleteUnlessCopied(SnapshotStore left, String object) {
+        running().read(object, 0, 1).whenDone(read -> {
+            if (read instanceof Outcome.Failed<byte[]>(var error)
+                    && error.code().equals(ErrorCode.KEY_DOES_NOT_EXIST)) {
+                left.delete(object)
+                        .whenDone(deleted -> Outcomes.error(deleted)
+                                .ifPresent(why -> log.warn(
+                                        "{}: {} is no longer needed, but stays at the previous location: {}",
+                                        node.nodeId(),
+                                        object,
+                                        why.text())));
+            }
+        });
+    }
+
+    /**
+     * Deletes the objects and uploads in the job's bucket that are older than {@code committed}, and that no retained
+     * snapshot needs. This includes those of previous owners. It is safe even if this cluster has been fenced, because
+     * the pointer never returns to a snapshot before a committed one.
+     */
+    private void sweep(long committed) {
+        if (isSweeping || !(running() instanceof BucketSnapshots bucket)) {
+            return;
+        }
+        isSweeping = true;
+        snapshotsUntilSweep = SNAPSHOTS_PER_SWEEP;
+        var kept = new TreeSet<String>();
+        state.committed().forEach(snapshot -> kept.addAll(snapshot.objects()));
+        bucket.sweep(name -> !kept.contains(name)
+                        && ClusterIdentity.snapshotOfAny(name)
+                                .filter(snapshot -> snapshot < committed)
+                                .isPresent())
+                .whenDone(swept -> {
+                    isSweeping = false;
+                    Outcomes.error(swept)
+                            .ifPresentOrElse(
+                                    why -> log.warn("{}: obsolete objects remain: {}", node.nodeId(), why.text()),
+                                    () -> log.debug("{}: swept {}", node.nodeId(), swept.orThrow()));
+                });
+    }
+
+    /** Returns the store of the current generation. It is the configured one if this node has a worker. */
+    private SnapshotStore running() {
+        var location = LocationFact.of(state.runningProgram());
+        return state.runningProgram().isEmpty() || stores.isConfigured(location)
+                ? stores.configured()
+                : stores.at(location);
+    }
+
+    /** Reads from the snapshot from which the job would recover. */
+    private Promise<byte[]> reading(Function<SnapshotStore, Promise<byte[]>> read) {
+        var location = state.savepoint()
+                .map(savepoint -> savepoint.folder())
+                .orElseGet(() -> LocationFact.of(state.snapshotProgram()));
+        var recorded = stores.at(location);
+        if (recorded.equals(stores.configured())) {
+            return read.apply(recorded);
+        }
+        return readers.computeIfAbsent(location, first -> new FallbackReader(recorded, stores.configured()))
+                .read(read);
+    }
+
+    @Override
+    public Promise<Stored> put(String name, List<ByteBuffer> content) {
+        return stores.configured().put(name, content);
+    }
+
+    @Override
+    public Writing write(String name) {
+        return stores.configured().write(name);
+    }
+
+    @Override
+    public Promise<String> find(String name) {
+        return running().find(name);
+    }
+
+    @Override
+    public Promise<byte[]> get(String name) {
+        return reading(store -> store.get(name));
+    }
+
+    @Override
+    public Promise<byte[]> read(String name, long offset, int length) {
+        return reading(store -> store.read(name, offset, length));
+    }
+
+    /** Deletes an object. The replay of a long log would flood a bucket, which is swept anyway, or a former store. */
+    @Override
+    public Promise<Deleted> delete(String name) {
+        var store = running();
+        boolean isWanted = isLive || (store.equals(stores.configured()) && !(store instanceof BucketSnapshots));
+        return isWanted ? store.delete(name) : Promise.of(new Outcome.Ok<>(new Deleted(name, false)));
+    }
+
+    @Override
+    public Promise<Deleted> deleteAborted(String name) {
+        return stores.configured().deleteAborted(name);
+    }
+
+    @Override
+    public Promise<List<String>> list() {
+        return running().list();
+    }
+
+    @Override
+    public boolean isOfOneJob() {
+        return running().isOfOneJob();
+    }
+}
