@@ -566,12 +566,12 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         return typeCheck == null ? Optional.empty() : typeCheck.explain(failure, stateTypes);
     }
 
-    /** Returns the number of {@linkplain GroupState#entries entries} in all owned groups. */
+    /** Returns the number of {@linkplain GroupState#entryCount entries} in all owned groups. */
     public final long stateEntries() {
         long entries = 0;
         for (int group = 0; group < groups.length; group++) {
             var state = owned(group);
-            entries += state == null ? 0 : state.entries();
+            entries += state == null ? 0 : state.entryCount();
         }
         return entries;
     }

@@ -9,7 +9,7 @@ public interface GroupState {
     boolean isEmpty();
 
     /** Returns the number of keys. A key counts once for each window in which it has an accumulator of its own. */
-    long entries();
+    long entryCount();
 
     /**
      * Reports the types of the keys, and of those values whose type the user chose. A table of plain numbers or strings

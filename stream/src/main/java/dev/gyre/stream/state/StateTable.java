@@ -38,7 +38,7 @@ public interface StateTable extends GroupState {
     }
 
     @Override
-    default long entries() {
+    default long entryCount() {
         return size();
     }
 

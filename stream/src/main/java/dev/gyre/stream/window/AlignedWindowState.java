@@ -116,7 +116,7 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     }
 
     @Override
-    public long entries() {
+    public long entryCount() {
         return entries(pending.values()) + entries(fired.values());
     }
 

@@ -96,7 +96,7 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
         abstract void writeEntries(ValueWriter out);
 
         @Override
-        public long entries() {
+        public long entryCount() {
             return size();
         }
 

@@ -69,8 +69,8 @@ final class SlidingWindowState extends AlignedWindowState {
     }
 
     @Override
-    public long entries() {
-        return super.entries() + byKey.size();
+    public long entryCount() {
+        return super.entryCount() + byKey.size();
     }
 
     /** Returns the slices of a key, or null if it has none. */

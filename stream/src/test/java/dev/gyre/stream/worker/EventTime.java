@@ -77,6 +77,11 @@ final class EventTime {
         }
 
         @Override
+        public long entryCount() {
+            return timers.size();
+        }
+
+        @Override
         public void observeTypes(ObservedTypes keys, ObservedTypes states) {}
 
         @Override
