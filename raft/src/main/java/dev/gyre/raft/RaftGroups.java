@@ -1,6 +1,7 @@
 package dev.gyre.raft;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Farewell;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
 import dev.gyre.core.StorageException;
@@ -147,6 +148,15 @@ public final class RaftGroups<S> {
      */
     public Promise<List<String>> drain() {
         return multiplexer.node().guarded(multiplexer.drain());
+    }
+
+    /**
+     * Registers a task that needs the groups when the node shuts down gracefully. They go on working as usual until the
+     * task has finished or {@linkplain Farewell#farewellTimeout timed out}, and only then hand over their leadership and
+     * refuse proposals. Call this method from the service's factory.
+     */
+    public void beforeShutdown(Farewell task) {
+        multiplexer.beforeShutdown(task);
     }
 
     /** Lets this node lead again after {@link #drain}. It has no effect on a node that is not draining. */

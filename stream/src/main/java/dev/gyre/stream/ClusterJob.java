@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
+import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
 import dev.gyre.core.link.LinkSettings;
 import dev.gyre.raft.RaftGroups;
@@ -13,6 +14,7 @@ import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.node.JobConsole;
 import dev.gyre.stream.node.JobControl;
+import dev.gyre.stream.node.JobFlags;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
@@ -25,6 +27,7 @@ import dev.gyre.stream.transport.TransportMode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -52,21 +55,38 @@ import java.util.stream.Stream;
  *
  * <p>The job survives the loss of any minority of the {@linkplain Settings#controllers voters}. When a worker's node
  * fails, the job restarts from its last committed snapshot, on a spare node if there is one and otherwise with fewer
- * workers. It does not grow again by itself when the node returns; send a {@code rescale} request. A node that has lost
- * its disk is started with an empty folder under its old id, and rejoins automatically. For a node that will not
- * return, see {@link #remove}. A node that shuts down gracefully is replaced by a spare one without waiting for the
- * heartbeat timeout.
+ * workers. It grows back to the desired number by a live rescale when nodes return. A node that has lost its disk is
+ * started with an empty folder under its old id, and rejoins automatically.
  *
  * <p>When a function, source or sink throws, the job restarts as described for {@link LocalJob.Settings#restarts(int)}.
  * If the failure persists, the job is suspended and its status gives the reason. Restart the nodes with a corrected
  * program, and then {@linkplain #resume resume} the job.
  *
+ * <h2>Adding and removing nodes</h2>
+ *
+ * <p>Start a new node with {@code --join} and some of the running nodes as its peers, and {@linkplain #add add} it under
+ * any name. A node that shuts down gracefully is {@linkplain #drain drained} first, which costs no recovery. For a node
+ * that will not return, see {@link #remove}.
+ *
  * <h2>Changing the program</h2>
  *
- * <p>Nodes compare their programs before they exchange records. A node with another graph, or with other parameters or
- * types, gets no work, and the job's status names the difference. When no live node has the job's program any more, the
- * job resumes from its last snapshot with the changed one. If that does not fit the snapshot, the job is suspended with
- * the reason: restart the nodes with the previous program, and resume the job. The code of functions is not compared.
+ * <p>Restart the nodes one at a time with the new program. A node with another graph, or with other parameters or types,
+ * gets no work, and checks its program against the last snapshot. If it passes, the job switches at one snapshot as soon
+ * as more than half of the nodes have it. If it is refused, the node is not ready, the job's status gives the reason, and
+ * the job keeps running on the other nodes. The code of functions is not compared: pass {@code --job-version} to make a
+ * change of code a change of program.
+ *
+ * <h2 id="flags">Flags</h2>
+ *
+ * <p>A job reads these flags from the arguments of its node. {@link #run} also reads the variables.
+ *
+ * <ul>
+ *   <li>{@code --join} or {@code GYRE_JOIN=true}: the node waits to be added, and never founds a cluster.
+ *   <li>{@code --founders n0,n1,n2} or {@code GYRE_FOUNDERS}: only these nodes found the cluster, and all others join.
+ *   <li>{@code --job-workers N} or {@code GYRE_WORKERS}: replaces {@link Settings#workers()}.
+ *   <li>{@code --job-version TEXT} or {@code GYRE_JOB_VERSION}: a label that is part of the program.
+ *   <li>{@code --drain-timeout SECONDS} or {@code GYRE_DRAIN_TIMEOUT}: how long a shutdown waits for the drain; default 4.
+ * </ul>
  *
  * <h2>Requests</h2>
  *
@@ -77,9 +97,12 @@ import java.util.stream.Stream;
  * {"type":"job_graph"}
  * {"type":"job_metrics"}
  * {"type":"rescale","workers":4}
+ * {"type":"rescale_onto","nodes":["n0","n2"]}
  * {"type":"resume_job"}
  * {"type":"job_savepoint","folder":"/backups/new"}
  * {"type":"list_nodes"}
+ * {"type":"add_node","node":"n3"}
+ * {"type":"remove_node","node":"n1"}
  * {"type":"asked","request":{"type":"suspend","id":"any unique text"}}
  * </pre>
  *
@@ -91,7 +114,7 @@ public final class ClusterJob {
     private final JobNode node;
     private final MembershipAdminService membership;
 
-    private ClusterJob(JobNode node, MembershipAdminService membership) {
+    ClusterJob(JobNode node, MembershipAdminService membership) {
         this.node = node;
         this.membership = membership;
     }
@@ -104,10 +127,11 @@ public final class ClusterJob {
      * var settings = ClusterJob.Settings.workers(3).snapshotsIn(shared).restarts(5);
      * }</pre>
      *
-     * @param workers the number of nodes that run the job when it first starts, at least 1. The job waits until that
-     *     many are up. To change the parallelism of an existing job, rescale it
+     * @param workers the desired number of workers, at least 1. The first start waits until that many nodes are up. A
+     *     rescale overrides it, until all nodes are restarted with another value
      * @param controllers the number of voters in the job's Raft groups, which should be odd. The first nodes of the
-     *     cluster vote, or all if there are fewer. A majority of the voters must be running
+     *     cluster vote, or all if there are fewer. Nodes that are added become voters up to this number, in pairs.
+     *     A majority of the voters must be running
      * @param snapshotInterval the pause between the end of one snapshot and the start of the next
      * @param heartbeatTimeout how long a worker may be silent before it is declared lost and the job recovers without
      *     it
@@ -235,17 +259,18 @@ public final class ClusterJob {
             return new Settings(workers, controllers, interval, timeout, timing, links, snapshots, folder, limit);
         }
 
-        private SnapshotStores stores(Job job) {
-            var replicated = ReplicatedSnapshots.stores(snapshots);
+        private SnapshotStores stores(Job job, String groupSuffix) {
+            var replicated = ReplicatedSnapshots.stores(snapshots, "snapshots" + groupSuffix);
             return job.snapshotLocation()
                     .or(() -> snapshotFolder.map(SnapshotLocation::of))
                     .map(location -> replicated.movedTo(location, job.name()))
                     .orElse(replicated);
+
         }
 
-        private ControlSettings control() {
+        private ControlSettings control(JobFlags flags) {
             return new ControlSettings(
-                    workers,
+                    flags.workers().orElse(workers),
                     heartbeatTimeout,
                     heartbeatTimeout.dividedBy(4),
                     Optional.of(snapshotInterval),
@@ -258,7 +283,7 @@ public final class ClusterJob {
 
     /**
      * Adds a job to a node. Call this while the node's service is being created. The job starts, or resumes from its
-     * last snapshot, once enough nodes are up. A node can have only one job.
+     * last snapshot, once enough nodes are up. For several jobs in one node, use {@link ClusterJobs}.
      *
      * @param groups the node's Raft groups, to which the job adds its own
      * @return the handle through which the enclosing service can control the job
@@ -279,41 +304,77 @@ public final class ClusterJob {
      */
     public static ClusterJob embed(
             NodeContext<?, ?> node, RaftGroups<?> groups, Job job, Settings settings, LongSupplier records) {
-        var jobNode = embedJobNode(node, groups, job, settings);
+        if (groups.names().contains(JobNode.GROUP)) {
+            throw new IllegalArgumentException(
+                    "cannot add the job \"" + job.name()
+                            + "\": ClusterJob.embed gives a node one job, and this node has one. For several, call ClusterJobs.embed once, and add each job to the result");
+        }
+        var membership = membership(node, groups);
+        var jobNode = new Launch(job, settings, JobFlags.in(node.arguments(), Map.of()), "")
+                .embedNode(node, groups, membership);
         node.embed(
                 JobControl.class,
                 (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph(job), records));
-        return new ClusterJob(jobNode, membership(node, groups));
+        return new ClusterJob(jobNode, membership);
     }
 
-    private static MembershipAdminService membership(NodeContext<?, ?> node, RaftGroups<?> groups) {
+    static MembershipAdminService membership(NodeContext<?, ?> node, RaftGroups<?> groups) {
         return node.embed(
                 MembershipAdminMessage.class,
                 (NodeContext<MembershipAdminMessage, Runnable> own) -> new MembershipAdminService(own, groups));
     }
 
-    private static JobNode embedJobNode(NodeContext<?, ?> node, RaftGroups<?> groups, Job job, Settings settings) {
-        job.checkInitialValues();
-        var nodeSettings = new JobSettings(
-                job.plan(),
-                job.types(),
-                settings.control(),
-                settings.timing(),
-                true,
-                settings.controllers(),
-                settings.stores(job),
-                () -> {},
-                new JobSettings.Watcher() {},
-                TransportMode.OverLinks.asBytes(settings.links(), job.plan(), job.types()),
-                JobSettings.PORTION_BYTES,
-                false,
-                settings.restarts());
-        return node.embed(
-                JobMessage.class,
-                (NodeContext<JobMessage, JobNode.Signal> own) -> new JobNode(own, nodeSettings, groups)
-                        .autoscaled(job.autoscaler())
-                        .startingFrom(job.readableSavepoint())
-                        .withoutSavepoint(job.missingSavepoint()));
+    /**
+     * A job, and how this node runs it.
+     *
+     * @param groupSuffix distinguishes the job's Raft groups from those of the node's other jobs
+     */
+    record Launch(Job job, Settings settings, JobFlags flags, String groupSuffix) {
+        JobNode embedNode(NodeContext<?, ?> node, RaftGroups<?> groups, MembershipAdminService membership) {
+            return node.embed(
+                    JobMessage.class,
+                    (NodeContext<JobMessage, JobNode.Signal> own) -> createNode(own, groups, membership));
+        }
+
+        JobNode createNode(
+                NodeContext<JobMessage, JobNode.Signal> node, RaftGroups<?> groups, MembershipAdminService membership) {
+            job.checkInitialValues();
+            var nodeSettings = new JobSettings(
+                    job.plan(),
+                    job.types(),
+                    settings.control(flags),
+                    settings.timing(),
+                    true,
+                    settings.controllers(),
+                    settings.stores(job, groupSuffix),
+                    () -> {},
+                    new JobSettings.Watcher() {},
+                    TransportMode.OverLinks.asBytes(settings.links(), job.plan(), job.types()),
+                    JobSettings.PORTION_BYTES,
+                    false,
+                    settings.restarts());
+            var otherGroups = groups.names();
+            var jobNode = new JobNode(node, nodeSettings, groups, JobNode.GROUP + groupSuffix, flags)
+                    .autoscaled(job.autoscaler())
+                    .startingFrom(job.readableSavepoint())
+                    .withoutSavepoint(job.missingSavepoint());
+            var ownGroups = groups.names().stream()
+                    .filter(group -> !otherGroups.contains(group))
+                    .toList();
+            membership.manage(jobNode, ownGroups, settings.controllers());
+            return jobNode;
+        }
+    }
+
+    /**
+     * Checks the {@linkplain ClusterJob##flags flags of a cluster's node}, and makes them known to {@code flags}. Call this
+     * in a program that reads its own arguments with {@link Flags#orExit}, which refuses unknown flags.
+     *
+     * @throws IllegalArgumentException if a value is malformed
+     */
+    public static void declareFlags(Flags flags) {
+        JobFlags.read(flags);
+
     }
 
     /**
@@ -346,21 +407,22 @@ public final class ClusterJob {
             Settings settings,
             LongSupplier records) {
         var groups = RaftGroups.embed(node);
-        membership(node, groups);
         var built = SnapshotsVariable.applyTo(job.apply(node));
-        return new JobConsole(node, embedJobNode(node, groups, built, settings), graph(built), records);
+        var launch = new Launch(built, settings, JobFlags.in(node.arguments(), System.getenv()), "");
+        return new JobConsole(node, launch.embedNode(node, groups, membership(node, groups)), graph(built), records);
+
     }
 
-    private static JobControl.JobGraphOk graph(Job job) {
+    static JobControl.JobGraphOk graph(Job job) {
         return new JobControl.JobGraphOk(job.describe(), job.toSvg());
     }
 
     /**
-     * Removes a node that will not come back from the job's Raft groups. It no longer votes, stores snapshots or runs a
-     * worker. If it was a voter, a spare node is promoted in its place, if there is one. Clients can request the same
+     * Removes a node that will not come back from the job's Raft groups. If it still has work, that is moved to
+     * other nodes first. If it was a voter, a spare node is promoted in its place, if there is one. Clients can request the same
      * with <code>{"type":"remove_node","node":"n3"}</code>.
      *
-     * @param id the id of one of the nodes that the cluster was started with
+     * @param id the id of a node that is, or has been, a member
      * @return a promise of the sorted ids of the remaining members, as far as this node knows. A failed outcome means
      *     that nothing was changed. After an unknown outcome the change may be incomplete; repeat the call, which is
      *     idempotent
@@ -370,14 +432,14 @@ public final class ClusterJob {
     }
 
     /**
-     * Adds a node that was removed earlier. It catches up as a learner, and becomes a voter if a voter's place is free.
+     * Adds a new node, or one that was removed. It catches up as a learner, and becomes a voter if a place is free.
      * Clients can request the same with <code>{"type":"add_node","node":"n3"}</code>.
      *
-     * @param id the id of one of the nodes that the cluster was started with
+     * @param id the id of the node, which must have this one among its peers unless it was a member before
      * @return a promise of the sorted ids of the members, with the same outcomes as {@link #remove}
      */
     public Promise<List<String>> add(String id) {
-        return members(membership.add(id));
+        return members(membership.add(id, Optional.empty()));
     }
 
     /**
@@ -385,7 +447,7 @@ public final class ClusterJob {
      * call this to make the others stop counting on the lost disk before the node is back. Clients can request the same
      * with <code>{"type":"replace_node","node":"n3"}</code>.
      *
-     * @param id the id of one of the nodes that the cluster was started with
+     * @param id the id of a node that is, or has been, a member
      * @return a promise of the sorted ids of the members, with the same outcomes as {@link #remove}
      */
     public Promise<List<String>> replace(String id) {
@@ -401,11 +463,22 @@ public final class ClusterJob {
     }
 
     /**
+     * Moves this node's work to the other nodes by a live rescale. The node then gets no work and is not ready until it is
+     * restarted, but it keeps voting. A graceful shutdown does this by itself. If no other node can take the work, the job
+     * waits for one, and then recovers from its last snapshot.
+     *
+     * @return a promise of true when the job no longer needs this node's worker, or of false if the node cannot reach a
+     *     leader
+     */
+    public Promise<Boolean> drain() {
+        return node.drain();
+    }
+
+    /**
      * Resumes a job that was suspended, by request or after a permanent failure, from its last snapshot. If the job is
      * complete, it reopens its sources at their final positions instead, and processes whatever has been added since.
      *
-     * <p>The job resumes on the number of workers in its settings, even if it was rescaled before it stopped, and waits
-     * until that many nodes are up.
+     * <p>The job resumes on its desired number of workers, or on fewer until more nodes are up.
      *
      * @param request an id that is unique among all requests to this job. A request that is repeated with the same id
      *     is carried out once

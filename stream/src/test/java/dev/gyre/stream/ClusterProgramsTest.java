@@ -58,14 +58,14 @@ class ClusterProgramsTest {
                     cluster.restart("n1", reordered);
                 })
                 .then(cluster -> {
-                    assertThat(cluster.status().workers()).containsExactly("n0");
+                    assertThat(cluster.status().workers()).containsExactly("n1", "n2");
                     cluster.restart("n0", reordered);
                     files.append("in", "a");
                     files.append("other", "b");
                 })
                 .then(cluster -> {
                     assertThat(cluster.status().alive()).hasSize(3);
-                    assertThat(cluster.status().workers()).hasSizeGreaterThan(1);
+                    assertThat(cluster.status().workers()).hasSize(3);
                     assertThat(cluster.notices()).isEmpty();
                     assertThat(files.committed("in-out")).isEqualTo(counts(1, 4));
                     assertThat(files.committed("other-out")).isEqualTo(counts(1, 1));

@@ -1,5 +1,6 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.node.MembershipAdminMessage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
@@ -35,22 +36,29 @@ final class ClusterScript {
     private static final Duration STATUS_LEAD = Duration.ofMillis(100);
 
     private final ClusterJob.Settings settings;
-    private final Map<String, Job> programs = new TreeMap<>();
+private final Machines machines = new Machines();
+private int machineCount = NODES.size();
     private final Map<Duration, Step> steps = new TreeMap<>();
     private Duration length = Duration.ZERO;
 
     sealed interface Nothing {
-        record None() implements Nothing {}
-    }
+record None() implements Nothing {}
+}
 
-    interface Step {
+interface Step {
         void run(Cluster cluster) throws IOException;
     }
 
     /** Creates a script for nodes that start with the job that {@code programOfNode} returns for their id. */
     ClusterScript(int workers, Function<String, Job> programOfNode) {
         this.settings = ClusterJob.Settings.workers(workers).snapshotEvery(Duration.ofMillis(500));
-        NODES.forEach(node -> programs.put(node, programOfNode.apply(node)));
+        NODES.forEach(node -> machines.install(node, new Machines.Installation(programOfNode.apply(node), settings, NODES, List.of())));
+    }
+
+    /** Adds the machines {@code n3} and {@code n4}, which run nothing and which the nodes do not know. */
+    ClusterScript withEmptyMachines() {
+        machineCount = NODES.size() + 2;
+        return this;
     }
 
     ClusterScript then(Step step) {
@@ -64,13 +72,8 @@ final class ClusterScript {
     }
 
     void play() {
-        ServiceFactory<Nothing, Void> factory = node -> {
-            var job = Objects.requireNonNull(programs.get(node.nodeId()));
-            ClusterJob.embed(node, RaftGroups.embed(node), job, settings);
-            return (event, network) -> {};
-        };
         var played = new ArrayList<Step>();
-        Simulation.of(Nothing.class, factory)
+        Simulation.of(Machines.Command.class, machines::boot).nodes(machineCount)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
                 .faults(Set.of())
                 .chaos(length.plus(STATUS_LEAD))
@@ -90,15 +93,15 @@ final class ClusterScript {
 
     /** The cluster at one step. */
     final class Cluster {
-        private final SimulationRun<Nothing> run;
+        private final SimulationRun<Machines.Command> run;
         private final Map<String, JobControl.JobStatusOk> statuses = new TreeMap<>();
 
-        private Cluster(SimulationRun<Nothing> run) {
+        private Cluster(SimulationRun<Machines.Command> run) {
             this.run = run;
         }
 
         private void askForStatus() {
-            NODES.forEach(node -> run.client(JobControl.class)
+            run.nodeIds().forEach(node -> run.client(JobControl.class)
                     .call(node, new JobControl.JobStatus(), STATUS_LEAD)
                     .whenDone(outcome -> {
                         if (outcome instanceof Outcome.Ok<JobControl>(JobControl.JobStatusOk status)) {
@@ -135,9 +138,36 @@ final class ClusterScript {
         }
 
         void restart(String node, Job job) {
-            stop(node);
-            programs.put(node, job);
-            run.inject(new Fault.Restart(node));
+            machines.install(node, machines.installation(node).with(job));
+            Machines.reboot(run, node);
+        }
+
+        /** Starts a node with other peers or arguments. */
+        void start(String node, Job job, List<String> peers, String... arguments) {
+            machines.install(node, new Machines.Installation(job, settings, peers, List.of(arguments)));
+            Machines.reboot(run, node);
+        }
+
+        void loseDisk(String node) {
+            machines.wipe(node);
+            Machines.reboot(run, node);
+        }
+
+        void shutDown(String node) {
+            Machines.shutDown(run, node);
+        }
+
+        /** Shuts a node down gracefully, and starts it with {@code job}. */
+        void replaceProgram(String node, Job job, String... arguments) {
+            Machines.shutDown(run, node).whenDone(outcome -> start(node, job, NODES, arguments));
+        }
+
+        void send(String node, MembershipAdminMessage request) {
+            run.client(MembershipAdminMessage.class).call(node, request, PAUSE);
+        }
+
+        void send(String node, JobControl request) {
+            run.client(JobControl.class).call(node, request, PAUSE);
         }
 
         void restartAll(Job job) {

@@ -9,6 +9,7 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
@@ -40,9 +41,12 @@ final class NumbersJob {
     /**
      * The job with enough key groups for any number of workers. It is built once, because each job generates classes.
      */
-    static final Job WIDE = of(64, true);
+    static final Job WIDE = of(64, true, false);
+    /** A later version of {@link #WIDE} with the same output. It has more state, and other numbers for its edges. */
+    static final Job REVISED = of(64, true, true);
+
     /** The job with few key groups, so that a rescale migrates little. */
-    static final Job NARROW = of(8, false);
+    static final Job NARROW = of(8, false, false);
 
     /** The world of the current thread's run. */
     private static final ThreadLocal<JobWorld> WORLD = ThreadLocal.withInitial(() -> new JobWorld(0, 0));
@@ -63,13 +67,20 @@ final class NumbersJob {
      * Builds the job.
      *
      * @param hasEras whether to include state that changes only a little between snapshots
+     * @param hasTotals whether to begin with a further stateful branch, which has no output
      */
-    private static Job of(int keyGroups, boolean hasEras) {
+    private static Job of(int keyGroups, boolean hasEras, boolean hasTotals) {
         return Job.named("numbers", keyGroups, flow -> {
             var numbers = flow.types(Counted.class)
                     .source("numbers", new Numbers())
                     .assignTimestamps(record -> (Long) record.get(1))
                     .inOrder();
+            if (hasTotals) {
+                numbers.keyBy("totalled", record -> record.get(0))
+                        .fold("totals", 0L, (total, record) -> total + 1)
+                        .values()
+                        .sink("no totals", Sinks.forEach(total -> {}));
+            }
             numbers.keyBy("rest", record -> (Long) record.get(1) % JobAccount.KEYS)
                     .stateful("order", NumbersJob::number)
                     .values()

@@ -169,7 +169,7 @@ final class StreamMutants {
             new Mutant(
                     "earlier generations are not fenced off",
                     "transport/LinkTransport",
-                    "current.fence(new Stamp(generation, 0), now);",
+                    "current.fence(new Stamp(LinkEpochs.first(generation), 0), now);",
                     ""));
 
     /** Bugs detected by jobs whose frames are split into pieces. */

@@ -57,9 +57,6 @@ public final class NodeLoop {
     /** Each background task retains its request. A node with this many unfinished tasks is overloaded. */
     static final int MAX_WORKS = 1 << 14;
 
-    /** Process supervisors typically wait about ten seconds before they kill a process. */
-    private static final Duration FAREWELL_MAX = Duration.ofSeconds(5);
-
     private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
 
     final HostPort port;
@@ -237,9 +234,10 @@ public final class NodeLoop {
         if (!isEnding) {
             isEnding = true;
             openFarewells = farewells.size();
-            if (openFarewells > 0) {
-                timers.after(FAREWELL_MAX, () -> openFarewells = 0);
-            }
+            farewells.stream()
+                    .map(Farewell::farewellTimeout)
+                    .max(Duration::compareTo)
+                    .ifPresent(timeout -> timers.after(timeout, () -> openFarewells = 0));
             for (var farewell : farewells) {
                 guard(null, null, () -> farewell.begin(isReceiving).whenDone(outcome -> openFarewells--));
             }
@@ -291,12 +289,14 @@ public final class NodeLoop {
     }
 
     /** Returns the request that the node is serving, if any. */
-    @Nullable Message<?> current() {
+    @Nullable
+    Message<?> current() {
         return current;
     }
 
     /** Returns the sender of the request that the node is serving, if any. */
-    @Nullable Principal currentSender() {
+    @Nullable
+    Principal currentSender() {
         return currentSender;
     }
 

@@ -40,6 +40,7 @@ public final class WordCountNode {
      */
     record Options(Path input, Path output, int workers, int linesASecond) {
         static Options read(Flags flags) {
+            ClusterJob.declareFlags(flags);
             return new Options(
                     existing("--input", flags.path("--input")),
                     folder("--output", flags.path("--output")),

@@ -275,9 +275,12 @@ public final class JoinProtocol<E> {
         }
     }
 
-    /** Founds the group if no node is known to have entries, and enough nodes are known to have none. */
+    /**
+     * Founds the group if no node is known to have entries, and enough nodes are known to have none. A node without
+     * initial members never does: it waits to be added.
+     */
     private void foundIfPossible() {
-        if (!isSeeking() || !logHolders.isEmpty()) {
+        if (!isSeeking() || !logHolders.isEmpty() || initialMembers.all().isEmpty()) {
             return;
         }
         boolean hasTimedOut = node.nowNanos() - seekStartNanos >= foundingTimeoutNanos;

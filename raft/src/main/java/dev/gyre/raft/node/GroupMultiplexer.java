@@ -2,6 +2,7 @@ package dev.gyre.raft.node;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
+import dev.gyre.core.Farewell;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
@@ -49,6 +50,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private final LeaderBalancer balancer;
     private final LogScrubber scrubber;
     private final Drainer drainer;
+    private final ShutdownSequence shutdown;
 
     /** The groups in the order of their names. */
     private final Map<String, Group<?>> groups = new TreeMap<>();
@@ -75,7 +77,8 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         this.scrubber = new LogScrubber(shared.loop());
         this.drainer = new Drainer(shared.loop(), shared.liveness(), groups.values());
         this.absentGroups = new AbsentGroups(node::nowNanos);
-        node.beforeEnd(this::shutDown);
+        this.shutdown = new ShutdownSequence(node.timers(), this::shutDown);
+        node.beforeEnd(shutdown);
     }
 
     /**
@@ -287,6 +290,11 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     /** See {@code RaftGroups.drain}. */
     public Promise<List<String>> drain() {
         return drainer.drain();
+    }
+
+    /** See {@code RaftGroups.beforeShutdown}. */
+    public void beforeShutdown(Farewell task) {
+        shutdown.add(task);
     }
 
     /** See {@code RaftGroups.undrain}. */

@@ -37,6 +37,68 @@ public sealed interface ControlEntry {
     record NameCluster(String id) implements ControlEntry {}
 
     /**
+     * Gives the next worker numbers to those of {@code nodes} that have none. A node keeps its number for good.
+     *
+     * @param nodes the ids of the nodes. The first such entry lists the leader's peers in order, which are the numbers
+     *     that earlier releases used
+     * @param workers the number of workers in the leader's settings, which counts only in the first such entry
+     */
+    record EnrolNodes(List<String> nodes, int workers) implements ControlEntry {}
+
+    /**
+     * Makes a changed setting the desired number of workers.
+     *
+     * @param before the setting that has applied so far
+     * @param workers the setting of all live workers
+     */
+    record ConfigureWorkers(int before, int workers) implements ControlEntry {}
+
+    /**
+     * Answers a request for a rescale to the current workers, and makes their number the desired one.
+     *
+     * @param version the version of the current assignment
+     * @param request the id of the user's request
+     */
+    record KeepWorkers(long version, String request) implements ControlEntry {}
+
+    /**
+     * Ends the incarnation of a worker whose node is shutting down or being removed, as {@link WorkerLost} does.
+     *
+     * @param worker the number of the worker
+     * @param incarnation the worker's current incarnation
+     */
+    record WorkerLeft(int worker, long incarnation) implements ControlEntry {}
+
+    /**
+     * Records whether the program of some live workers may resume from the job's snapshots.
+     *
+     * @param program the fingerprint of that program
+     * @param against the fingerprint of the program that took the last snapshot; empty text for an earlier release
+     * @param refusal why it may not, or empty if it may
+     */
+    record JudgeProgram(String program, String against, Optional<String> refusal) implements ControlEntry {}
+
+    /**
+     * Begins a snapshot whose commit ends the generation, and makes another program the job's. Sources emit nothing after
+     * its barrier, unless it is aborted.
+     *
+     * @param snapshot the id of the last snapshot that was begun, plus one
+     * @param generation the current generation
+     * @param version the version of the current assignment
+     * @param worker a live worker with the new program, which must have been accepted
+     */
+    record BeginUpgrade(long snapshot, long generation, long version, int worker) implements ControlEntry {}
+
+    /**
+     * Ends a generation whose program has failed permanently before its first snapshot. The job returns to the program
+     * that took its last one.
+     *
+     * @param generation the current generation
+     * @param reason a description of the failure
+     */
+    record RevertUpgrade(long generation, String reason) implements ControlEntry {}
+
+    /**
      * Declares an incarnation of a worker lost, for good. If it took part in the generation, the generation breaks.
      *
      * @param worker the number of the worker

@@ -30,6 +30,7 @@ final class ControlEntryPlanner {
     private final WorkerReports heard;
     private final PendingRequests requests;
     private final ColdStartGate coldStart;
+    private final WorkerPool pool;
     /**
      * The rules, most urgent first. Calling them through a list keeps the JIT compiler from inlining them all into one
      * method, which would take seconds to compile.
@@ -61,14 +62,17 @@ final class ControlEntryPlanner {
             ControlSettings settings,
             WorkerReports heard,
             PendingRequests requests,
-            ColdStartGate coldStart) {
+            ColdStartGate coldStart,
+            WorkerPool pool) {
         this.state = state;
         this.settings = settings;
         this.heard = heard;
         this.requests = requests;
         this.coldStart = coldStart;
+        this.pool = pool;
         this.rules = List.of(
                 this::workers,
+                now -> pool.update(),
                 now -> requests.settlement(),
                 this::finishOperation,
                 this::start,
@@ -195,12 +199,11 @@ final class ControlEntryPlanner {
             return gone;
         }
         for (int worker : state.alive()) {
-            long heardNanos = heard.aliveNanos.computeIfAbsent(worker, unknown -> nowNanos);
-            if (nowNanos - heardNanos > settings.heartbeatTimeout().toNanos()) {
+            if (heard.isSilent(worker, settings.heartbeatTimeout().toNanos(), nowNanos)) {
                 return Optional.of(lost(worker));
             }
         }
-        return heard.replaceable().map(this::lost);
+        return Optional.empty();
     }
 
     private ControlEntry lost(int worker) {
@@ -249,7 +252,10 @@ final class ControlEntryPlanner {
             return Optional.of(new ControlEntry.Stop(state.generation(), dispute.get()));
         }
         boolean isWanted = switch (state.phase()) {
-            case STARTING -> !(lacksSavepoint && state.generation() == 0) && !awaitsProgram(nowNanos);
+            case STARTING ->
+                !(lacksSavepoint && state.generation() == 0)
+                        && !awaitsProgram(nowNanos)
+                        && !pool.awaitsFittingProgram();
             case RUNNING ->
                 heard.failure().isPresent() && generation.age(state.generation(), nowNanos) > backoffNanos();
             case SUSPENDED, COMPLETE -> false;
@@ -263,7 +269,7 @@ final class ControlEntryPlanner {
 
     /** Returns whether to wait for lost workers that have the job's program, instead of starting another program. */
     private boolean awaitsProgram(long nowNanos) {
-        boolean isMinority = !coldStart.isTogether() && state.wouldMinorityChangeProgram();
+        boolean isMinority = !coldStart.isTogether() && pool.wouldMinorityChangeProgram();
         if (!isMinority) {
             minority.forget();
         }
@@ -274,12 +280,16 @@ final class ControlEntryPlanner {
 
     /**
      * Stops the job after a permanent failure. A cluster records this in the log, so that its nodes can be restarted
-     * one by one with a corrected program before a user resumes it. A job in one process reports the failure to its
+     * one by one with a corrected program before a user resumes it, or it returns to its previous program. A job in
+     * one process reports the failure to its
      * caller instead, and stops the other workers by declaring the failed one lost.
      */
     private Optional<ControlEntry> stop(WorkerReports.End end) {
         if (!coldStart.isTogether()) {
-            return Optional.of(new ControlEntry.Stop(state.generation(), end.reason()));
+            return Optional.of(
+                    pool.canRevert()
+                            ? new ControlEntry.RevertUpgrade(state.generation(), end.reason())
+                            : new ControlEntry.Stop(state.generation(), end.reason()));
         }
         return state.phase() == JobPhase.RUNNING
                 ? state.incarnation(end.worker())
@@ -290,15 +300,20 @@ final class ControlEntryPlanner {
 
     /**
      * Returns the workers for the next generation, or an empty list to wait. They are the surviving workers of the last
-     * generation, with spare ones in place of the others. Without a last assignment, the configured number is awaited.
+     * generation, with spare ones in place of the others. Only the first generation of a cluster waits for
+     * the full number.
      */
     private List<Integer> workersToStart(long nowNanos) {
+        var desired = state.desiredWorkers();
+        if (desired.isPresent() && state.hasRun()) {
+            return pool.choose(Math.min(desired.get(), state.groups()));
+        }
         if (state.workers().isEmpty()) {
-            int wanted = settings.workersToBegin();
-            return state.eligible().size() >= wanted ? state.chooseWorkers(wanted) : List.of();
+            int wanted = desired.orElse(settings.workersToBegin());
+            return pool.available().size() >= wanted ? pool.choose(wanted) : List.of();
         }
         int wanted = coldStart.wanted(state.places());
-        return coldStart.isWaiting(wanted, nowNanos) ? List.of() : state.chooseWorkers(wanted);
+        return coldStart.isWaiting(wanted, nowNanos) ? List.of() : pool.choose(wanted);
     }
 
     private Optional<ControlEntry> partitions() {
@@ -357,7 +372,9 @@ final class ControlEntryPlanner {
         if (own.isEmpty() && state.isIdle() && state.isRescaledSinceSnapshot()) {
             return Optional.empty(); // the snapshot after a rescale comes first, even while it is delayed
         }
-        return own.or(requests::next).or(() -> state.isIdle() ? byInterval(nowNanos) : Optional.empty());
+        return own.or(requests::next)
+                .or(() -> state.isIdle() ? pool.reshape(isRetryDue(nowNanos), nowNanos) : Optional.empty())
+                .or(() -> state.isIdle() ? byInterval(nowNanos) : Optional.empty());
     }
 
     /** Returns whether the retry delay after an aborted snapshot has elapsed. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param places see {@link JobState#places}
  * @param snapshotGroups see {@link ControlState#snapshotGroups}
  * @param cluster the identity of the cluster
+ * @param staff the nodes and the desired number of workers; absent before stored format 12, and in a {@code LocalJob}
  */
 record ControlImage(
         int groups,
@@ -37,7 +38,8 @@ record ControlImage(
         Optional<ProgramRegistry.Kept> programs,
         Optional<Integer> places,
         Optional<Integer> snapshotGroups,
-        Optional<ClusterIdentity> cluster) {
+        Optional<ClusterIdentity> cluster,
+        Optional<Staff> staff) {
     /** The workers of one assignment version. */
     record VersionedSet(long version, List<Integer> workers) {}
 }

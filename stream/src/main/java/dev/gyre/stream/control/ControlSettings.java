@@ -7,8 +7,8 @@ import java.util.Optional;
  * Internal. The timeouts and limits of a job's {@link Coordinator}. Applications set them through the settings of
  * {@code LocalJob} or {@code ClusterJob}.
  *
- * @param workersToBegin the number of workers that the first generation waits for and runs on, as does the first after
- *     a suspension; at least 1
+ * @param workersToBegin the number of workers that the first generation waits for and runs on, as does the first of
+ *     a {@code LocalJob} after a suspension; at least 1
  * @param heartbeatTimeout how long a worker may be silent before it is declared lost
  * @param solicitInterval how often the coordinator asks workers to repeat their reports; a fraction of the timeouts
  * @param snapshotInterval the time from the end of one snapshot to the start of the next, or empty for no periodic

@@ -3,7 +3,6 @@ package dev.gyre.stream.control;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.exchange.Assignment;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -34,6 +33,8 @@ public final class ControlState {
     private final SnapshotTransitions snapshots;
     private final RescaleTransitions rescales;
     private final PartitionTransitions partitions;
+    private final StaffTransitions staff;
+    private final UpgradeTransitions upgrades;
 
     /**
      * Creates the state of a job that has never run.
@@ -48,6 +49,8 @@ public final class ControlState {
         snapshots = new SnapshotTransitions(job);
         rescales = new RescaleTransitions(job);
         partitions = new PartitionTransitions(job);
+        staff = new StaffTransitions(job);
+        upgrades = new UpgradeTransitions(job);
     }
 
     /**
@@ -63,6 +66,13 @@ public final class ControlState {
                 generations.register(worker, incarnation, Optional.of(program));
             case ControlEntry.NameCluster(var id) -> job.name(id);
             case ControlEntry.WorkerLost(var worker, var incarnation) -> generations.lose(worker, incarnation);
+            case ControlEntry.WorkerLeft(var worker, var incarnation) -> generations.lose(worker, incarnation);
+            case ControlEntry.EnrolNodes(var nodes, var workers) -> staff.enrol(nodes, workers);
+            case ControlEntry.ConfigureWorkers(var before, var workers) -> staff.configure(before, workers);
+            case ControlEntry.KeepWorkers(var version, var request) -> staff.keep(version, request);
+            case ControlEntry.JudgeProgram judged -> upgrades.judge(judged);
+            case ControlEntry.BeginUpgrade upgrade -> upgrades.begin(upgrade);
+            case ControlEntry.RevertUpgrade(var generation, var reason) -> upgrades.revert(generation, reason);
             case ControlEntry.AdoptSavepoint(var savepoint) -> generations.adopt(savepoint);
             case ControlEntry.StartGeneration start -> generations.start(start);
             case ControlEntry.Resume(var request) -> generations.resume(request);
@@ -139,12 +149,12 @@ public final class ControlState {
         return job.workers.life(worker).map(WorkerRegistry.Life::incarnation);
     }
 
-    /** Returns whether the latest incarnation of a worker was registered with {@code program}. */
+    /** Returns whether a worker is alive, and was registered with {@code program}. */
     public boolean hasProgram(int worker, ProgramDescription program) {
         return job.programs.of(worker).map(ProgramDescription::fingerprint).equals(Optional.of(program.fingerprint()));
     }
 
-    /** Returns the program of the latest incarnation of a worker, unless it has not described one. */
+    /** Returns the program of a live worker, unless it has not described one. */
     public Optional<ProgramDescription> programOf(int worker) {
         return job.programs.of(worker);
     }
@@ -168,7 +178,7 @@ public final class ControlState {
     }
 
     /** Returns the live workers that have the program on which the job runs, or would start, in ascending order. */
-    List<Integer> eligible() {
+    public List<Integer> eligible() {
         return job.eligible();
     }
 
@@ -184,16 +194,54 @@ public final class ControlState {
         return excluded;
     }
 
-    /**
-     * Returns whether the next generation would change the job's program although at most half of all known workers
-     * have the new one. The others may only be unreachable for a moment.
-     */
-    boolean wouldMinorityChangeProgram() {
-        var eligible = eligible();
-        return job.lastVersion > 0
-                && !eligible.isEmpty()
-                && !job.programs.isCurrent(eligible.getFirst())
-                && 2 * eligible.size() <= job.workers.size();
+    /** Returns the ids of the nodes in the order of their worker numbers. It is empty in a {@code LocalJob}. */
+    public List<String> nodes() {
+        return job.staff.map(Staff::nodes).orElse(List.of());
+    }
+
+    /** Returns the number of workers to which a cluster returns when enough nodes are available. */
+    public Optional<Integer> desiredWorkers() {
+        return job.staff.map(Staff::desired);
+    }
+
+    /** Returns the number of workers on which the settings of a cluster's nodes last agreed. */
+    public Optional<Integer> configuredWorkers() {
+        return job.staff.map(Staff::configured);
+    }
+
+    /** Returns whether a worker takes part in the running generation, or in the rescale in progress. */
+    public boolean takesPart(int worker) {
+        return job.takesPart(worker);
+    }
+
+    /** Returns whether any generation has started in this cluster. */
+    public boolean hasRun() {
+        return job.lastVersion > 0;
+    }
+
+    /** Returns whether a worker has the job's program. */
+    public boolean hasCurrentProgram(int worker) {
+        return job.programs.isCurrent(worker);
+    }
+
+    /** Returns whether a worker has the program that took the last snapshot. */
+    public boolean hasSnapshotProgram(int worker) {
+        return job.programs.isOfSnapshot(worker);
+    }
+
+    /** Returns the fingerprint of the {@link #snapshotProgram}, or empty text if there is none. */
+    public String snapshotFingerprint() {
+        return job.programs.snapshotFingerprint();
+    }
+
+    /** Returns whether the program of a worker may resume from the job's snapshots, if that has been checked. */
+    public Optional<ProgramVerdict> verdict(int worker) {
+        return job.programs.verdict(worker);
+    }
+
+    /** Returns whether the job has changed its program since its last snapshot. */
+    boolean isProgramOnTrial() {
+        return job.programs.isOnTrial();
     }
 
     /** Returns the number of workers for the next generation, if there is a current assignment. */
@@ -232,15 +280,6 @@ public final class ControlState {
     /** Returns whether the job is running with no operation in progress. */
     boolean isIdle() {
         return job.phase == JobPhase.RUNNING && job.operation.isEmpty();
-    }
-
-    /** Returns at most {@code most} eligible workers in ascending order, preferring current workers to spare ones. */
-    List<Integer> chooseWorkers(int most) {
-        var order = new LinkedHashSet<>(workers());
-        var eligible = eligible();
-        order.retainAll(eligible);
-        order.addAll(eligible);
-        return order.stream().limit(most).sorted().toList();
     }
 
     /** Returns the committed snapshots that are retained, oldest first. */

@@ -30,6 +30,7 @@ public final class Coordinator {
     private final PendingRequests requests;
     private final ControlEntryPlanner planner;
     private final ColdStartGate coldStart;
+    private final WorkerPool pool;
     private final SnapshotFailureReporter snapshotFailures = new SnapshotFailureReporter();
 
     private boolean isLeading;
@@ -64,10 +65,11 @@ public final class Coordinator {
         this.state = state;
         this.settings = settings;
         this.reports = new WorkerReports(state);
-        this.requests = new PendingRequests(state);
+        this.pool = new WorkerPool(state, settings);
+        this.requests = new PendingRequests(state, pool);
         this.coldStart =
                 new ColdStartGate(state, together, settings.heartbeatTimeout().toNanos());
-        this.planner = new ControlEntryPlanner(state, settings, reports, requests, coldStart);
+        this.planner = new ControlEntryPlanner(state, settings, reports, requests, coldStart, pool);
     }
 
     /** Makes the job start from a savepoint, unless it has run before. Call this before the first step. */
@@ -144,10 +146,45 @@ public final class Coordinator {
      */
     public ControlOutput observe(int worker, Observation observation, long nowNanos) {
         advance(nowNanos);
-        if (isLeading || observation instanceof Observation.Leaving) {
+        if (isLeading && observation instanceof Observation.Leaving(var incarnation)) {
+            pool.leaves(worker, incarnation);
+        } else if (isLeading) {
             reports.observe(worker, observation, nowNanos);
         }
         return react(new ArrayList<>(), true, nowNanos);
+    }
+
+    /**
+     * Handles an announcement of a worker, as {@link #step} handles a report.
+     *
+     * @return the actions that the caller must carry out
+     */
+    public ControlOutput announce(int worker, Announcement announcement, long nowNanos) {
+        advance(nowNanos);
+        if (isLeading) {
+            pool.announce(worker, announcement);
+        }
+        return react(new ArrayList<>(), true, nowNanos);
+    }
+
+    /**
+     * Notes that a worker's node has sent something other than a heartbeat. Under load, heartbeats can be late while
+     * records keep arriving. This does not hide a restart, because a new incarnation has to register before it has links.
+     */
+    public void sawTraffic(int worker, long nowNanos) {
+        if (isLeading) {
+            reports.sawTraffic(worker, nowNanos);
+        }
+    }
+
+    /**
+     * Names the nodes of a cluster, which get their worker numbers from the log. It takes effect in the next step.
+     *
+     * @param peers the nodes that this one was started with, which are numbered first, in this order
+     * @param members the members of the control group
+     */
+    public void setNodes(List<String> peers, List<String> members) {
+        pool.setNodes(List.copyOf(peers), List.copyOf(members));
     }
 
     /** Returns the notice about a condition that only the leader can observe, such as a slow rescale. */
@@ -179,6 +216,7 @@ public final class Coordinator {
         isSolicitingNow = leads;
         reports.forget();
         planner.forget();
+        pool.forget();
         snapshotFailures.forget();
         notice = Optional.empty();
         answers.addAll(requests.close());

@@ -29,6 +29,7 @@ record GenerationTransitions(JobState job) {
             return JobState.refused("worker " + worker + " has no live incarnation " + incarnation);
         }
         job.workers.put(new WorkerRegistry.Life(worker, incarnation, true));
+        job.programs.uninstall(worker);
         var decisions = new ArrayList<Decision>();
         decisions.add(new Decision.WorkerGone(worker, incarnation));
         job.broken(worker, "worker " + worker + " is lost").ifPresent(decisions::add);

@@ -35,10 +35,11 @@ final class JobState {
     final ProgramRegistry programs = new ProgramRegistry();
     Optional<Integer> snapshotGroups = Optional.empty();
     Optional<ClusterIdentity> cluster = Optional.empty();
+    Optional<Staff> staff = Optional.empty();
 
     /**
-     * The number of workers that the job would have if all live workers had its program. Without it, a job whose nodes
-     * are restarted one by one with another program would end up on a single worker.
+     * The number of workers for the next generation of a job that has no {@link Staff}: a {@code LocalJob}, or a cluster
+     * while it replays the log of an earlier release.
      */
     int places;
 
@@ -71,7 +72,8 @@ final class JobState {
                 Optional.of(programs.kept()),
                 Optional.of(places),
                 snapshotGroups,
-                cluster);
+                cluster,
+                staff);
     }
 
     void restore(ControlImage image) {
@@ -98,6 +100,7 @@ final class JobState {
         boolean isOfEarlierRelease = image.programs().isEmpty();
         snapshotGroups = isOfEarlierRelease ? lastCommitted().map(last -> groups) : image.snapshotGroups();
         cluster = image.cluster();
+        staff = image.staff();
     }
 
     List<Decision> name(String id) {
@@ -106,6 +109,20 @@ final class JobState {
             cluster = Optional.of(new ClusterIdentity(id, hasRun ? lastSnapshot : 0));
         }
         return refused("the cluster is named " + cluster.get().id());
+    }
+
+    /** Makes the size of the current assignment the desired one, because a user has asked for it. */
+    void desireCurrentWorkers() {
+        staff = staff.map(before -> before.desiring(workersNow().size()));
+    }
+
+    /** Returns whether a worker takes part in the running generation. */
+    boolean takesPart(int worker) {
+        return phase == JobPhase.RUNNING
+                && (workersNow().contains(worker)
+                        || operation
+                                .map(one -> one.participants().contains(worker))
+                                .orElse(false));
     }
 
     /** Returns the live workers that have the program on which the job runs, or would start. */
@@ -207,9 +224,7 @@ final class JobState {
 
     /** Breaks the generation if {@code worker}, whose incarnation has ended, takes part in it. */
     Optional<Decision> broken(int worker, String reason) {
-        boolean takesPart = workersNow().contains(worker)
-                || operation.map(one -> one.participants().contains(worker)).orElse(false);
-        if (phase != JobPhase.RUNNING || !takesPart) {
+        if (!takesPart(worker)) {
             return Optional.empty();
         }
         phase = JobPhase.STARTING;

@@ -17,8 +17,8 @@ public sealed interface Observation {
     record Joining(long incarnation, ProgramDescription program) implements Observation {}
 
     /**
-     * The announcement that a worker's node is shutting down. It is sent once, to all nodes, because the leadership may
-     * be moving. If it is lost, the heartbeat timeout applies.
+     * The request to move the job off a worker whose node is shutting down or being removed. It is repeated until the
+     * incarnation has ended.
      *
      * @param incarnation the worker's incarnation
      */

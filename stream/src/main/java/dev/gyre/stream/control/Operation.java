@@ -14,6 +14,9 @@ public sealed interface Operation {
     /** Returns this operation in words, as the status of a job shows it. */
     default String describe() {
         return switch (this) {
+            case Snapshot snapshot
+            when snapshot.isForUpgrade() ->
+                "snapshot " + snapshot.snapshot() + ", after which the job switches to another program";
             case Snapshot snapshot ->
                 "snapshot " + snapshot.snapshot() + (snapshot.suspends() ? ", after which the job is suspended" : "");
             case Rescaling rescaling -> "a rescale to workers " + rescaling.workers();
@@ -28,7 +31,8 @@ public sealed interface Operation {
      * @param participants the workers of that assignment, in ascending order
      * @param finished the partitions that were finished when the snapshot began
      * @param finishedSources the sources that had ended when the snapshot began
-     * @param suspends whether committing the snapshot suspends the job
+     * @param suspends whether committing the snapshot ends the generation: it suspends the job on request, and
+     *     otherwise switches it to another program
      * @param request the id of the user's request, if there is one
      */
     record Snapshot(
@@ -40,6 +44,11 @@ public sealed interface Operation {
             boolean suspends,
             Optional<String> request)
             implements Operation {
+        /** Returns whether the job switches to another program when the snapshot is committed. */
+        public boolean isForUpgrade() {
+            return suspends && request.isEmpty();
+        }
+
         /** Returns whether the snapshot has been requested in order to copy it to a savepoint. */
         public boolean isForSavepoint() {
             return request.filter(id -> id.startsWith(Request.SnapshotNow.SAVEPOINT_PREFIX))

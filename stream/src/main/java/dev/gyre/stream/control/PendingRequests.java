@@ -21,14 +21,16 @@ final class PendingRequests {
     private static final int MAX_WAITING = 64;
 
     private final ControlState state;
+    private final WorkerPool pool;
     private final SequencedMap<String, Request> waiting = new LinkedHashMap<>();
     /** Requests beyond the limit, which wait for their refusal to be committed. */
     private final SequencedMap<String, Request> surplus = new LinkedHashMap<>();
 
     private Optional<String> permanentFailure = Optional.empty();
 
-    PendingRequests(ControlState state) {
+    PendingRequests(ControlState state, WorkerPool pool) {
         this.state = state;
+        this.pool = pool;
     }
 
     /** Queues a request, unless it is a duplicate. Returns an answer only if even the surplus queue is full. */
@@ -110,7 +112,13 @@ final class PendingRequests {
         }
         if (state.isIdle() && isRescale(request) && target(request).equals(state.workers())) {
             return Optional.of(
-                    new ControlEntry.Settle(request.id(), true, "runs on workers " + state.workers() + " already"));
+                    state.desiredWorkers()
+                                    .filter(desired ->
+                                            desired != state.workers().size())
+                                    .isPresent()
+                            ? new ControlEntry.KeepWorkers(state.version(), request.id())
+                            : new ControlEntry.Settle(
+                                    request.id(), true, "runs on workers " + state.workers() + " already"));
         }
         return request instanceof Request.Suspend && state.phase() == JobPhase.SUSPENDED
                 ? Optional.of(new ControlEntry.Settle(request.id(), true, "is suspended already"))
@@ -153,7 +161,7 @@ final class PendingRequests {
         if (workers < 1 || workers > state.groups()) {
             return Optional.of("a job runs on 1 to " + state.groups() + " workers, not on " + workers);
         }
-        int available = state.eligible().size();
+        int available = pool.available().size();
         if (workers <= available) {
             return Optional.empty();
         }
@@ -170,7 +178,7 @@ final class PendingRequests {
         if (request instanceof Request.RescaleOnto(var id, var workers)) {
             return List.copyOf(new TreeSet<>(workers));
         }
-        return request instanceof Request.RescaleTo(var id, var workers) ? state.chooseWorkers(workers) : List.of();
+        return request instanceof Request.RescaleTo(var id, var workers) ? pool.choose(workers) : List.of();
     }
 
     /** Returns the entry for the first request that can begin now. */

@@ -48,6 +48,9 @@ record RescaleTransitions(JobState job) {
         job.operation = Optional.empty();
         job.assign(new VersionedSet(version, underWay.get().workers()));
         job.places = job.workersNow().size();
+        if (underWay.get().request().isPresent()) {
+            job.desireCurrentWorkers();
+        }
         job.partitions.move(underWay.get().partitions());
         job.requests.note(underWay.get().request(), Status.DONE, "runs on workers " + job.workersNow());
         var decisions = new ArrayList<Decision>();

@@ -76,6 +76,14 @@ record SnapshotTransitions(JobState job) {
         if (!snapshot.suspends()) {
             return List.of(new Decision.SnapshotCommitted(result));
         }
+        if (snapshot.isForUpgrade()) {
+            job.programs.completeSwitch();
+            job.phase = JobPhase.STARTING;
+            return List.of(
+                    new Decision.SnapshotCommitted(result),
+                    new Decision.GenerationBroken(
+                            job.generation, "the job switches to another program at snapshot " + snapshot.snapshot()));
+        }
         job.phase = JobPhase.SUSPENDED;
         job.dismiss();
         return List.of(

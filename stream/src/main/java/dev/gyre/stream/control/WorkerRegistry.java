@@ -32,11 +32,6 @@ final class WorkerRegistry {
         incarnations.put(life.worker, life);
     }
 
-    /** Returns the number of workers that have ever registered. */
-    int size() {
-        return incarnations.size();
-    }
-
     boolean isAlive(int worker) {
         return life(worker).map(life -> !life.lost).orElse(false);
     }

@@ -10,19 +10,25 @@ import java.util.TreeSet;
 
 /** The reports that a coordinator has received since it became the leader. All of them can be requested again. */
 final class WorkerReports {
+    /**
+     * For how many heartbeat timeouts other traffic can stand in for heartbeats. It cannot do so for good: a node that no
+     * longer follows the log sends no heartbeats, but keeps its links.
+     */
+    private static final int TIMEOUTS_WITH_TRAFFIC = 4;
+
     private final ControlState state;
 
     /** The time of each worker's last heartbeat. */
-    final SortedMap<Integer, Long> aliveNanos = new TreeMap<>();
+    private final SortedMap<Integer, Long> aliveNanos = new TreeMap<>();
+
+    /** The time at which each worker's node last sent anything over its link to this node. */
+    private final SortedMap<Integer, Long> trafficNanos = new TreeMap<>();
 
     /** The incarnations that have sent a heartbeat but are not registered yet, by worker. */
     final SortedMap<Integer, Long> newIncarnations = new TreeMap<>();
 
     /** The latest incarnation of each worker that has described its program. */
     private final SortedMap<Integer, Observation.Joining> joining = new TreeMap<>();
-
-    /** The incarnations that are shutting down, by worker. They outlast a change of leader, since they are sent once. */
-    private final SortedMap<Integer, Long> leaving = new TreeMap<>();
 
     /** The workers' views of the sources that they all list, by source. */
     private final SortedMap<String, InputViews> inputs = new TreeMap<>();
@@ -56,6 +62,7 @@ final class WorkerReports {
 
     void forget() {
         aliveNanos.clear();
+        trafficNanos.clear();
         newIncarnations.clear();
         joining.clear();
         forgetGeneration();
@@ -104,6 +111,17 @@ final class WorkerReports {
             partitions = state.partitionsVersion();
             finished.entrySet().removeIf(one -> !state.isPolledBy(one.getKey(), one.getValue()));
         }
+    }
+
+    void sawTraffic(int worker, long nowNanos) {
+        trafficNanos.put(worker, nowNanos);
+    }
+
+    /** Returns whether a live worker has been silent for too long. The timeout starts with the first call. */
+    boolean isSilent(int worker, long timeoutNanos, long nowNanos) {
+        long heartbeatNanos = aliveNanos.computeIfAbsent(worker, unknown -> nowNanos);
+        boolean hasTraffic = nowNanos - trafficNanos.getOrDefault(worker, heartbeatNanos) <= timeoutNanos;
+        return nowNanos - heartbeatNanos > (hasTraffic ? TIMEOUTS_WITH_TRAFFIC : 1) * timeoutNanos;
     }
 
     /** Restarts all heartbeat timeouts, after this node was unable to receive heartbeats. */
@@ -169,7 +187,7 @@ final class WorkerReports {
                         worker, next, (known, other) -> known.incarnation() > other.incarnation() ? known : other);
                 alive(worker, next.incarnation(), nowNanos);
             }
-            case Observation.Leaving(var incarnation) -> leaving.merge(worker, incarnation, Math::max);
+            case Observation.Leaving(var incarnation) -> {} // for the pool
             case Observation.SnapshotWanted(var wishGeneration, var id, var isUrgent) -> {
                 if (wishGeneration == generation) {
                     wanted = Math.max(wanted, id);
@@ -195,27 +213,6 @@ final class WorkerReports {
         return described != null && described.incarnation() == incarnation
                 ? new ControlEntry.AdmitWorker(worker, incarnation, described.program())
                 : new ControlEntry.RegisterWorker(worker, incarnation);
-    }
-
-    /**
-     * Returns a worker of the running job whose node is shutting down, if a spare one can take its place. Without a
-     * spare, the node has until the heartbeat timeout to return, because the job would keep the smaller size.
-     */
-    Optional<Integer> replaceable() {
-        leaving.entrySet()
-                .removeIf(
-                        one -> one.getValue() < state.incarnation(one.getKey()).orElse(0L));
-        if (leaving.isEmpty() || state.phase() != JobPhase.RUNNING) {
-            return Optional.empty();
-        }
-        var workers = state.workers();
-        boolean hasSpare =
-                state.eligible().stream().anyMatch(worker -> !workers.contains(worker) && !isLeaving(worker));
-        return hasSpare ? workers.stream().filter(this::isLeaving).findFirst() : Optional.empty();
-    }
-
-    private boolean isLeaving(int worker) {
-        return state.incarnation(worker).equals(Optional.ofNullable(leaving.get(worker)));
     }
 
     /** Describes an input file that only some workers of the running job have seen for {@code duration}, if any. */

@@ -9,6 +9,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.Request;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +38,7 @@ public final class JobConsole implements Service<JobControl, Void> {
         this.job = job;
         this.graph = graph;
         this.records = records;
+        node.requireRoles(JobRouter::roleOf);
     }
 
     @Override
@@ -45,6 +47,8 @@ public final class JobConsole implements Service<JobControl, Void> {
             switch (message.payload()) {
                 case JobControl.Rescale(int workers) ->
                     submit(new Request.RescaleTo(nextId(), workers), new JobControl.RescaleOk(), message);
+                case JobControl.RescaleOnto(var nodes) ->
+                    submit(new Request.RescaleOnto(nextId(), numbers(nodes)), new JobControl.RescaleOk(), message);
                 case JobControl.ResumeJob() ->
                     submit(new Request.Resume(nextId()), new JobControl.ResumeJobOk(), message);
                 case JobControl.JobStatus() -> replyWithStatus(message);
@@ -56,6 +60,7 @@ public final class JobConsole implements Service<JobControl, Void> {
                 }
                 case JobControl.JobMetricsOk reply -> throw notARequest();
                 case JobControl.RescaleOk reply -> throw notARequest();
+                case JobControl.ToJob envelope -> throw envelope.undeliverable();
                 case JobControl.ResumeJobOk reply -> throw notARequest();
                 case JobControl.JobStatusOk reply -> throw notARequest();
                 case JobControl.JobGraphOk reply -> throw notARequest();
@@ -106,12 +111,37 @@ public final class JobConsole implements Service<JobControl, Void> {
                     standing.snapshot().orElse(null),
                     records.getAsLong(),
                     standing.notices(),
-                    job.sources());
+                    job.sources(),
+                    job.state()
+                            .desiredWorkers()
+                            .filter(desired -> job.hasQuorum())
+                            .orElse(null),
+                    standing.operation().orElse(null),
+                    job.hasQuorum()
+                            && job.state()
+                                    .operation()
+                                    .filter(Operation.Rescaling.class::isInstance)
+                                    .isPresent(),
+                    job.hasQuorum(),
+                    job.hasQuorum() ? ProgramStatus.all(job.state()) : List.of());
             node.network().reply(message, status);
         });
     }
 
     private List<String> names(List<Integer> workers) {
-        return workers.stream().map(worker -> node.nodeIds().get(worker)).toList();
+        return workers.stream().map(job::nameOf).toList();
+    }
+
+    private List<Integer> numbers(List<String> names) {
+        var nodes = job.state().nodes();
+        for (var name : names) {
+            if (!nodes.contains(name)) {
+                throw new RpcError(
+                        job.hasQuorum() ? ErrorCode.NODE_NOT_FOUND : ErrorCode.TEMPORARILY_UNAVAILABLE,
+                        name + " is not a node of this job as " + node.nodeId()
+                                + " knows it: add it with add_node, or specify some of " + nodes);
+            }
+        }
+        return names.stream().map(nodes::indexOf).distinct().toList();
     }
 }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /** The messages with which clients inspect and control a job on a cluster. Any node of the job answers them. */
 public sealed interface JobControl {
     /**
-     * Changes the number of workers. The reply is sent when the new workers process records. The errors are:
+     * Changes the number of workers, and makes it the desired one. The reply is sent when the new workers process
+     * records. The errors are:
      *
      * <ul>
      * <li>{@link dev.gyre.core.ErrorCode#PRECONDITION_FAILED}: the rescale is impossible in the job's current state.
@@ -22,7 +23,14 @@ public sealed interface JobControl {
     @Requires(Role.ADMIN)
     record Rescale(int workers) implements JobControl {}
 
-    /** The reply to a completed {@link Rescale}. */
+    /**
+     * Moves the job onto the given nodes, like {@link Rescale} with their number. A node that the job does not know is
+     * refused with {@link dev.gyre.core.ErrorCode#NODE_NOT_FOUND}.
+     */
+    @Requires(Role.ADMIN)
+    record RescaleOnto(List<String> nodes) implements JobControl {}
+
+    /** The reply to a completed {@link Rescale} or {@link RescaleOnto}. */
     record RescaleOk() implements JobControl {}
 
     /**
@@ -34,6 +42,9 @@ public sealed interface JobControl {
 
     /** The reply to a successful {@link ResumeJob}. */
     record ResumeJobOk() implements JobControl {}
+
+    /** A request to one of the named jobs of a node. It requires the role of its content, and has the same reply. */
+    record ToJob(String job, JobControl request) implements JobControl, JobRouter.Envelope {}
 
     /** Requests the job's graph. */
     @Requires(Role.READ)
@@ -81,6 +92,13 @@ public sealed interface JobControl {
      * @param records the records that this node has read since it started, if the application counts them; otherwise 0
      * @param notices conditions that need attention, such as failing snapshots; null in replies of earlier releases
      * @param sources the throughput and lag of each source over all workers; null in replies of earlier releases
+     * @param desiredWorkers the number of workers to which the job returns; null if it is not known yet. This and the
+     *     following components are null in replies of earlier releases
+     * @param operation the snapshot or rescale in progress, in words; null if there is none
+     * @param rescaling whether a rescale is in progress
+     * @param quorum whether the node has caught up with a leader and is in touch with it. If not, the rest may be out of
+     *     date, and a job that was running is reported as starting
+     * @param programs the programs of the live nodes
      */
     record JobStatusOk(
             String phase,
@@ -92,6 +110,11 @@ public sealed interface JobControl {
             @Nullable Long snapshot,
             long records,
             @Nullable List<String> notices,
-            @Nullable List<SourceStatus> sources)
+            @Nullable List<SourceStatus> sources,
+            @Nullable Integer desiredWorkers,
+            @Nullable String operation,
+            @Nullable Boolean rescaling,
+            @Nullable Boolean quorum,
+            @Nullable List<ProgramStatus> programs)
             implements JobControl {}
 }

@@ -1,8 +1,11 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.ProgramVerdict;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -11,7 +14,7 @@ final class JobLog {
     private final Logger log;
 
     private final String node;
-    private final List<String> nodes;
+    private final Supplier<List<String>> nodes;
     private final ControlState state;
 
     /** Whether all nodes are threads of one process, whose caller learns about the job from its methods. */
@@ -19,7 +22,7 @@ final class JobLog {
 
     private List<String> loggedExclusions = List.of();
 
-    JobLog(Logger log, String node, List<String> nodes, ControlState state, boolean isLocal) {
+    JobLog(Logger log, String node, Supplier<List<String>> nodes, ControlState state, boolean isLocal) {
         this.log = log;
         this.node = node;
         this.nodes = nodes;
@@ -28,13 +31,17 @@ final class JobLog {
     }
 
     /** Logs a decision that is not merely replayed. */
-    void decided(Decision decision) {
+    void decided(ControlEntry entry, Decision decision) {
         switch (decision) {
+            case Decision.Refused none when entry instanceof ControlEntry.JudgeProgram -> logExclusions();
+            case Decision.WorkerGone gone
+            when entry instanceof ControlEntry.WorkerLeft -> {
+                write(Level.INFO, "node " + name(gone.worker()) + " has left");
+                logExclusions();
+            }
             case Decision.WorkerRegistered registered -> logExclusions();
             case Decision.WorkerGone gone -> {
-                write(
-                        Level.WARN,
-                        "node " + name(gone.worker()) + " is lost: it has shut down or stopped sending heartbeats");
+                write(Level.WARN, "node " + name(gone.worker()) + " is lost: it has stopped sending heartbeats");
                 logExclusions();
             }
             case Decision.GenerationBroken(var generation, var reason) ->
@@ -72,8 +79,15 @@ final class JobLog {
                 : state.excluded().entrySet().stream()
                         .map(excluded -> "node " + name(excluded.getKey()) + " gets no work, because it runs another"
                                 + " program: " + excluded.getValue()
-                                + ". Restart it with the job's program, or restart all other nodes with its program")
+                                + ". " + advice(excluded.getKey()))
                         .toList();
+    }
+
+    private String advice(int worker) {
+        return state.verdict(worker)
+                .flatMap(ProgramVerdict::refusal)
+                .map(reason -> "Restart it with the job's program, because its own is refused: " + reason)
+                .orElse("The job switches to that program when more than half of the nodes have it");
     }
 
     private void logExclusions() {
@@ -90,7 +104,7 @@ final class JobLog {
         return workers.stream().map(this::name).toList();
     }
 
-    private String name(int worker) {
-        return worker < nodes.size() ? nodes.get(worker) : "number " + worker;
+    String name(int worker) {
+        return worker < nodes.get().size() ? nodes.get().get(worker) : "number " + worker;
     }
 }

@@ -3,6 +3,7 @@ package dev.gyre.stream.node;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.core.link.LinkMessage;
+import dev.gyre.stream.control.Announcement;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.Report;
@@ -41,6 +42,10 @@ public sealed interface JobMessage {
     @Requires(Role.MEMBER)
     record Observed(int worker, Observation observation) implements JobMessage {}
 
+    /** A worker's announcement for the coordinator. Nodes other than the leader ignore it. */
+    @Requires(Role.MEMBER)
+    record Announced(int worker, Announcement announcement) implements JobMessage {}
+
     /**
      * The coordinator's request to repeat all reports that are still valid, with its notice for the status.
      *
@@ -52,6 +57,9 @@ public sealed interface JobMessage {
 
     /** A client's request. {@link Request.Status} requires the read role, and all others the admin role. */
     record Asked(Request request) implements JobMessage {}
+
+    /** A message for one of the named jobs of a node. It requires the role of its content. */
+    record ForJob(String job, JobMessage request) implements JobMessage, JobRouter.Envelope {}
 
     /** A client's request for a savepoint in a new folder, given as an absolute path on the receiver's machine. */
     @Requires(Role.ADMIN)

@@ -2,6 +2,7 @@ package dev.gyre.stream.node;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
+import dev.gyre.core.Farewell;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
@@ -14,7 +15,6 @@ import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
-import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
@@ -22,7 +22,10 @@ import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotRouter;
+import dev.gyre.stream.control.Announcement;
+
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlInput;
 import dev.gyre.stream.control.ControlInput.ProposalOutcome;
@@ -65,8 +68,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     /** The number of ticks per heartbeat timeout. */
     private static final int TICKS_PER_TIMEOUT = 16;
 
-    /** The name of the job's Raft group. */
-    private static final String GROUP = "job";
+    /** The name of the Raft group of a node's only job. */
+    public static final String GROUP = "job";
 
     private final NodeContext<JobMessage, Signal> node;
     private final JobSettings settings;
@@ -83,6 +86,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final InitialSavepoint initialSavepoint;
     private final JobMonitor monitor;
     private Optional<AutoscaleDriver> autoscaler = Optional.empty();
+    private final LeaderWatch leaderWatch;
+    private final Drains drains;
+    private final NodeHealth health;
     private Optional<String> leader = Optional.empty();
     private boolean isReadPending;
     private boolean isRefused;
@@ -125,23 +131,35 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      * @param groups the node's Raft groups, to which the job's group is added
      */
     public JobNode(NodeContext<JobMessage, Signal> node, JobSettings settings, RaftGroups<?> groups) {
+        this(node, settings, groups, GROUP, JobFlags.NONE);
+    }
+
+    /**
+     * Creates the service.
+     *
+     * @param groups the node's Raft groups, to which the job's group is added
+     * @param group the name of that group
+     */
+    public JobNode(
+            NodeContext<JobMessage, Signal> node,
+            JobSettings settings,
+            RaftGroups<?> groups,
+            String group,
+            JobFlags flags) {
         this.node = node;
         this.settings = settings;
-        node.requireRoles(JobMessage::roleOf);
+        node.requireRoles(JobRouter::roleOf);
         this.state = new ControlState(settings.plan().groups());
         this.requests = new RequestTracker(state, this::forward);
         this.startupMembership = new StartupMembership(node, settings);
         this.coordinator = new Coordinator(state, settings.control(), startupMembership.together());
         coordinator.nameCluster(node.random().nextLong());
-        this.jobLog = new JobLog(log, node.nodeId(), node.nodeIds(), state, settings.startsTogether());
+        this.jobLog = new JobLog(log, node.nodeId(), this::nodes, state, settings.startsTogether());
         this.initialSavepoint = new InitialSavepoint(node.nodeId(), state);
-        var voters = node.nodeIds()
-                .subList(0, Math.min(settings.controllers(), node.nodeIds().size()));
-        var learners = node.nodeIds().subList(voters.size(), node.nodeIds().size());
         var defaults = RaftSettings.defaults();
-        var members = new Membership(voters, List.of(), learners);
+        var members = flags.initialMembers(node.nodeId(), node.nodeIds(), settings.controllers());
         var options = RaftOptions.of(EntryCodec.json(ControlEntry.class))
-                .named(GROUP)
+                .named(group)
                 .members(members)
                 .settings(new RaftSettings(
                         settings.timing(), defaults.limits(), defaults.compaction(), defaults.leaseDrift()));
@@ -149,7 +167,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         // Nodes that share a process never lose their disks separately, so they need no admission of empty disks.
         this.raft = groups.in(node)
                 .add(settings.startsTogether() ? withStorage : withStorage.admitting(), Signal.Decided::new);
-        var home = new SnapshotStores.Home(node, groups, members, settings.timing(), settings.isDurable());
+var numbered = new NodesView<>(node, this::nodes);
+        var home = new SnapshotStores.Home(numbered, groups, members, settings.timing(), settings.isDurable());
         this.stores = new SnapshotRouter(
                 settings.stores(),
                 home,
@@ -158,33 +177,94 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 () -> coordinate(new ControlInput.Tick()),
                 settings.watcher()::failed);
         coordinator.passThrough(stores.gate());
-        this.parts = new SnapshotParts(stores, node.nodeIds().indexOf(node.nodeId()));
-        this.savepoints = new SavepointWriter(node, state, stores, settings.startsTogether(), this::ask);
+        this.parts = new SnapshotParts(stores, this::workerId);
+        this.savepoints = new SavepointWriter(numbered, state, stores, settings.startsTogether(), this::ask);
         this.monitor =
-                new JobMonitor(node, settings, state, () -> node.nodeIds().indexOf(node.nodeId()), this::isLeader);
+                new JobMonitor(numbered, settings, state, this::workerId, this::isLeader);
+
         this.supervisor = new WorkerSupervisor(
-                node,
+                numbered,
                 settings,
+                flags.version(),
                 parts,
                 state,
                 monitor.worker(),
                 this::sendReport,
-                this::sendObservation,
+                observation -> sendObservation(workerId(), observation),
+                this::sendAnnouncement,
                 delay -> node.timers().after(delay, new Signal.Turn()),
                 () -> node.timers().after(Duration.ZERO, new Signal.Carry()));
         node.timers().every(settings.control().heartbeatTimeout().dividedBy(TICKS_PER_TIMEOUT), new Signal.Tick());
+        this.leaderWatch = new LeaderWatch(node::nowNanos, settings.timing());
+        this.drains = new Drains(state, this::sendObservation);
+        this.health = new NodeHealth(node, group, state, supervisor, leaderWatch);
         if (!settings.startsTogether()) {
-            node.beforeEnd(isReceiving -> announceShutdown());
+            health.update();
+            groups.beforeShutdown(new DrainTask(flags.drainTimeout()));
         }
     }
 
-    /** Notifies the other nodes that this one is shutting down, without waiting for them: they may be stopping too. */
-    private Promise<?> announceShutdown() {
-        var leaving = new JobMessage.Observed(supervisor.id(), supervisor.leave());
-        node.nodeIds().stream()
-                .filter(id -> !id.equals(node.nodeId()))
-                .forEach(id -> node.network().send(id, leaving));
-        return Promise.of(new Outcome.Ok<>(leaving));
+    /** The drain of a node that shuts down gracefully. */
+    private final class DrainTask implements Farewell {
+        private final Duration timeout;
+
+        DrainTask(Duration timeout) {
+            this.timeout = timeout;
+        }
+
+        @Override
+        public Promise<?> begin(boolean isReceiving) {
+            var drained = drain();
+            if (!isReceiving) {
+                return Promise.of(new Outcome.Ok<>(false)); // the leader has been asked, but its decision cannot arrive
+            }
+            return drained;
+        }
+
+        @Override
+        public Duration farewellTimeout() {
+            return timeout;
+        }
+    }
+
+    /**
+     * Moves this node's work to other nodes, and takes no more until it restarts.
+     *
+     * @return a promise of true when the job no longer needs this node's worker, or of false if there is no quorum
+     */
+    public Promise<Boolean> drain() {
+        supervisor.leave();
+        health.update();
+        return supervisor.isRegistered() ? drains.drain(workerId()) : Promise.of(new Outcome.Ok<>(true));
+    }
+
+    /** Moves the work of a node that is about to be removed, if it has any. The promise is that of {@link #drain()}. */
+    Promise<Boolean> relieve(String other) {
+        int worker = state.nodes().indexOf(other);
+        return state.takesPart(worker) ? drains.drain(worker) : Promise.of(new Outcome.Ok<>(true));
+    }
+
+    /** Returns the nodes in the order of their worker numbers, which a cluster keeps in its log. */
+    private List<String> nodes() {
+        return settings.startsTogether() ? node.nodeIds() : state.nodes();
+    }
+
+    /** Returns the number of this node's worker, or -1 until the log has given it one. */
+    private int workerId() {
+        return nodes().indexOf(node.nodeId());
+    }
+
+    String nameOf(int worker) {
+        return jobLog.name(worker);
+    }
+
+    ControlState state() {
+        return state;
+    }
+
+    /** Returns whether this node has caught up with a leader, and has not lost touch with the majority since. */
+    boolean hasQuorum() {
+        return health.isolation().isEmpty();
     }
 
     @Override
@@ -201,6 +281,10 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 monitor.tick();
                 autoscaler.ifPresent(driver -> driver.tick(isLeader() && supervisor.hasBegun()));
                 savepoints.renewLease();
+                if (!settings.startsTogether()) {
+                    drains.repeat(leaderWatch.hasQuorum());
+                    health.update();
+                }
                 coordinate(new ControlInput.Tick());
             }
             case Event.Signal(Signal.Due()) -> coordinate(new ControlInput.Tick());
@@ -217,7 +301,10 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         switch (message.payload()) {
             case JobMessage.Framed(var from, var frame) ->
                 supervisor.transport().receiveFrame(message.src(), from, frame);
-            case JobMessage.Linked(var link) -> supervisor.transport().receiveLinkMessage(message.src(), link);
+            case JobMessage.Linked(var link) -> {
+                coordinator.sawTraffic(nodes().indexOf(message.src()), node.nowNanos());
+                supervisor.transport().receiveLinkMessage(message.src(), link);
+            }
             case JobMessage.Reported(var worker, var report, var sources) -> {
                 if (isMember(message.src())) {
                     sources.ifPresent(own -> monitor.receiveFromWorker(worker, own));
@@ -227,6 +314,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             case JobMessage.Observed(var worker, var observation) -> {
                 if (isMember(message.src())) {
                     carryOut(coordinator.observe(worker, observation, node.nowNanos()));
+                }
+            }
+            case JobMessage.Announced(var worker, var announcement) -> {
+                if (isMember(message.src())) {
+                    carryOut(coordinator.announce(worker, announcement, node.nowNanos()));
                 }
             }
             case JobMessage.Solicited(var solicitation, var notice, var sources) -> {
@@ -241,6 +333,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                         .whenDone(answer -> node.network().reply(message, new JobMessage.Answered(answer.orThrow())));
             case JobMessage.JobSnapshotInUse(long snapshot) ->
                 coordinator.keep(snapshot, node.nowNanos() + SavepointWriter.LEASE.toNanos());
+            case JobMessage.ForJob envelope -> throw envelope.undeliverable();
             case JobMessage.Answered answered ->
                 throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, and cannot be sent as a request");
             case JobMessage.Woken() -> {
@@ -300,21 +393,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     }
 
     private Answer status(Request request) {
-        if (!supervisor.hasBegun() && !settings.startsTogether()) {
-            // The state is still being replayed, and may be arbitrarily old.
-            var none = List.<Integer>of();
-            var notice = "node " + node.nodeId() + " does not know the state of the job yet: it is catching up with the"
-                    + " leader, which needs a majority of the voters";
-            return new Answer.Standing(
-                    request.id(),
-                    JobPhase.STARTING,
-                    0,
-                    0,
-                    none,
-                    none,
-                    Optional.empty(),
-                    Optional.empty(),
-                    List.of(notice));
+        var isolation = health.isolation().filter(notice -> !settings.startsTogether());
+        if (isolation.isPresent()) {
+            return isolatedStatus(request.id(), isolation.get());
         }
         var output = coordinator.step(new ControlInput.Requested(request), node.nowNanos());
         carryOut(output);
@@ -326,8 +407,31 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 .orElseThrow();
     }
 
+    /** Returns the status of a node without a leader. A state that is still being replayed may be arbitrarily old. */
+    private Answer isolatedStatus(String id, String notice) {
+        var none = List.<Integer>of();
+        if (!supervisor.hasBegun()) {
+            return new Answer.Standing(
+                    id, JobPhase.STARTING, 0, 0, none, none, Optional.empty(), Optional.empty(), List.of(notice));
+        }
+        var reachable = raft.liveMembers();
+        return new Answer.Standing(
+                id,
+                state.phase() == JobPhase.RUNNING ? JobPhase.STARTING : state.phase(),
+                state.generation(),
+                state.version(),
+                state.workers(),
+                state.alive().stream()
+                        .filter(worker -> reachable.contains(nameOf(worker)))
+                        .toList(),
+                Optional.empty(),
+                state.lastCommitted().map(CommittedSnapshot::snapshot),
+                List.of(notice));
+    }
+
     private List<String> notices() {
         var notices = new ArrayList<>(jobLog.exclusions());
+        health.shortage().ifPresent(notices::add);
         initialSavepoint.notice().ifPresent(notices::add);
         notices.addAll(supervisor.notices());
         notices.addAll(monitor.sources().notices());
@@ -370,7 +474,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      * because the peer reads its outcome from the log.
      */
     private void ask(Request request, Message<JobMessage> message) {
-        if (node.nodeIds().contains(message.src())) {
+        if (node.nodeIds().contains(message.src()) || nodes().contains(message.src())) {
             coordinate(new ControlInput.Requested(request));
             return;
         }
@@ -399,12 +503,21 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         }
     }
 
-    /** Sends an observation to the leader, like a report. */
-    private void sendObservation(Observation observation) {
+    /** Sends an observation about a worker to the leader, like a report. */
+    private void sendObservation(int worker, Observation observation) {
         if (isLeader()) {
-            carryOut(coordinator.observe(supervisor.id(), observation, node.nowNanos()));
+            carryOut(coordinator.observe(worker, observation, node.nowNanos()));
         } else {
-            leader.ifPresent(id -> node.network().send(id, new JobMessage.Observed(supervisor.id(), observation)));
+            leader.ifPresent(id -> node.network().send(id, new JobMessage.Observed(worker, observation)));
+        }
+    }
+
+    /** Sends an announcement to the leader, like a report. */
+    private void sendAnnouncement(Announcement announcement) {
+        if (isLeader()) {
+            carryOut(coordinator.announce(workerId(), announcement, node.nowNanos()));
+        } else {
+            leader.ifPresent(id -> node.network().send(id, new JobMessage.Announced(workerId(), announcement)));
         }
     }
 
@@ -415,7 +528,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 decisions.forEach(decision -> {
                     log.debug("{}: {} -> {}", node.nodeId(), entry, decision);
                     if (supervisor.hasBegun()) {
-                        jobLog.decided(decision);
+                        jobLog.decided(entry, decision);
                         monitor.decided(decision);
                     }
                     supervisor.apply(decision);
@@ -432,6 +545,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     coordinate(new ControlInput.ProposalEnded(ProposalOutcome.COMMITTED));
                 }
                 requests.completeAnswered();
+                drains.stateChanged();
+                beginWhenCaughtUp();
             }
             case RaftEvent.ProposalFailed<ControlEntry> failed ->
                 coordinate(new ControlInput.ProposalEnded(ProposalOutcome.FAILED));
@@ -439,6 +554,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 coordinate(new ControlInput.ProposalEnded(ProposalOutcome.UNKNOWN));
             case RaftEvent.LeaderChanged(var role, var term, var newLeader) -> {
                 leader = newLeader;
+                leaderWatch.changed(newLeader);
+                shareMembers();
                 coordinate(role == RoleName.LEADER ? new ControlInput.Leads() : new ControlInput.Follows());
                 beginWhenCaughtUp();
                 supervisor.repeat();
@@ -448,9 +565,10 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             case RaftEvent.RestoreSnapshot(var index, var term, var bytes) -> {
                 state.restore(bytes);
                 supervisor.controlStateRestored();
+                drains.stateChanged();
                 coordinate(new ControlInput.StateChanged());
             }
-            case RaftEvent.MembershipChanged<ControlEntry> changed -> {}
+            case RaftEvent.MembershipChanged<ControlEntry> changed -> shareMembers();
         }
     }
 
@@ -459,7 +577,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      * start have been applied. Decisions replayed until then are history, and must not be carried out.
      */
     private void beginWhenCaughtUp() {
-        if (supervisor.hasBegun() || isRefused || isReadPending || leader.isEmpty()) {
+        if (supervisor.hasBegun() || isRefused || isReadPending || leader.isEmpty() || workerId() < 0) {
             return;
         }
         isReadPending = true;
@@ -485,6 +603,14 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      */
     private boolean isMember(String id) {
         return !raft.isRunning() || raft.status().core().membership().all().contains(id);
+    }
+
+    /** Passes the members of a cluster to the coordinator, which gives each a worker number. */
+    private void shareMembers() {
+        if (!settings.startsTogether() && raft.isRunning()) {
+            coordinator.setNodes(
+                    node.nodeIds(), raft.status().core().membership().all());
+        }
     }
 
     private void reconcileMembers() {
@@ -516,10 +642,10 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         for (int worker : solicitation.workers()) {
             if (worker == supervisor.id()) {
                 node.signals().send(new Signal.Repeat());
-            } else if (worker < node.nodeIds().size()) {
+            } else if (worker < nodes().size()) {
                 node.network()
                         .send(
-                                node.nodeIds().get(worker),
+                                nodes().get(worker),
                                 new JobMessage.Solicited(solicitation, coordinator.notice(), sources));
             }
         }

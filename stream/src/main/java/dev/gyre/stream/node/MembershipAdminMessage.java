@@ -3,6 +3,7 @@ package dev.gyre.stream.node;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The requests by which administrators list and change the nodes of a job. Any node of the job answers, and forwards
@@ -11,17 +12,27 @@ import java.util.List;
  */
 public sealed interface MembershipAdminMessage {
     /**
-     * Removes a node that will not come back from all Raft groups of the job. It gets no more work, and if it was a
-     * voter, a spare is promoted in its place.
+     * Removes a node that will not come back from all Raft groups of the job. If it has work, that is moved to other nodes
+     * first. If it was a voter, a spare is promoted in its place.
      *
      * @param node the node's id
      */
     @Requires(Role.ADMIN)
     record RemoveNode(String node) implements MembershipAdminMessage {}
 
-    /** Adds a node that is not a member. It catches up as a learner, and is promoted if a voter's place is free. */
+    /**
+     * Adds a node that is not a member. It catches up as a learner, and is promoted if a voter's place is free.
+     *
+     * @param node the node's id, which may be new
+     * @param address its {@code host:port}; not needed if it has connected to the node that gets this request
+     */
     @Requires(Role.ADMIN)
-    record AddNode(String node) implements MembershipAdminMessage {}
+    record AddNode(String node, Optional<String> address) implements MembershipAdminMessage {
+        /** Creates a request without an address. */
+        public AddNode(String node) {
+            this(node, Optional.empty());
+        }
+    }
 
     /** Removes a node and adds it again as a new member, which voids its earlier votes and acknowledgements. */
     @Requires(Role.ADMIN)
@@ -54,7 +65,9 @@ public sealed interface MembershipAdminMessage {
      * One step of a change, which a node sends to the leader of {@code group}.
      *
      * @param isRemoval true to remove the node, false to add it
+     * @param address the address of a node that is added, if the sender knows it
      */
     @Requires(Role.MEMBER)
-    record ChangeGroup(String group, String node, boolean isRemoval) implements MembershipAdminMessage {}
+    record ChangeGroup(String group, String node, boolean isRemoval, Optional<String> address)
+            implements MembershipAdminMessage {}
 }

@@ -19,7 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The service that answers {@link MembershipAdminMessage}s.
@@ -28,12 +32,14 @@ import java.util.stream.Stream;
  * step is idempotent: a command that was interrupted is completed by repeating it.
  */
 public final class MembershipAdminService implements Service<MembershipAdminMessage, Runnable> {
+    private static final Logger log = LoggerFactory.getLogger(MembershipAdminService.class);
+
     /** How long a step is retried. It may have to wait for an election or for another change. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Covers a removal and an addition that both use up their time. */
+    /** Covers a drain, a removal and an addition that all use up their time. */
     private static final Duration REPLACEMENT_TIMEOUT =
-            STEP_TIMEOUT.multipliedBy(2).plusSeconds(5);
+            STEP_TIMEOUT.multipliedBy(3).plusSeconds(5);
 
     /** The timeout of one attempt. It is short because the leader that was asked may have crashed. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
@@ -41,13 +47,42 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     /** The pause between attempts, for example while a spare is being promoted. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+    /** How often a leader looks for learners to promote. A learner counts as caught up if it lags by less than this. */
+    private static final Duration PROMOTION_INTERVAL = Duration.ofMillis(500);
+
     private final NodeContext<MembershipAdminMessage, Runnable> node;
     private final RaftGroups<?> groups;
+    private final List<JobNode> jobs = new ArrayList<>();
+    private final TreeMap<String, VoterPromotion> promotions = new TreeMap<>();
 
     /** Creates the service for all of {@code groups}. */
     public MembershipAdminService(NodeContext<MembershipAdminMessage, Runnable> node, RaftGroups<?> groups) {
         this.node = node;
         this.groups = groups;
+        node.timers().every(PROMOTION_INTERVAL, this::promoteLearners);
+    }
+
+    /**
+     * Includes a job: its work is moved off a node before that is removed, and its groups gain voters as nodes are added.
+     *
+     * @param ownGroups the names of the job's Raft groups
+     * @param controllers the most voters of each
+     */
+    public void manage(JobNode job, List<String> ownGroups, int controllers) {
+        jobs.add(job);
+        ownGroups.forEach(group -> promotions.put(group, new VoterPromotion(controllers)));
+    }
+
+    private void promoteLearners() {
+        promotions.forEach((group, promotion) -> groups.status(group)
+                .flatMap(status -> promotion.next(status.core(), List.copyOf(groups.liveMembers(group))))
+                .ifPresent(target -> groups.changeMembership(group, target) // a refusal is retried in the next interval
+                        .whenDone(outcome -> log.info(
+                                "{} {}: promotion to the voters {}: {}",
+                                node.nodeId(),
+                                group,
+                                target.voters(),
+                                outcome instanceof Outcome.Ok ? "done" : outcome))));
     }
 
     @Override
@@ -57,7 +92,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         } else if (event instanceof Event.Received<MembershipAdminMessage, Runnable>(var message)) {
             switch (message.payload()) {
                 case MembershipAdminMessage.RemoveNode(var id) -> answer(message, remove(id));
-                case MembershipAdminMessage.AddNode(var id) -> answer(message, add(id));
+                case MembershipAdminMessage.AddNode(var id, var address) -> answer(message, add(id, address));
                 case MembershipAdminMessage.ReplaceNode(var id) -> answer(message, replace(id));
                 case ChangeGroup change -> answer(message, change(change));
                 case MembershipAdminMessage.ListNodes() -> network.reply(message, list());
@@ -89,11 +124,41 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
 
     /** Removes a node from all groups; see {@link MembershipAdminMessage.RemoveNode}. */
     public Promise<MembershipAdminMessage> remove(String id) {
-        return inAllGroups(id, true);
+        var known = new TreeSet<>(node.nodeIds());
+        jobs.forEach(job -> known.addAll(job.state().nodes()));
+        list().groups().forEach(group -> {
+            known.addAll(group.voters());
+            known.addAll(group.spares());
+        });
+        if (!known.contains(id)) {
+            return Promise.of(
+                    failed(ErrorCode.NODE_NOT_FOUND, id + " is not a node of this job: specify one of " + known));
+        }
+        return relieve(id).then(relieved -> inAllGroups(id, true));
+    }
+
+    /** Moves the work of all jobs off a node. If that takes too long, the removal costs a recovery instead. */
+    private Promise<Boolean> relieve(String id) {
+        var done = new Promise<Boolean>();
+        var timer = node.timers().after(STEP_TIMEOUT, () -> done.complete(new Outcome.Ok<>(true)));
+        Promise.all(jobs.stream().map(job -> job.relieve(id)).toList()).whenDone(all -> {
+            if (timer.isActive()) {
+                timer.reset(Duration.ZERO);
+            }
+        });
+        return node.guarded(done);
     }
 
     /** Adds a node to all groups; see {@link MembershipAdminMessage.AddNode}. */
-    public Promise<MembershipAdminMessage> add(String id) {
+    public Promise<MembershipAdminMessage> add(String id, Optional<String> address) {
+        if (id.isBlank()) {
+            return Promise.of(failed(ErrorCode.MALFORMED_REQUEST, "the id of the node to add is empty"));
+        }
+        try {
+            address.ifPresent(at -> node.peers().introduce(id, at));
+        } catch (IllegalArgumentException e) {
+            return Promise.of(failed(ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage())));
+        }
         return inAllGroups(id, false);
     }
 
@@ -109,10 +174,11 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
 
     /** The removal has happened, so a failure of this second half must not claim that nothing has changed. */
     private Promise<MembershipAdminMessage> addAgain(String id) {
-        return add(id).then(added -> Promise.of(
-                added instanceof Outcome.Failed<MembershipAdminMessage>(var error)
-                        ? failed(ErrorCode.TIMEOUT, id + " was removed, but not added again: " + error.text())
-                        : added));
+        return add(id, Optional.empty())
+                .then(added -> Promise.of(
+                        added instanceof Outcome.Failed<MembershipAdminMessage>(var error)
+                                ? failed(ErrorCode.TIMEOUT, id + " was removed, but not added again: " + error.text())
+                                : added));
     }
 
     /** Returns a voter other than this node, preferably a leader, because that one is known to be up. */
@@ -129,12 +195,9 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     }
 
     private Promise<MembershipAdminMessage> inAllGroups(String id, boolean isRemoval) {
-        if (!node.nodeIds().contains(id)) {
-            return Promise.of(failed(
-                    ErrorCode.NODE_NOT_FOUND, id + " is not a node of this job: specify one of " + node.nodeIds()));
-        }
+        var address = node.peers().addressOf(id).filter(at -> !isRemoval);
         var steps = groups.names().stream()
-                .map(group -> retryUntilDone(new ChangeGroup(group, id, isRemoval)))
+                .map(group -> retryUntilDone(new ChangeGroup(group, id, isRemoval, address)))
                 .toList();
         return Promise.all(steps).then(all -> Promise.of(combine(id, all.orThrow())));
     }
@@ -228,6 +291,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
 
     /** Carries out a step at the group's leader. */
     private Promise<MembershipAdminMessage> change(ChangeGroup change) {
+        change.address().ifPresent(at -> node.peers().introduce(change.node(), at));
         return groups.status(change.group())
                 .map(status -> status.core().membership())
                 .flatMap(members -> target(members, change))

@@ -9,6 +9,8 @@ import dev.gyre.stream.stage.ConnectorCalls;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,20 +29,23 @@ final class OutputFolders {
 
     private final ProgramDescription program;
     private final ControlState state;
-    private final List<String> nodes;
-    private final int workerId;
+    private final Supplier<List<String>> nodes;
+    private final IntSupplier workerId;
     private final TreeMap<String, SharedFolders.Output> bySink = new TreeMap<>();
 
     OutputFolders(
-            JobSettings settings, ProgramDescription program, ControlState state, List<String> nodes, int workerId) {
+            JobSettings settings,
+            ProgramDescription program,
+            ControlState state,
+            Supplier<List<String>> nodes,
+            IntSupplier workerId) {
         this.program = program;
         this.state = state;
         this.nodes = nodes;
         this.workerId = workerId;
         for (var vertex : settings.plan().vertices()) {
-            if (!settings.startsTogether()
-                    && nodes.size() > 1
-                    && vertex.part() instanceof Vertex.Part.Writes(var sink, var onError)) {
+            if (!settings.startsTogether() && vertex.part() instanceof Vertex.Part.Writes(var sink, var onError)) {
+
                 SharedFolders.output(sink).ifPresent(output -> bySink.put(vertex.name(), output));
             }
         }
@@ -50,11 +55,15 @@ final class OutputFolders {
     void mark(long incarnation) {
         bySink.forEach((sink, output) -> {
             try {
-                if (!output.markOf(workerId).equals(Optional.of(incarnation))) {
-                    output.mark(workerId, incarnation);
+                if (!output.markOf(workerId.getAsInt()).equals(Optional.of(incarnation))) {
+                    output.mark(workerId.getAsInt(), incarnation);
                 }
             } catch (StorageException e) {
-                log.warn("{}: sink \"{}\" cannot use its folder: {}", nodes.get(workerId), sink, e.getMessage());
+                log.warn(
+                        "{}: sink \"{}\" cannot use its folder: {}",
+                        nodes.get().get(workerId.getAsInt()),
+                        sink,
+                        e.getMessage());
             }
         });
     }
@@ -68,18 +77,19 @@ final class OutputFolders {
         }
         workers.forEach(
                 worker -> leastMarks.put(worker, state.incarnation(worker).orElseThrow()));
-        leastMarks.remove(workerId);
+        leastMarks.remove(workerId.getAsInt());
         bySink.forEach((sink, output) ->
                 leastMarks.forEach((worker, least) -> ConnectorCalls.get(sink, () -> require(output, worker, least))));
     }
 
     private long require(SharedFolders.Output output, int worker, long leastMark) {
-        var other = worker < nodes.size() ? "node " + nodes.get(worker) : "worker " + worker;
+        var other = worker < nodes.get().size() ? "node " + nodes.get().get(worker) : "worker " + worker;
         return output.markOf(worker)
                 .filter(mark -> mark >= leastMark)
                 .orElseThrow(() -> new StorageException(
                         StorageException.Kind.FAILED,
-                        output.folder() + " at node " + nodes.get(workerId) + " is not the folder to which " + other
+                        output.folder() + " at node " + nodes.get().get(workerId.getAsInt())
+                                + " is not the folder to which " + other
                                 + " writes: it lacks that node's current "
                                 + output.file(worker).getFileName()
                                 + ". Put the output on a file system that all nodes share, and move a folder only"

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +47,7 @@ final class PartitionDiscovery {
     private final Map<String, Source<?>> sources = new LinkedHashMap<>();
 
     private final ControlState state;
-    private final int workerId;
+    private final IntSupplier workerId;
     /** By source, when to list it next. Has only the sources that are listed periodically, or could not be. */
     private final TreeMap<String, Long> dueNanos = new TreeMap<>();
 
@@ -59,7 +60,11 @@ final class PartitionDiscovery {
     private final Consumer<Observation> observations;
 
     PartitionDiscovery(
-            JobSettings settings, ControlState state, String node, int workerId, Consumer<Observation> observations) {
+            JobSettings settings,
+            ControlState state,
+            String node,
+            IntSupplier workerId,
+            Consumer<Observation> observations) {
         this.state = state;
         this.workerId = workerId;
         this.observations = observations;
@@ -84,7 +89,7 @@ final class PartitionDiscovery {
 
     /** Returns whether this worker is the one that lists partitions. */
     boolean isLister() {
-        return state.lister().equals(Optional.of(workerId));
+        return state.lister().equals(Optional.of(workerId.getAsInt()));
     }
 
     /**
@@ -96,7 +101,7 @@ final class PartitionDiscovery {
     void begin(Worker worker, List<PartitionId> finished) {
         var workers = state.workers();
         for (int i = 0; i < finished.size(); i++) {
-            if (workers.get(i % workers.size()) == workerId) {
+            if (workers.get(i % workers.size()) == workerId.getAsInt()) {
                 worker.keepPartition(finished.get(i).source(), finished.get(i).partition());
             }
         }
@@ -108,7 +113,7 @@ final class PartitionDiscovery {
      */
     void open(Worker worker, List<PartitionOwner> owners) {
         for (var owner : owners) {
-            if (owner.owner() == workerId) {
+            if (owner.owner() == workerId.getAsInt()) {
                 open(worker, owner.id());
             }
         }
@@ -261,7 +266,7 @@ final class PartitionDiscovery {
         forgotten.clear();
         dropped.forEach(partition -> drop(worker, partition));
         for (var owner : owners) {
-            if (owner.owner() == workerId && dropped.contains(owner.id())) {
+            if (owner.owner() == workerId.getAsInt() && dropped.contains(owner.id())) {
                 open(worker, owner.id());
             }
         }

@@ -10,11 +10,22 @@ import java.util.Optional;
 
 /** The facts about a job in which two nodes must agree before they exchange records. */
 final class ProgramFacts {
+    private static final String VERSION = "the version";
+
     private ProgramFacts() {}
 
+    /** Returns the version that a program was launched with, if any. */
+    static Optional<String> version(ProgramDescription program) {
+        return program.facts().stream()
+                .filter(fact -> fact.topic().equals(VERSION))
+                .map(ProgramDescription.Fact::value)
+                .findFirst();
+    }
+
     /** Describes a job. The order of its operators matters, because it determines the numbers of the edges. */
-    static ProgramDescription of(Plan plan, Optional<SnapshotLocation> snapshots) {
+static ProgramDescription of(Plan plan, Optional<SnapshotLocation> snapshots, Optional<String> version) {
         var facts = new LinkedHashMap<String, String>();
+        version.ifPresent(label -> facts.put(VERSION, label));
         plan.vertices().forEach(vertex -> facts.put("operator " + (vertex.id() + 1), describe(vertex)));
         facts.putAll(plan.manifest().facts());
         return LocationFact.describe(plan.groups(), snapshots, facts);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 
 /**
  * The reports of a worker to the coordinator. Reports may be lost and a new leader knows none, so those that describe a
@@ -20,7 +21,7 @@ final class ReportSender {
      */
     private static final int MAX_REASON = 1000;
 
-    private final int workerId;
+    private final IntSupplier workerId;
     private final Consumer<Report> coordinator;
     /** The reports that are still valid, by topic. */
     private final TreeMap<String, Report> retained = new TreeMap<>();
@@ -28,7 +29,7 @@ final class ReportSender {
     private long generation;
     private boolean hasFailed;
 
-    ReportSender(int workerId, Consumer<Report> coordinator) {
+    ReportSender(IntSupplier workerId, Consumer<Report> coordinator) {
         this.workerId = workerId;
         this.coordinator = coordinator;
     }
@@ -51,10 +52,17 @@ final class ReportSender {
      */
     void failed(String reason, boolean isPermanent) {
         if (!hasFailed) {
-            var shortened = reason.length() <= MAX_REASON ? reason : reason.substring(0, MAX_REASON) + "…";
             retained.clear();
-            add("failed", new Report.Failed(generation, shortened, isPermanent ? Optional.of(true) : Optional.empty()));
+            add(
+                    "failed",
+                    new Report.Failed(
+                            generation, shortened(reason), isPermanent ? Optional.of(true) : Optional.empty()));
         }
+    }
+
+    /** Cuts a reason to the length that a log entry may hold. */
+    static String shortened(String reason) {
+        return reason.length() <= MAX_REASON ? reason : reason.substring(0, MAX_REASON) + "…";
     }
 
     /** Sends a report and retains it, in place of any other with the same topic. */
@@ -95,7 +103,9 @@ final class ReportSender {
         add("taken " + snapshot, failed.orElseGet(() -> {
             var stored = outcome.orThrow();
             return new Report.SnapshotTaken(
-                    generation, snapshot, new SnapshotPart(workerId, stored.name(), stored.size(), 0, older));
+                    generation,
+                    snapshot,
+                    new SnapshotPart(workerId.getAsInt(), stored.name(), stored.size(), 0, older));
         }));
     }
 }

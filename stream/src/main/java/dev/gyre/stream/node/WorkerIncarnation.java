@@ -2,6 +2,7 @@ package dev.gyre.stream.node;
 
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.ProgramDescription;
+import java.util.function.IntSupplier;
 
 /**
  * The incarnation number under which this node's worker is registered with the coordinator.
@@ -15,14 +16,14 @@ import dev.gyre.stream.control.ProgramDescription;
  */
 final class WorkerIncarnation {
     private final ControlState state;
-    private final int workerId;
+    private final IntSupplier workerId;
     private final ProgramDescription program;
     /** 0 until {@link #begin} is called. */
     private long number;
 
     private boolean wasRegistered;
 
-    WorkerIncarnation(ControlState state, int workerId, ProgramDescription program) {
+    WorkerIncarnation(ControlState state, IntSupplier workerId, ProgramDescription program) {
         this.program = program;
         this.state = state;
         this.workerId = workerId;
@@ -48,7 +49,7 @@ final class WorkerIncarnation {
     }
 
     private long lastRegistered() {
-        return state.incarnation(workerId).orElse(0L);
+        return state.incarnation(workerId.getAsInt()).orElse(0L);
     }
 
     /**
@@ -56,7 +57,8 @@ final class WorkerIncarnation {
      * whether it did.
      */
     boolean renew() {
-        boolean isOver = hasBegun() && lastRegistered() >= number && !(isRegistered() && state.isAlive(workerId));
+        boolean isOver =
+                hasBegun() && lastRegistered() >= number && !(isRegistered() && state.isAlive(workerId.getAsInt()));
         if (isOver) {
             number = lastRegistered() + 1;
         }
@@ -65,7 +67,7 @@ final class WorkerIncarnation {
 
     /** Returns whether this incarnation is the registered one. */
     boolean isRegistered() {
-        return hasBegun() && lastRegistered() == number && state.hasProgram(workerId, program);
+        return hasBegun() && lastRegistered() == number && state.hasProgram(workerId.getAsInt(), program);
     }
 
     /** Returns true once: on the first call after this process has been registered. */

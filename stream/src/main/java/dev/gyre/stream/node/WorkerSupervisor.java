@@ -9,6 +9,8 @@ import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.checkpoint.StateRestorer;
+import dev.gyre.stream.checkpoint.StoredSnapshot;
+import dev.gyre.stream.control.Announcement;
 import dev.gyre.stream.control.ClusterIdentity;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
@@ -60,7 +62,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final Consumer<Observation> observations;
     private final ProgramDescription program;
     private final OutputFolders outputFolders;
-    private final int workerId;
+    private final Consumer<Announcement> announcements;
+    private final ProgramCheck programCheck;
     private final long heartbeatIntervalNanos;
     private final EarlyFrames earlyFrames = new EarlyFrames();
     private final FailureEscalator failures;
@@ -90,41 +93,53 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     /**
      * Creates the supervisor.
      *
+     * @param node lists the nodes in the order of their worker numbers
+     * @param version the label of this node's program, if it has one
      * @param coordinator sends a report to the leader
      * @param observations sends an observation to the leader
+     * @param announcements sends an announcement to the leader
      * @param stepTimer has {@link #stepWorker} called after a delay
      * @param transportTimer starts the timer of the {@linkplain FrameTransport.Context transport}
      */
     WorkerSupervisor(
             NodeContext<JobMessage, ?> node,
             JobSettings settings,
+            Optional<String> version,
             SnapshotParts parts,
             ControlState state,
             WorkerMonitor monitor,
             Consumer<Report> coordinator,
             Consumer<Observation> observations,
+            Consumer<Announcement> announcements,
             Consumer<Duration> stepTimer,
             Supplier<Timer> transportTimer) {
         this.node = node;
         this.settings = settings;
         this.state = state;
-        this.workerId = node.nodeIds().indexOf(node.nodeId());
+
         this.heartbeatIntervalNanos = settings.control().heartbeatTimeout().toNanos() / 4;
-        this.reports = new ReportSender(workerId, coordinator);
+        this.reports = new ReportSender(this::id, coordinator);
         this.failures = new FailureEscalator(node.nodeId(), settings, reports);
-        this.notices = new OperatorNotices(node.nodeId(), workerId, settings.watcher()::shareNotices);
-        this.program = ProgramFacts.of(settings.plan(), settings.stores().storeLocation());
-        this.incarnation = new WorkerIncarnation(state, workerId, program);
+        this.notices = new OperatorNotices(node.nodeId(), id(), settings.watcher()::shareNotices);
+        this.program = ProgramFacts.of(settings.plan(), settings.stores().storeLocation(), version);
+        this.incarnation = new WorkerIncarnation(state, this::id, program);
+
         this.heap = new HeapWatch(settings.types());
         this.steps = new StepScheduler(node::nowNanos, stepTimer);
         this.transport = settings.transportMode()
                 .open(new FrameTransport.Context(node, new FrameSender(node), transportTimer, this));
-        this.discovery = new PartitionDiscovery(settings, state, node.nodeId(), workerId, observations);
+        this.discovery = new PartitionDiscovery(settings, state, node.nodeId(), this::id, observations);
         this.monitor = monitor;
         this.snapshotRequester = new SnapshotRequester(settings.control(), state, observations);
         this.observations = observations;
-        this.outputFolders = new OutputFolders(settings, program, state, node.nodeIds(), workerId);
+        this.outputFolders = new OutputFolders(settings, program, state, node::nodeIds, this::id);
         this.parts = parts;
+        this.announcements = announcements;
+        this.programCheck = new ProgramCheck(
+                settings.plan(),
+                state,
+                last -> StoredSnapshot.open(parts.storeToRestoreFrom(state, node), last),
+                announcements);
     }
 
     FrameTransport transport() {
@@ -148,20 +163,40 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private void sendHeartbeat() {
         lastHeartbeatNanos = node.nowNanos();
         if (incarnation.isRegistered()) {
-            reports.sendOnce(new Report.Alive(workerId, incarnation.number()));
+            reports.sendOnce(new Report.Alive(id(), incarnation.number()));
+            announceDifferences();
         } else if (!isLeaving) {
             observations.accept(new Observation.Joining(incarnation.number(), program));
         }
     }
 
-    /** Keeps the worker from registering again, because its node is shutting down, and returns the announcement. */
-    Observation leave() {
-        isLeaving = true;
-        return new Observation.Leaving(incarnation.number());
+    /** Makes it known if this node of a cluster has another number of workers in its settings, or another program. */
+    private void announceDifferences() {
+        int workers = settings.control().workersToBegin();
+        state.configuredWorkers().ifPresent(configured -> {
+            if (configured != workers) {
+                announcements.accept(new Announcement.Configured(incarnation.number(), workers));
+            }
+            programCheck.runIfNeeded(id(), incarnation.number());
+        });
     }
 
+    /** Keeps the worker from registering again, because its node is shutting down. */
+    void leave() {
+        isLeaving = true;
+    }
+
+    boolean isLeaving() {
+        return isLeaving;
+    }
+
+    boolean isRegistered() {
+        return incarnation.isRegistered();
+    }
+
+    /** Returns the number of this node's worker, or -1 until the log has given it one. */
     int id() {
-        return workerId;
+        return node.nodeIds().indexOf(node.nodeId());
     }
 
     /** Schedules a step of the worker, if there is one. */
@@ -196,7 +231,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             } else {
                 steps.scheduleAt(Math.min(current.wakeAt(now), discovery.wakeAt()));
             }
-            settings.watcher().stepped(generation, workerId, current.restored().isUnverified(), isBusy);
+            settings.watcher().stepped(generation, id(), current.restored().isUnverified(), isBusy);
         });
     }
 
@@ -334,10 +369,12 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
 
     /** Fails the generation after a Raft snapshot was installed, because the worker may have missed decisions. */
     void controlStateRestored() {
-        if (hasBegun() && state.workers().contains(workerId)) {
+        if (hasBegun() && (state.workers().contains(id()) || state.takesPart(id()))) {
             enterGeneration(state.generation());
             failures.lost("this node installed a Raft snapshot, and may have missed decisions");
             closeIfFailed();
+        } else {
+            closeWorker(); // it may have missed the end of its rescale
         }
         updateIncarnation();
     }
@@ -354,15 +391,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 withWorker(ofGeneration, current -> current.snapshotAborted(snapshot));
             case Decision.SnapshotRetired retired -> {}
             case Decision.RescaleBegun begun -> rescale(begun.generation(), RescaleInstruction.of(begun));
-            case Decision.RescaleCommitted(var ofGeneration, var assignment, var owners) ->
-                withWorker(ofGeneration, current -> {
-                    current.rescaleCommitted(
-                            (source, partition) -> state.isFinished(new PartitionId(source, partition)));
-                    discovery.rescaleCommitted(current, owners).forEach(id -> reports.remove("partition " + id));
-                    if (!assignment.workers().contains(workerId)) {
-                        closeWorker();
-                    }
-                });
+            case Decision.RescaleCommitted committed -> rescaled(committed);
             case Decision.RescaleAborted aborted -> closeWorker();
             case Decision.PartitionsAssigned(var owners) ->
                 withWorker(generation, current -> {
@@ -385,6 +414,20 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             case Decision.Resumed resumed -> {}
             case Decision.Refused(var reason) -> log.debug("{}: refused: {}", node.nodeId(), reason);
         }
+    }
+
+    private void rescaled(Decision.RescaleCommitted committed) {
+        var workers = committed.assignment().workers();
+        transport.setParticipants(committed.assignment().version(), workers);
+        withWorker(committed.generation(), current -> {
+            current.rescaleCommitted((source, partition) -> state.isFinished(new PartitionId(source, partition)));
+            discovery
+                    .rescaleCommitted(current, committed.partitions())
+                    .forEach(id -> reports.remove("partition " + id));
+            if (!workers.contains(id())) {
+                closeWorker();
+            }
+        });
     }
 
     private void restored() {
@@ -452,6 +495,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         enterGeneration(started.generation());
         earlyFrames.dropBefore(generation);
         beginTransport(generation);
+        transport.setParticipants(
+                started.assignment().version(), started.assignment().workers());
         startCount++;
         if (hasBegun()) {
             outputFolders.mark(incarnation.number());
@@ -478,7 +523,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             boolean isFromEarlierRun =
                     started.snapshot().get().generation() < firstGeneration || LocationFact.hasChanged(state);
             var store = parts.storeToRestoreFrom(state, node);
-            new StateRestorer(settings.plan(), settings.types(), store, workerId, started, isFromEarlierRun)
+            new StateRestorer(settings.plan(), settings.types(), store, id(), started, isFromEarlierRun)
                     .run(begin, failure -> {
                         if (startCount == thisStart) {
                             failures.thrown(failure);
@@ -508,7 +553,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
 
     /** Returns whether {@code workers} includes this worker in its current incarnation. */
     private boolean includesThisWorker(List<Integer> workers) {
-        return workers.contains(workerId) && incarnation.isRegistered();
+        return workers.contains(id()) && incarnation.isRegistered();
     }
 
     private void begin(Decision.GenerationStarted started, RestoredState restored, List<PartitionId> finished) {
@@ -531,11 +576,15 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         var rescale = joining.rescale();
         reports.remove("ended"); // a worker that receives more partitions has to end again
         beginTransport(ofGeneration);
+        // A node that has skipped decisions learns from the first call who is joining.
+        transport.setParticipants(rescale.from().version(), rescale.from().workers());
+        transport.setParticipants(
+                rescale.to().version(), state.operation().orElseThrow().participants());
         if (worker != null) {
             withWorker(ofGeneration, current -> current.rescale(joining));
         } else if (ofGeneration == state.generation()
                 && includesThisWorker(rescale.to().workers())
-                && !rescale.from().workers().contains(workerId)) {
+                && !rescale.from().workers().contains(id())) {
             enterGeneration(ofGeneration);
             firstGeneration = Math.min(firstGeneration, ofGeneration);
             guarded(() -> {
@@ -591,7 +640,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                         && state.savepoint().isEmpty())
                 .withSavepoint(joining.isEmpty() && state.savepoint().isPresent())
                 .withClock(node::nowNanos);
-        var setup = new WorkerSetup(workerId, generation, assignment, joining, restored, snapshots, sinks);
+        var setup = new WorkerSetup(id(), generation, assignment, joining, restored, snapshots, sinks);
         var output = new FencedWorkerOutput(
                 generation,
                 transport,
@@ -607,7 +656,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     }
 
     private String objectName(long snapshot) {
-        return cluster().objectName(snapshot, workerId, generation, incarnation.number());
+        return cluster().objectName(snapshot, id(), generation, incarnation.number());
     }
 
     /** Returns the identity of the cluster, which is committed before any worker is registered with its program. */

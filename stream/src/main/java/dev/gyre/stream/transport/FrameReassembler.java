@@ -60,7 +60,7 @@ final class FrameReassembler {
      * cannot be decoded or a piece is missing.
      */
     Optional<Whole> take(Arrival<Frame> arrival, Frame frame) {
-        long generation = arrival.stamp().epoch();
+        long generation = LinkEpochs.generationOf(arrival.stamp().epoch());
         if (!(frame instanceof Frame.Piece piece)) {
             if (!partials.isEmpty()) {
                 drop(channelOf(arrival));

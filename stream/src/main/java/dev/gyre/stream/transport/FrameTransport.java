@@ -3,6 +3,7 @@ package dev.gyre.stream.transport;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Timer;
 import dev.gyre.core.link.LinkMessage;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
@@ -51,6 +52,14 @@ public interface FrameTransport extends FrameOutput {
      * @param incarnations returns the registered incarnation of a worker, if it has one
      */
     void beginGeneration(long generation, IntFunction<Optional<Long>> incarnations);
+
+    /**
+     * Names the workers that take part in the current generation from now on: at its start, and at the start and the end
+     * of each rescale. The restart of a worker that has left does not end the generation, and it may join again.
+     *
+     * @param version the version of the assignment that is starting, or is being rescaled to
+     */
+    default void setParticipants(long version, Collection<Integer> workers) {}
 
     /** Handles a frame of worker {@code from} that node {@code src} sent without a link. */
     void receiveFrame(String src, int from, Frame frame);

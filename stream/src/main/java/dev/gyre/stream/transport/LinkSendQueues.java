@@ -66,6 +66,10 @@ final class LinkSendQueues {
         waiting.values().removeIf(ArrayDeque::isEmpty);
     }
 
+    void dropTo(String peer) {
+        waiting.keySet().removeIf(channel -> channel.peer.equals(peer));
+    }
+
     void clear() {
         waiting.clear();
     }

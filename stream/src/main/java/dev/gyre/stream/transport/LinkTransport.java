@@ -22,6 +22,7 @@ import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.NonInlinedCall;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -67,6 +68,7 @@ final class LinkTransport implements FrameTransport {
     private final Receiver receiver;
     private final LinkSendQueues sendQueues = new LinkSendQueues();
     private final HeldLinkCredit heldCredit = new HeldLinkCredit();
+    private final LinkEpochs epochs = new LinkEpochs();
     private final FrameSplitter splitter;
     private final FrameReassembler reassembler;
     private final Timer timer;
@@ -107,7 +109,7 @@ final class LinkTransport implements FrameTransport {
                 payloads,
                 peer -> node.nodeIds().contains(peer) ? Optional.of(peer) : Optional.empty(),
                 node.random());
-        links.fence(new Stamp(generation, 0), node.nowNanos());
+        links.fence(new Stamp(LinkEpochs.first(generation), 0), node.nowNanos());
         var waiting = List.copyOf(earlyHellos.entrySet());
         earlyHellos.clear();
         waiting.forEach(hello -> step(links, new Input.Received<>(hello.getKey(), hello.getValue())));
@@ -115,13 +117,16 @@ final class LinkTransport implements FrameTransport {
 
     @Override
     public void beginGeneration(long newGeneration, IntFunction<Optional<Long>> incarnations) {
+        if (newGeneration != generation) {
+            epochs.clear();
+        }
         generation = newGeneration;
         var current = links;
         if (current == null) {
             return;
         }
         long now = node.nowNanos();
-        current.fence(new Stamp(generation, 0), now);
+        current.fence(new Stamp(LinkEpochs.first(generation), 0), now);
         sendQueues.dropBefore(generation);
         heldCredit.dropBefore(generation).forEach(this::release);
         reassembler.dropBefore(generation);
@@ -132,6 +137,16 @@ final class LinkTransport implements FrameTransport {
             }
         }
         step(current, new Input.Tick<>());
+    }
+
+    @Override
+    public void setParticipants(long version, Collection<Integer> workers) {
+        epochs.setParticipants(version, workers);
+    }
+
+    private long epochWith(String peer, long ofGeneration) {
+        var nodes = node.nodeIds();
+        return epochs.between(nodes.indexOf(node.nodeId()), nodes.indexOf(peer), ofGeneration);
     }
 
     private String nameOf(int worker) {
@@ -187,7 +202,7 @@ final class LinkTransport implements FrameTransport {
     }
 
     private List<Frame> offerItem(Links<Frame> current, LinkSendQueues.Channel channel, Frame frame) {
-        var stamp = new Stamp(frame.generation(), 0);
+        var stamp = new Stamp(epochWith(channel.peer(), frame.generation()), 0);
         long now = node.nowNanos();
         var sent = FrameSplitter.isData(frame)
                 ? current.trySend(channel.peer(), channel.name(), stamp, frame, now)
@@ -200,7 +215,9 @@ final class LinkTransport implements FrameTransport {
             case Sent.PeerDown(var reason) -> List.of(frame);
             case Sent.Stale(var fence) -> List.of(); // the peer is already in a later generation
             case Sent.EpochLost(var epoch) -> {
-                receiver.lost(frame.generation(), channel.peer() + " has lost frames of generation " + epoch);
+                receiver.lost(
+                        frame.generation(),
+                        channel.peer() + " has lost frames of generation " + LinkEpochs.generationOf(epoch));
                 yield List.of();
             }
             case Sent.Unfit(var reason) -> fail(frame.generation(), new IllegalArgumentException(reason));
@@ -297,9 +314,11 @@ final class LinkTransport implements FrameTransport {
             case LinkEvent.Up(var peer, var connection) ->
                 sendQueues.to(peer).forEach(channel -> resume(current, channel));
             case LinkEvent.PeerRestarted(var peer, var half, var peerIncarnation, var lostEpoch) -> {
-                if (lostEpoch >= generation) {
+                if (epochs.hasDeparted(node.nodeIds().indexOf(peer))) {
+                    sendQueues.dropTo(peer);
+                } else if (lostEpoch >= epochWith(peer, generation)) {
                     receiver.lost(
-                            lostEpoch,
+                            LinkEpochs.generationOf(lostEpoch),
                             peer + " restarted as incarnation " + peerIncarnation + ", and has lost its frames");
                 }
             }

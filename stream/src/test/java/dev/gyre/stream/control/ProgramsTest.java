@@ -92,6 +92,7 @@ class ProgramsTest extends Coordinating {
 
     @Test
     void minorityWaitsForLostWorkersBeforeItChangesTheProgram() {
+        coordinator.setNodes(List.of(), List.of("a", "b", "c"));
         runWithSpare(NEW);
         state.apply(new ControlEntry.WorkerLost(0, 1));
         state.apply(new ControlEntry.WorkerLost(1, 1));

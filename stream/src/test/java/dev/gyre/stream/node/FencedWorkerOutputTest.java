@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class FencedWorkerOutputTest {
     private final List<Report> told = new ArrayList<>();
-    private final ReportSender reports = new ReportSender(1, told::add);
+    private final ReportSender reports = new ReportSender(() -> 1, told::add);
     private final FrameTransport carrier = mock(FrameTransport.class);
     private final SnapshotStore store = mock(SnapshotStore.class);
 

@@ -18,7 +18,7 @@ class JobLogTest {
     void generationsRescalesAndLostOrExcludedNodesAreLogged() {
         var events = new ArrayDeque<SubstituteLoggingEvent>();
         var state = new ControlState(8);
-        var log = new JobLog(new SubstituteLogger("job", events, false), "n0", List.of("n0", "n1"), state, false);
+        var log = new JobLog(new SubstituteLogger("job", events, false), "n0", () -> List.of("n0", "n1"), state, false);
         var program = new ProgramDescription(8, "a", List.of());
 
         List.of(
@@ -29,8 +29,9 @@ class JobLogTest {
                         new ControlEntry.CommitRescale(2, 1),
                         new ControlEntry.WorkerLost(1, 1),
                         new ControlEntry.AdmitWorker(1, 2, new ProgramDescription(16, "b", List.of())),
-                        new ControlEntry.StartGeneration(2, List.of(0), Optional.empty()))
-                .forEach(entry -> state.apply(entry).forEach(log::decided));
+                        new ControlEntry.StartGeneration(2, List.of(0), Optional.empty()),
+                        new ControlEntry.WorkerLeft(1, 2))
+                .forEach(entry -> state.apply(entry).forEach(decision -> log.decided(entry, decision)));
 
         assertThat(events)
                 .map(event -> event.getLevel() + " "
@@ -39,11 +40,12 @@ class JobLogTest {
                         "INFO n0: generation 1 starts on [n0] from the beginning",
                         "INFO n0: rescaling from [n0] to [n0, n1]",
                         "INFO n0: rescaled to [n0, n1]",
-                        "WARN n0: node n1 is lost: it has shut down or stopped sending heartbeats",
+                        "WARN n0: node n1 is lost: it has stopped sending heartbeats",
                         "INFO n0: generation 1 has ended: worker 1 is lost",
                         "WARN n0: node n1 gets no work, because it runs another program: the number of key groups is 16"
-                                + " there, but 8 in the job. Restart it with the job's program, or restart all other"
-                                + " nodes with its program",
-                        "INFO n0: generation 2 starts on [n0] from the beginning");
+                                + " there, but 8 in the job. The job switches to that program when more than half"
+                                + " of the nodes have it",
+                        "INFO n0: generation 2 starts on [n0] from the beginning",
+                        "INFO n0: node n1 has left");
     }
 }

@@ -154,13 +154,19 @@ class JobMessageTest {
                 7L,
                 5,
                 List.of("no snapshot works"),
-                SOURCES.sources());
+                SOURCES.sources(),
+                3,
+                "snapshot 8",
+                false,
+                true,
+                List.of(new ProgramStatus("f", "v2", List.of("n0"), "refused", "why")));
         assertThat(json.decode(json.encode(status))).isEqualTo(status);
         var old = "{\"type\":\"job_status_ok\",\"phase\":\"running\",\"workers\":[],\"alive\":[],"
                 + "\"generation\":1,\"version\":1,\"records\":5}";
         assertThat(json.decode(old.getBytes(StandardCharsets.UTF_8)))
-                .isEqualTo(
-                        new JobControl.JobStatusOk("running", null, List.of(), List.of(), 1, 1, null, 5, null, null));
+                .isEqualTo(new JobControl.JobStatusOk(
+                        "running", null, List.of(), List.of(), 1, 1, null, 5, null, null, null, null, null, null,
+                        null));
     }
 
     @Test

@@ -12,7 +12,7 @@ class WorkerIncarnationTest {
     private static final ProgramDescription OWN = new ProgramDescription(8, "own", List.of());
 
     private final ControlState state = new ControlState(8);
-    private final WorkerIncarnation incarnation = new WorkerIncarnation(state, 0, OWN);
+    private final WorkerIncarnation incarnation = new WorkerIncarnation(state, () -> 0, OWN);
 
     @Test
     void delayedRegistrationOfAnotherProgramIsNotTakenForThisOne() {

@@ -1,0 +1,29 @@
+package dev.gyre.stream.control;
+
+import java.util.Optional;
+
+/**
+ * Internal. A message in which a worker tells the {@link Coordinator} how its node differs from the job. It may be lost,
+ * and is repeated with each heartbeat until the replicated state reflects it.
+ */
+public sealed interface Announcement {
+    /** Returns the worker's incarnation. */
+    long incarnation();
+
+    /**
+     * The node's settings name another number of workers than the job has recorded.
+     *
+     * @param incarnation the worker's incarnation
+     * @param workers the number in the settings
+     */
+    record Configured(long incarnation, int workers) implements Announcement {}
+
+    /**
+     * The node has compared its program, which is not the job's, with the manifest of the last snapshot.
+     *
+     * @param incarnation the worker's incarnation
+     * @param against the {@linkplain ControlState#snapshotFingerprint fingerprint} of the program that took the snapshot
+     * @param refusal why the program may not resume from it, or empty if it may
+     */
+    record Checked(long incarnation, String against, Optional<String> refusal) implements Announcement {}
+}
