@@ -265,7 +265,6 @@ public final class ClusterJob {
                     .or(() -> snapshotFolder.map(SnapshotLocation::of))
                     .map(location -> replicated.movedTo(location, job.name()))
                     .orElse(replicated);
-
         }
 
         private ControlSettings control(JobFlags flags) {
@@ -374,7 +373,6 @@ public final class ClusterJob {
      */
     public static void declareFlags(Flags flags) {
         JobFlags.read(flags);
-
     }
 
     /**
@@ -410,7 +408,6 @@ public final class ClusterJob {
         var built = SnapshotsVariable.applyTo(job.apply(node));
         var launch = new Launch(built, settings, JobFlags.in(node.arguments(), System.getenv()), "");
         return new JobConsole(node, launch.embedNode(node, groups, membership(node, groups)), graph(built), records);
-
     }
 
     static JobControl.JobGraphOk graph(Job job) {

@@ -60,16 +60,22 @@ class ClusterJobsTest {
         var replies = new ArrayList<Outcome<JobControl>>();
         play(this::embedBoth, run -> {
             var client = run.client(JobControl.class);
-            run.after(Duration.ofSeconds(3), () -> client.call("n1", new JobControl.ToJob("refunds", new JobControl.Rescale(2)), SECOND));
+            run.after(
+                    Duration.ofSeconds(3),
+                    () -> client.call("n1", new JobControl.ToJob("refunds", new JobControl.Rescale(2)), SECOND));
             var names = List.of("orders", "refunds", "returns");
             for (int i = 0; i < names.size(); i++) {
                 var request = new JobControl.ToJob(names.get(i), new JobControl.JobStatus());
-                run.after(Duration.ofSeconds(4 + i), () -> client.call("n2", request, SECOND).whenDone(replies::add));
+                run.after(
+                        Duration.ofSeconds(4 + i),
+                        () -> client.call("n2", request, SECOND).whenDone(replies::add));
             }
         });
 
-        assertThat(((JobControl.JobStatusOk) replies.get(0).orThrow()).workers()).hasSize(3);
-        assertThat(((JobControl.JobStatusOk) replies.get(1).orThrow()).workers()).hasSize(2);
+        assertThat(((JobControl.JobStatusOk) replies.get(0).orThrow()).workers())
+                .hasSize(3);
+        assertThat(((JobControl.JobStatusOk) replies.get(1).orThrow()).workers())
+                .hasSize(2);
         assertThat(replies.get(2)).asString().contains("has no job \"returns\": name one of [orders, refunds]");
         assertThat(files.committed("orders")).isEqualTo(counts(1, 1));
         assertThat(files.committed("refunds")).isEqualTo(counts(1, 1));

@@ -1,17 +1,15 @@
 package dev.gyre.stream;
 
-import dev.gyre.stream.node.MembershipAdminMessage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
-import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
-import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
+import dev.gyre.stream.node.MembershipAdminMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -36,23 +34,24 @@ final class ClusterScript {
     private static final Duration STATUS_LEAD = Duration.ofMillis(100);
 
     private final ClusterJob.Settings settings;
-private final Machines machines = new Machines();
-private int machineCount = NODES.size();
+    private final Machines machines = new Machines();
+    private int machineCount = NODES.size();
     private final Map<Duration, Step> steps = new TreeMap<>();
     private Duration length = Duration.ZERO;
 
     sealed interface Nothing {
-record None() implements Nothing {}
-}
+        record None() implements Nothing {}
+    }
 
-interface Step {
+    interface Step {
         void run(Cluster cluster) throws IOException;
     }
 
     /** Creates a script for nodes that start with the job that {@code programOfNode} returns for their id. */
     ClusterScript(int workers, Function<String, Job> programOfNode) {
         this.settings = ClusterJob.Settings.workers(workers).snapshotEvery(Duration.ofMillis(500));
-        NODES.forEach(node -> machines.install(node, new Machines.Installation(programOfNode.apply(node), settings, NODES, List.of())));
+        NODES.forEach(node -> machines.install(
+                node, new Machines.Installation(programOfNode.apply(node), settings, NODES, List.of())));
     }
 
     /** Adds the machines {@code n3} and {@code n4}, which run nothing and which the nodes do not know. */
@@ -73,7 +72,8 @@ interface Step {
 
     void play() {
         var played = new ArrayList<Step>();
-        Simulation.of(Machines.Command.class, machines::boot).nodes(machineCount)
+        Simulation.of(Machines.Command.class, machines::boot)
+                .nodes(machineCount)
                 .latency(Latency.exponential(Duration.ofMillis(2)))
                 .faults(Set.of())
                 .chaos(length.plus(STATUS_LEAD))
@@ -101,13 +101,14 @@ interface Step {
         }
 
         private void askForStatus() {
-            run.nodeIds().forEach(node -> run.client(JobControl.class)
-                    .call(node, new JobControl.JobStatus(), STATUS_LEAD)
-                    .whenDone(outcome -> {
-                        if (outcome instanceof Outcome.Ok<JobControl>(JobControl.JobStatusOk status)) {
-                            statuses.put(node, status);
-                        }
-                    }));
+            run.nodeIds()
+                    .forEach(node -> run.client(JobControl.class)
+                            .call(node, new JobControl.JobStatus(), STATUS_LEAD)
+                            .whenDone(outcome -> {
+                                if (outcome instanceof Outcome.Ok<JobControl>(JobControl.JobStatusOk status)) {
+                                    statuses.put(node, status);
+                                }
+                            }));
         }
 
         private void perform(Step step) {

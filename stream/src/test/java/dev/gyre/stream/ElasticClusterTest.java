@@ -34,11 +34,15 @@ class ElasticClusterTest {
 
     @Test
     void newNodeWorksOnceItIsAdded() {
-        script(3).withEmptyMachines()
+        script(3)
+                .withEmptyMachines()
                 .then(cluster -> cluster.start("n3", job, NODES))
                 .then(cluster -> {
                     assertThat(cluster.status().alive()).isEqualTo(NODES);
-                    assertThat(cluster.status("n3").notices()).singleElement().asString().contains("add_node");
+                    assertThat(cluster.status("n3").notices())
+                            .singleElement()
+                            .asString()
+                            .contains("add_node");
                     cluster.send("n0", new AddNode("n3"));
                 })
                 .then(cluster -> cluster.send(new JobControl.Rescale(4)))
@@ -54,7 +58,8 @@ class ElasticClusterTest {
 
     @Test
     void everyFounderCanBeReplacedUnderAnotherName() {
-        script(3).withEmptyMachines()
+        script(3)
+                .withEmptyMachines()
                 .then(cluster -> {
                     cluster.start("n3", job, List.of("n0", "n2"), "--join");
                     cluster.start("n4", job, List.of("n2"), "--founders", "n0,n1,n2");
@@ -71,7 +76,9 @@ class ElasticClusterTest {
                 })
                 .then(cluster -> {
                     assertThat(cluster.status().workers()).containsExactlyInAnyOrder("n3", "n4");
-                    assertThat(cluster.status().generation()).as("one recovery, for the lost disk").isEqualTo(2);
+                    assertThat(cluster.status().generation())
+                            .as("one recovery, for the lost disk")
+                            .isEqualTo(2);
                     assertThat(files.committed("out")).isEqualTo(counts(1, 2));
                 })
                 .play();
@@ -79,8 +86,10 @@ class ElasticClusterTest {
 
     @Test
     void joiningNodesNeverFoundACluster() {
-        script(1).withEmptyMachines()
-                .then(cluster -> List.of("n3", "n4").forEach(node -> cluster.start(node, job, List.of("n3", "n4"), "--join")))
+        script(1)
+                .withEmptyMachines()
+                .then(cluster ->
+                        List.of("n3", "n4").forEach(node -> cluster.start(node, job, List.of("n3", "n4"), "--join")))
                 .then(cluster -> {})
                 .then(cluster -> {
                     assertThat(cluster.status("n3").quorum()).isFalse();
@@ -92,7 +101,8 @@ class ElasticClusterTest {
 
     @Test
     void addedNodesBecomeVoters() {
-        script(3).withEmptyMachines()
+        script(3)
+                .withEmptyMachines()
                 .then(cluster -> List.of("n3", "n4").forEach(node -> {
                     cluster.start(node, job, NODES, "--join");
                     cluster.send("n0", new AddNode(node));
@@ -108,7 +118,8 @@ class ElasticClusterTest {
 
     @Test
     void drainedNodeLeavesAndReturnsWithoutARecovery() {
-        script(3).then(cluster -> cluster.shutDown("n2"))
+        script(3)
+                .then(cluster -> cluster.shutDown("n2"))
                 .then(cluster -> {
                     assertThat(cluster.status().workers()).containsExactly("n0", "n1");
                     assertThat(cluster.notices()).contains("only 2 of the desired 3 workers are available");
@@ -126,7 +137,8 @@ class ElasticClusterTest {
 
     @Test
     void jobGrowsBackAfterACrash() {
-        script(3).then(cluster -> cluster.stop("n2"))
+        script(3)
+                .then(cluster -> cluster.stop("n2"))
                 .then(cluster -> cluster.restart("n2", job))
                 .then(cluster -> {
                     assertThat(cluster.status().workers()).isEqualTo(NODES);
@@ -137,7 +149,8 @@ class ElasticClusterTest {
 
     @Test
     void rescaleToTheCurrentSizeBecomesTheDesiredOne() {
-        script(3).then(cluster -> cluster.stop("n0"))
+        script(3)
+                .then(cluster -> cluster.stop("n0"))
                 .then(cluster -> cluster.send(new JobControl.Rescale(2)))
                 .then(cluster -> cluster.restart("n0", job))
                 .then(cluster -> {
@@ -153,7 +166,8 @@ class ElasticClusterTest {
 
     @Test
     void suspendedJobResumesWithANodeGone() {
-        script(3).then(cluster -> {
+        script(3)
+                .then(cluster -> {
                     cluster.stop("n0");
                     cluster.send("n2", new RemoveNode("n0"));
                 })
@@ -169,7 +183,8 @@ class ElasticClusterTest {
 
     @Test
     void changedSettingAppliesOnceAllNodesHaveItAndAnUnchangedOneKeepsARescale() {
-        script(2).then(cluster -> cluster.start("n0", job, NODES, "--job-workers", "3"))
+        script(2)
+                .then(cluster -> cluster.start("n0", job, NODES, "--job-workers", "3"))
                 .then(cluster -> {
                     assertThat(cluster.status().desiredWorkers()).isEqualTo(2);
                     NODES.forEach(node -> cluster.start(node, job, NODES, "--job-workers", "3"));
@@ -186,7 +201,8 @@ class ElasticClusterTest {
 
     @Test
     void firstStartSaysWhatItWaitsFor() {
-        script(4).then(cluster -> {
+        script(4)
+                .then(cluster -> {
                     assertThat(cluster.status().phase()).isEqualTo("starting");
                     assertThat(cluster.notices()).contains("only 3 of the desired 4 workers");
                 })
@@ -195,7 +211,8 @@ class ElasticClusterTest {
 
     @Test
     void nodeWithoutAMajoritySaysSo() {
-        script(3).then(cluster -> List.of("n1", "n2").forEach(cluster::stop))
+        script(3)
+                .then(cluster -> List.of("n1", "n2").forEach(cluster::stop))
                 .then(cluster -> {
                     var status = cluster.status("n0");
                     assertThat(status.quorum()).isFalse();

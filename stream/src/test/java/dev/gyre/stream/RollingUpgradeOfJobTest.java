@@ -46,7 +46,8 @@ class RollingUpgradeOfJobTest {
                 .then(cluster -> {
                     assertThat(cluster.status().programs())
                             .extracting(ProgramStatus::version, ProgramStatus::state, ProgramStatus::nodes)
-                            .containsExactly(tuple(null, "current", List.of("n0", "n1")), tuple("2", "accepted", List.of("n2")));
+                            .containsExactly(
+                                    tuple(null, "current", List.of("n0", "n1")), tuple("2", "accepted", List.of("n2")));
                     assertThat(seen).isEmpty();
                     files.append("in", "a");
                     cluster.replaceProgram("n1", next, "--job-version", "2");
@@ -73,7 +74,9 @@ class RollingUpgradeOfJobTest {
                 .then(cluster -> cluster.replaceProgram("n2", renamed))
                 .then(cluster -> cluster.replaceProgram("n1", renamed))
                 .then(cluster -> {
-                    assertThat(cluster.status().programs()).extracting(ProgramStatus::state).containsExactly("current", "refused");
+                    assertThat(cluster.status().programs())
+                            .extracting(ProgramStatus::state)
+                            .containsExactly("current", "refused");
                     assertThat(cluster.notices()).contains("node n1 gets no work", "is refused", "\"trees");
                     assertThat(cluster.status().generation()).isEqualTo(1);
                     cluster.stop("n0");
@@ -109,6 +112,27 @@ class RollingUpgradeOfJobTest {
                     assertThat(cluster.notices()).contains("is refused", "has no table");
                     assertThat(files.committed("out")).isEqualTo(counts(1, 2));
                 })
+                .play();
+    }
+
+    @Test
+    void sourceCanBeDroppedAndIsReadAnewWhenItIsAddedAgain() throws IOException {
+        files.append("tapped", "a");
+        var seen = new ArrayList<String>();
+        var without = Job.named("words", 8, flow -> {
+            flow.dropState("tap");
+            files.count(flow, "trees", files.following("in"), "out");
+        });
+        new ClusterScript(3, node -> tapped(seen))
+                .then(cluster -> NODES.stream().skip(1).forEach(node -> cluster.replaceProgram(node, without)))
+                .then(cluster -> cluster.replaceProgram("n0", without))
+                .then(cluster -> files.append("in", "a"))
+                .then(cluster -> {
+                    assertThat(files.committed("out")).isEqualTo(counts(1, 2));
+                    assertThat(seen).hasSize(8);
+                    cluster.restartAll(tapped(seen));
+                })
+                .then(cluster -> assertThat(seen).hasSize(16))
                 .play();
     }
 }

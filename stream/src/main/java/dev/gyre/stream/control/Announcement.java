@@ -26,4 +26,13 @@ public sealed interface Announcement {
      * @param refusal why the program may not resume from it, or empty if it may
      */
     record Checked(long incarnation, String against, Optional<String> refusal) implements Announcement {}
+
+    /**
+     * The job has partitions of a source that the worker's program lacks.
+     *
+     * @param incarnation the worker's incarnation
+     * @param generation the generation in which the worker runs
+     * @param source the name of the source
+     */
+    record LacksSource(long incarnation, long generation, String source) implements Announcement {}
 }

@@ -201,6 +201,15 @@ public sealed interface ControlEntry {
     record PartitionsGone(String source, List<String> partitions) implements ControlEntry {}
 
     /**
+     * Forgets a source that the program of the generation does not have. It returns with the next generation, unless a
+     * snapshot has been committed by then.
+     *
+     * @param generation the current generation
+     * @param source the name of the source
+     */
+    record DropSource(long generation, String source) implements ControlEntry {}
+
+    /**
      * Records that partitions have been read to their end.
      *
      * @param generation the current generation

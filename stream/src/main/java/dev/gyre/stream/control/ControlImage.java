@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshotGroups see {@link ControlState#snapshotGroups}
  * @param cluster the identity of the cluster
  * @param staff the nodes and the desired number of workers; absent before stored format 12, and in a {@code LocalJob}
+ * @param droppedSources the sources that have been dropped since the last snapshot; absent before stored format 12
  */
 record ControlImage(
         int groups,
@@ -39,7 +40,8 @@ record ControlImage(
         Optional<Integer> places,
         Optional<Integer> snapshotGroups,
         Optional<ClusterIdentity> cluster,
-        Optional<Staff> staff) {
+        Optional<Staff> staff,
+        Optional<List<SourcePartitionTable.KeptSource>> droppedSources) {
     /** The workers of one assignment version. */
     record VersionedSet(long version, List<Integer> workers) {}
 }

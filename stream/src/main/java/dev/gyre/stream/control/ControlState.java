@@ -91,6 +91,7 @@ public final class ControlState {
             case ControlEntry.AbortRescale abort -> rescales.abort(abort);
             case ControlEntry.PartitionsFound found -> partitions.found(found);
             case ControlEntry.PartitionsGone(var source, var gone) -> partitions.gone(source, gone);
+            case ControlEntry.DropSource(var generation, var source) -> partitions.drop(generation, source);
             case ControlEntry.PartitionsFinished finished -> partitions.finished(finished);
         };
     }
@@ -371,6 +372,11 @@ public final class ControlState {
     /** Returns the names of a source's known partitions, finished or not, in ascending order. */
     public List<String> knownPartitions(String source) {
         return job.partitions.known(source);
+    }
+
+    /** Returns the sources whose partitions have been listed, in ascending order. */
+    public List<String> listedSources() {
+        return job.partitions.names();
     }
 
     /** Returns whether a source's partitions have been listed, even if there were none. */

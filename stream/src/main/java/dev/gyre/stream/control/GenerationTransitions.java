@@ -72,6 +72,7 @@ record GenerationTransitions(JobState job) {
         job.dismiss();
         job.lastVersion++;
         job.assign(new VersionedSet(job.lastVersion, List.copyOf(new TreeSet<>(start.workers()))));
+        job.partitions.undoDrops();
         job.partitions.rewind(job.finishedInSnapshot());
         job.partitions.move(job.partitions.shares(job.workersNow()));
         decisions.add(new Decision.GenerationStarted(

@@ -73,7 +73,8 @@ final class JobState {
                 Optional.of(places),
                 snapshotGroups,
                 cluster,
-                staff);
+                staff,
+                Optional.of(partitions.keptDropped()));
     }
 
     void restore(ControlImage image) {
@@ -90,7 +91,7 @@ final class JobState {
         committed.clear();
         committed.addAll(image.committed());
         workers.restore(image.workers());
-        partitions.restore(image.sources());
+        partitions.restore(image.sources(), image.droppedSources().orElse(List.of()));
         requests.restore(image.requests());
         trouble = Optional.ofNullable(image.trouble());
         stoppedBy = Optional.ofNullable(image.stoppedBy());

@@ -43,6 +43,14 @@ record PartitionTransitions(JobState job) {
         return withEnd(source, wasFinished, List.of(new Decision.PartitionsRemoved(gone)));
     }
 
+    List<Decision> drop(long generation, String source) {
+        if (job.phase != JobPhase.RUNNING || generation != job.generation) {
+            return JobState.refused("generation " + generation + " is not running");
+        }
+        job.partitions.drop(source);
+        return JobState.refused("source " + source + " is dropped");
+    }
+
     List<Decision> finished(ControlEntry.PartitionsFinished finished) {
         var source = finished.source();
         var ended = job.partitions.polled(source, finished.partitions());

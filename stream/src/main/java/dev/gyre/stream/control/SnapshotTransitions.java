@@ -70,6 +70,7 @@ record SnapshotTransitions(JobState job) {
                 snapshot.finishedSources());
         job.committed.add(result);
         job.programs.snapshotCommitted();
+        job.partitions.confirmDrops();
         job.programs.ofSnapshot().ifPresent(program -> job.snapshotGroups = Optional.of(program.groups()));
         job.trouble = Optional.empty();
         job.requests.note(snapshot.request(), Status.DONE, "snapshot " + snapshot.snapshot());

@@ -59,6 +59,9 @@ final class SourcePartitionTable {
     }
 
     private final SortedMap<String, Source> sources = new TreeMap<>();
+    /** The sources that have been dropped since the last snapshot, whose program may still be returned to. */
+    private final SortedMap<String, Source> dropped = new TreeMap<>();
+
     private long changes;
 
     /** Returns a counter that changes whenever the assignment of partitions may have changed. */
@@ -74,6 +77,14 @@ final class SourcePartitionTable {
 
     /** Returns the serialized form of all sources. */
     List<KeptSource> kept() {
+        return kept(sources);
+    }
+
+    List<KeptSource> keptDropped() {
+        return kept(dropped);
+    }
+
+    private static List<KeptSource> kept(SortedMap<String, Source> sources) {
         var all = new ArrayList<KeptSource>();
         sources.forEach((name, source) -> {
             var kept = new ArrayList<Kept>();
@@ -85,8 +96,13 @@ final class SourcePartitionTable {
         return all;
     }
 
-    void restore(List<KeptSource> kept) {
+    void restore(List<KeptSource> kept, List<KeptSource> keptDropped) {
         changes++;
+        restore(kept, sources);
+        restore(keptDropped, dropped);
+    }
+
+    private static void restore(List<KeptSource> kept, SortedMap<String, Source> sources) {
         sources.clear();
         for (var one : kept) {
             var source = new Source();
@@ -102,6 +118,29 @@ final class SourcePartitionTable {
             }
             sources.put(one.source, source);
         }
+    }
+
+    List<String> names() {
+        return List.copyOf(sources.keySet());
+    }
+
+    void drop(String name) {
+        changes++;
+        var source = sources.remove(name);
+        if (source != null) {
+            dropped.put(name, source);
+        }
+    }
+
+    /** Brings back the dropped sources, because a generation starts from a snapshot that still has their positions. */
+    void undoDrops() {
+        sources.putAll(dropped);
+        dropped.clear();
+    }
+
+    /** Forgets the dropped sources for good, because a snapshot without their positions has been committed. */
+    void confirmDrops() {
+        dropped.clear();
     }
 
     /** Returns whether so many partitions are what full entries, and no others, would have added. */

@@ -26,6 +26,8 @@ final class WorkerPool {
     private final SortedMap<Integer, Announcement.Configured> configured = new TreeMap<>();
     private final SortedMap<Integer, Announcement.Checked> checked = new TreeMap<>();
 
+    private Optional<Announcement.LacksSource> lacking = Optional.empty();
+
     /** For how long the job could have been rescaled to the same workers. */
     private final TimeSinceChange<List<Optional<Long>>> target = new TimeSinceChange<>();
 
@@ -48,6 +50,7 @@ final class WorkerPool {
         leaving.clear();
         configured.clear();
         checked.clear();
+        lacking = Optional.empty();
         target.forget();
     }
 
@@ -60,6 +63,7 @@ final class WorkerPool {
             switch (announcement) {
                 case Announcement.Configured setting -> configured.put(worker, setting);
                 case Announcement.Checked check -> checked.put(worker, check);
+                case Announcement.LacksSource source -> lacking = Optional.of(source);
             }
         }
     }
@@ -91,7 +95,17 @@ final class WorkerPool {
 
     /** Returns an entry that records what the members or their workers have made known, or lets a worker leave. */
     Optional<ControlEntry> update() {
-        return enrolment().or(this::verdict).or(this::setting).or(this::departure);
+        return enrolment()
+                .or(this::verdict)
+                .or(this::setting)
+                .or(this::departure)
+                .or(this::droppedSource);
+    }
+
+    private Optional<ControlEntry> droppedSource() {
+        var source = lacking.filter(one -> state.isListed(one.source()));
+        lacking = Optional.empty();
+        return source.map(one -> new ControlEntry.DropSource(one.generation(), one.source()));
     }
 
     private Optional<ControlEntry> enrolment() {

@@ -23,7 +23,6 @@ import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotRouter;
 import dev.gyre.stream.control.Announcement;
-
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlEntry;
@@ -167,7 +166,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         // Nodes that share a process never lose their disks separately, so they need no admission of empty disks.
         this.raft = groups.in(node)
                 .add(settings.startsTogether() ? withStorage : withStorage.admitting(), Signal.Decided::new);
-var numbered = new NodesView<>(node, this::nodes);
+        var numbered = new NodesView<>(node, this::nodes);
         var home = new SnapshotStores.Home(numbered, groups, members, settings.timing(), settings.isDurable());
         this.stores = new SnapshotRouter(
                 settings.stores(),
@@ -179,8 +178,7 @@ var numbered = new NodesView<>(node, this::nodes);
         coordinator.passThrough(stores.gate());
         this.parts = new SnapshotParts(stores, this::workerId);
         this.savepoints = new SavepointWriter(numbered, state, stores, settings.startsTogether(), this::ask);
-        this.monitor =
-                new JobMonitor(numbered, settings, state, this::workerId, this::isLeader);
+        this.monitor = new JobMonitor(numbered, settings, state, this::workerId, this::isLeader);
 
         this.supervisor = new WorkerSupervisor(
                 numbered,

@@ -87,6 +87,11 @@ final class PartitionDiscovery {
         folders.values().forEach(folder -> folder.reset(workers));
     }
 
+    /** Returns whether the program has a source. The job may still know the partitions of another program's sources. */
+    boolean has(String source) {
+        return sources.containsKey(source);
+    }
+
     /** Returns whether this worker is the one that lists partitions. */
     boolean isLister() {
         return state.lister().equals(Optional.of(workerId.getAsInt()));
@@ -101,7 +106,8 @@ final class PartitionDiscovery {
     void begin(Worker worker, List<PartitionId> finished) {
         var workers = state.workers();
         for (int i = 0; i < finished.size(); i++) {
-            if (workers.get(i % workers.size()) == workerId.getAsInt()) {
+            if (workers.get(i % workers.size()) == workerId.getAsInt()
+                    && has(finished.get(i).source())) {
                 worker.keepPartition(finished.get(i).source(), finished.get(i).partition());
             }
         }
@@ -113,7 +119,7 @@ final class PartitionDiscovery {
      */
     void open(Worker worker, List<PartitionOwner> owners) {
         for (var owner : owners) {
-            if (owner.owner() == workerId.getAsInt()) {
+            if (owner.owner() == workerId.getAsInt() && has(owner.id().source())) {
                 open(worker, owner.id());
             }
         }

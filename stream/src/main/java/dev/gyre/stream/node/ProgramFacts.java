@@ -23,7 +23,7 @@ final class ProgramFacts {
     }
 
     /** Describes a job. The order of its operators matters, because it determines the numbers of the edges. */
-static ProgramDescription of(Plan plan, Optional<SnapshotLocation> snapshots, Optional<String> version) {
+    static ProgramDescription of(Plan plan, Optional<SnapshotLocation> snapshots, Optional<String> version) {
         var facts = new LinkedHashMap<String, String>();
         version.ifPresent(label -> facts.put(VERSION, label));
         plan.vertices().forEach(vertex -> facts.put("operator " + (vertex.id() + 1), describe(vertex)));

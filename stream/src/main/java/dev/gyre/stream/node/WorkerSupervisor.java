@@ -170,8 +170,14 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
     }
 
-    /** Makes it known if this node of a cluster has another number of workers in its settings, or another program. */
+    /** Makes it known if this node has another number of workers in its settings, another program, or fewer sources. */
     private void announceDifferences() {
+        if (worker != null && discovery.isLister()) {
+            state.listedSources().stream()
+                    .filter(source -> !discovery.has(source))
+                    .forEach(source -> announcements.accept(
+                            new Announcement.LacksSource(incarnation.number(), generation, source)));
+        }
         int workers = settings.control().workersToBegin();
         state.configuredWorkers().ifPresent(configured -> {
             if (configured != workers) {
@@ -561,7 +567,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             var current = create(started.assignment(), Optional.empty(), restored);
             // Use the current assignment of partitions: more may have been assigned while the state was being read.
             discovery.begin(current, finished);
-            state.finishedSources().forEach(current::sourceFinished);
+            state.finishedSources().stream().filter(discovery::has).forEach(current::sourceFinished);
             deliverEarlyFrames();
             listPartitions();
         });
@@ -591,7 +597,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 var current = create(rescale.to(), Optional.of(joining), new RestoredState(settings.types()));
                 readStoredTypes(current);
                 discovery.open(current, List.of());
-                state.finishedSources().forEach(current::sourceFinished);
+                state.finishedSources().stream().filter(discovery::has).forEach(current::sourceFinished);
                 earlyFrames.dropCredit();
                 deliverEarlyFrames();
             });
