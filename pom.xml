@@ -73,8 +73,9 @@
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
-    <!-- Simulations need the optimizing JIT compiler. The connectors' tests are too short for it, and turn it off. -->
-    <test.jit>-XX:TieredStopAtLevel=4</test.jit>
+    <!-- Simulations need the optimizing JIT compiler, but with its default inlining it takes more time than it saves.
+         The connectors' tests are too short for it, and turn it off. -->
+    <test.jit>-XX:FreqInlineSize=70 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 -XX:LoopOptsCount=5</test.jit>
   </properties>
 
   <dependencyManagement>
