@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /**
@@ -53,14 +54,17 @@ final class JobClient {
 
     private final URI base;
     private final ClientCredentials credentials;
+    private final Optional<String> job;
 
     /**
      * Creates a client.
      *
      * @param base the URL of the job, without a trailing slash
+     * @param job the name of the job, if the node has several
      */
-    JobClient(URI base, ClientCredentials credentials) {
+    JobClient(URI base, ClientCredentials credentials, Optional<String> job) {
         this.base = base;
+        this.job = job;
         this.credentials = credentials;
     }
 
@@ -113,9 +117,9 @@ final class JobClient {
             return reply;
         }
         long giveUpNanos = System.nanoTime() + REQUEST_TIMEOUT.toNanos();
-        reply = askNode(message);
+        reply = askNode(addressed("for_job", message));
         while (reply.status == GATEWAY_TIMEOUT && System.nanoTime() - giveUpNanos < 0) {
-            reply = askNode(message); // safe to retry: the request id is the same
+            reply = askNode(addressed("for_job", message)); // safe to retry: the request id is the same
         }
         var answer = parsed(reply.body).path("answer");
         if (answer.isMissingNode()) {
@@ -124,14 +128,32 @@ final class JobClient {
         boolean isRefused =
                 List.of("refused", "failed").contains(answer.path("type").asText());
         if (answer instanceof ObjectNode status && status.path("type").asText().equals("standing")) {
-            // A server has this field in its status. A node has it in another reply, unless it is of an earlier
-            // release.
-            var sources = parsed(askNode(Json.body("job_status")).body).path("sources");
-            if (sources.isArray()) {
-                status.set("sources", sources);
+            // A node has these fields in another reply, unless it is of an earlier release.
+            var details = parsed(askNode(addressed("to_job", Json.body("job_status"))).body);
+            if (details.path("sources").isArray()) {
+                status.set("sources", details.path("sources"));
+            }
+            if (details.has("desiredWorkers")) {
+                status.set("desiredWorkers", details.path("desiredWorkers"));
+                status.set("workerNodes", details.path("workers"));
             }
         }
         return new Reply(isRefused ? CONFLICT : OK, Json.write(answer));
+    }
+
+    /** Sends a request about the nodes of a cluster, which a {@code JobServer} does not have. */
+    Reply askCluster(ObjectNode message) throws NoAnswer, InterruptedException {
+        if (!isFromNode(ask("GET", "/status", ""))) {
+            throw new NoAnswer(
+                    base + " is a job in one JVM, which has no nodes: give the --http address of a cluster's node");
+        }
+        return askNode(message);
+    }
+
+    /** Wraps a request in an envelope of the given type, if a job is named. */
+    ObjectNode addressed(String envelope, ObjectNode request) {
+        return job.map(name -> Json.body(envelope).put("job", name).<ObjectNode>set("request", request))
+                .orElse(request);
     }
 
     /** Requests the job graph, as SVG if {@code isDrawing} is true and as text otherwise. */
@@ -140,7 +162,7 @@ final class JobClient {
         if (!isFromNode(reply)) {
             return reply;
         }
-        var graph = askNode(Json.body("job_graph"));
+        var graph = askNode(addressed("to_job", Json.body("job_graph")));
         return graph.isOk()
                 ? new Reply(
                         OK, parsed(graph.body).path(isDrawing ? "svg" : "text").asText())
@@ -164,7 +186,7 @@ final class JobClient {
         return new Reply(reply.status, new String(PROBLEMS.encode(problem), StandardCharsets.UTF_8));
     }
 
-    private static JsonNode parsed(String text) {
+    static JsonNode parsed(String text) {
         try {
             return Json.parse(text);
         } catch (JsonProcessingException e) {

@@ -1,9 +1,12 @@
 package dev.gyre.maelstrom.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.maelstrom.cli.JobClient.NoAnswer;
 import dev.gyre.maelstrom.cli.JobClient.Response;
+import dev.gyre.maelstrom.json.Json;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
@@ -11,11 +14,13 @@ import dev.gyre.stream.control.SourceStatus;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +69,13 @@ public final class JobCommand {
             description = "The URL of the job, or the --http address of a node that runs it. Default: " + ENVIRONMENT
                     + " in the environment, or " + DEFAULT_URL + ".")
     private @Nullable String at;
+
+    @Option(
+            names = "--name",
+            paramLabel = "JOB",
+            scope = ScopeType.INHERIT,
+            description = "The name of the job, if the nodes run several.")
+    private @Nullable String jobName;
 
     @Option(names = "--json", scope = ScopeType.INHERIT, description = "Print the answer as JSON.")
     private boolean isJson;
@@ -177,13 +189,15 @@ public final class JobCommand {
                     "Changes the number or the set of workers while the job runs. Returns when the new workers process records.",
             mixinStandardHelpOptions = true)
     int rescale(
-            @Parameters(arity = "0..1", paramLabel = "N", description = "The number of workers, 1 or more.") @Nullable Integer workers,
+            @Parameters(arity = "0..1", paramLabel = "N", description = "The number of workers, 1 or more.") @Nullable
+                    Integer workers,
             @Option(
                             names = "--onto",
                             paramLabel = "WORKER",
                             split = ",",
                             description = "The worker numbers to run on, for example --onto 0,2.")
-                    @Nullable List<Integer> onto)
+                    @Nullable
+                    List<Integer> onto)
             throws NoAnswer, InterruptedException {
         if ((workers == null) == (onto == null)) {
             throw new UsageError("rescale needs either a number of workers (job rescale 4) or a list of workers (job"
@@ -197,6 +211,68 @@ public final class JobCommand {
         }
         int count = workers;
         return ask("POST", "/rescale?workers=" + count, id -> new Request.RescaleTo(id, count));
+    }
+
+    @Command(
+            name = "nodes",
+            description = "Shows the voters and spares of each Raft group of a cluster.",
+            mixinStandardHelpOptions = true)
+    int nodes() throws NoAnswer, InterruptedException {
+        return askCluster(
+                Json.body("list_nodes"),
+                reply -> reply.path("groups")
+                        .forEach(group -> console.print(group.path("group").asText() + ": voters "
+                                + names(group.path("voters")) + "; spares " + names(group.path("spares")))));
+    }
+
+    @Command(
+            name = "add-node",
+            description = "Adds a node that was started with --join, or was removed, to a cluster.",
+            mixinStandardHelpOptions = true)
+    int addNode(
+            @Parameters(index = "0", paramLabel = "ID", description = "The id of the node.") String node,
+            @Parameters(
+                            index = "1",
+                            arity = "0..1",
+                            paramLabel = "HOST:PORT",
+                            description = "Its address. Not needed if it has the node of --at among its peers.")
+                    @Nullable
+                    String address)
+            throws NoAnswer, InterruptedException {
+        var message = Json.body("add_node").put("node", node);
+        return askCluster(
+                address == null ? message : message.put("address", address),
+                reply -> console.print("done: " + node + " is a member"));
+    }
+
+    @Command(
+            name = "remove-node",
+            description = "Moves the work off a node, and removes it from a cluster.",
+            mixinStandardHelpOptions = true)
+    int removeNode(@Parameters(paramLabel = "ID", description = "The id of the node.") String node)
+            throws NoAnswer, InterruptedException {
+        return askCluster(
+                Json.body("remove_node").put("node", node), reply -> console.print("done: " + node + " is removed"));
+    }
+
+    private int askCluster(ObjectNode message, Consumer<JsonNode> printer) throws NoAnswer, InterruptedException {
+        var client = client();
+        var reply = client.askCluster(message);
+        if (!reply.isOk()) {
+            return print(client, reply);
+        }
+        if (isJson) {
+            console.print(reply.body().strip());
+        } else {
+            printer.accept(JobClient.parsed(reply.body()));
+        }
+        return DONE;
+    }
+
+    private static String names(JsonNode array) {
+        var names = new ArrayList<String>();
+        array.forEach(name -> names.add(name.asText()));
+        return names.isEmpty() ? "none" : String.join(" ", names);
     }
 
     @Command(
@@ -265,13 +341,15 @@ public final class JobCommand {
                             paramLabel = "PATH",
                             description = "The jars and class folders of the program and its connectors, as in java"
                                     + " -cp. Gyre's own classes are those of this command.")
-                    @Nullable List<String> classPath,
+                    @Nullable
+                    List<String> classPath,
             @Parameters(
                             index = "1..*",
                             paramLabel = "ARGUMENT",
                             description = "The arguments of the method, which may take String, Path, int, long, double,"
                                     + " boolean, Duration (as PT30S) and a final String[].")
-                    @Nullable List<String> arguments)
+                    @Nullable
+                    List<String> arguments)
             throws IOException {
         var report = new JobProgram(program, arguments == null ? List.of() : arguments)
                 .check(savepoint, UserClassPath.of(classPath == null ? List.of() : classPath));
@@ -297,7 +375,7 @@ public final class JobCommand {
         if (credentials.sslContext().isPresent() && !"https".equalsIgnoreCase(uri.getScheme())) {
             throw new UsageError("--tls-ca and --tls-cert need an https URL in --at, but the URL is " + uri);
         }
-        return new JobClient(uri, credentials);
+        return new JobClient(uri, credentials, Optional.ofNullable(jobName));
     }
 
     private ClientCredentials credentials() {
@@ -360,7 +438,13 @@ public final class JobCommand {
             return failed(problem.reason() + " (see --token-file, " + ClientCredentials.TOKEN_VARIABLE
                     + " and --tls-cert in job --help)");
         }
-        return print(response, client.sources(reply));
+        int code = print(response, client.sources(reply));
+        var status = JobClient.parsed(reply.body());
+        if (status.has("desiredWorkers")) {
+            line("on nodes", names(status.path("workerNodes")));
+            line("desired", status.path("desiredWorkers").asText());
+        }
+        return code;
     }
 
     private int print(Response response, List<SourceStatus> sources) {

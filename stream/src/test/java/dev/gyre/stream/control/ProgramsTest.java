@@ -151,4 +151,19 @@ class ProgramsTest extends Coordinating {
         assertThat(own.snapshotOf("snapshot-4-of-0-in-1-5")).contains(4L);
         assertThat(own.snapshotOf("snapshot-5-of-0-in-1-5")).isEmpty();
     }
+
+    @Test
+    void clusterOfAnEarlierReleaseKeepsItsNumbersAndItsSize() {
+        run();
+
+        coordinator.setNodes(List.of("n0", "n1", "n2"), List.of("late", "n1", "n2"));
+        step(new ControlInput.Tick());
+        state.apply(new ControlEntry.EnrolNodes(List.of("early", "n2"), 5));
+
+        var replica = new ControlState(8);
+        replica.restore(state.encode());
+        assertThat(replica.nodes()).containsExactly("n0", "n1", "n2", "late", "early");
+        assertThat(replica.desiredWorkers()).contains(2);
+        assertThat(replica.phase()).isEqualTo(JobPhase.RUNNING);
+    }
 }
