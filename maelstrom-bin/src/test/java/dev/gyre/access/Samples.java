@@ -26,6 +26,7 @@ final class Samples {
         values = Map.ofEntries(
                 Map.entry(String.class, group),
                 Map.entry(int.class, 1),
+                Map.entry(Integer.class, 1),
                 Map.entry(long.class, 1L),
                 Map.entry(Long.class, 1L),
                 Map.entry(boolean.class, false),
