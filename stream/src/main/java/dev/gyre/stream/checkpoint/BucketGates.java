@@ -89,6 +89,9 @@ final class BucketGates implements EntryGate {
                     .map(gate -> gate.admitCommit(commit, operation))
                     .orElse(Optional.of(entry));
         }
+        if (entry instanceof ControlEntry.BeginSnapshot && state.operation().isEmpty()) {
+            gateOf(stores.at(LocationFact.of(state.runningProgram()))).ifPresent(PointerGate::sweepAborted);
+        }
         return Optional.of(entry);
     }
 

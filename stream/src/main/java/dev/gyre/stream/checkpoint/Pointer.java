@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param cluster the id of the owner
  * @param inherited whether the owner has taken the job over, and has not started a generation yet
  * @param generation the highest generation that any owner may have started
+ * @param barred the owner records no further snapshot up to this id, so the objects of aborted ones can be deleted
  * @param groups the number of key groups
  * @param origin identifies the savepoint from which the job once started
  * @param snapshot the snapshot to resume from
@@ -32,6 +33,7 @@ record Pointer(
         String cluster,
         boolean inherited,
         long generation,
+        long barred,
         int groups,
         Optional<String> origin,
         Optional<CommittedSnapshot> snapshot,
@@ -103,7 +105,12 @@ record Pointer(
 
     /** Returns the pointer with which {@code heir} takes the job over. */
     Pointer inheritedBy(String heir) {
-        return new Pointer(VERSION, revision + 1, heir, true, generation, groups, origin, snapshot, elsewhere);
+        return new Pointer(VERSION, revision + 1, heir, true, generation, 0, groups, origin, snapshot, elsewhere);
+    }
+
+    /** Returns a copy that bars the snapshots up to {@code last}. */
+    Pointer barring(long last) {
+        return new Pointer(VERSION, revision + 1, cluster, inherited, generation, last, groups, origin, snapshot, elsewhere);
     }
 
     /**

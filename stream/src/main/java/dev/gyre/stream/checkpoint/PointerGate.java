@@ -51,6 +51,9 @@ final class PointerGate {
     /** The pause after a failure or a refusal, before the pointer is read again. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
+    /** How many aborted snapshots in a row may leave their objects in the bucket. */
+    private static final int ABORTED_MAX = 8;
+
     private final ControlState state;
     private final BucketSnapshots store;
     private final SnapshotLocation location;
@@ -64,6 +67,7 @@ final class PointerGate {
     private Optional<String> trouble = Optional.empty();
     private boolean isPausing;
     private long pausedNanos;
+    private long lastSwept;
 
     /**
      * Creates the gate of one bucket.
@@ -146,7 +150,7 @@ final class PointerGate {
         if (known == null) {
             return Optional.empty();
         }
-        var restored = state.lastCommitted().or(() -> state.savepoint().map(Savepoint::snapshot));
+        var restored = restored();
         if (known.pointer().isPresent()) {
             var pointer = known.pointer().get();
             if (state.generation() == 0 && (!isOwn(pointer) || pointer.inherited())) {
@@ -190,7 +194,7 @@ final class PointerGate {
             if (!isOwn(pointer)) {
                 return fenced(pointer);
             }
-            if (pointer.inherited() || pointer.snapshotId() > commit.snapshot()) {
+            if (pointer.inherited() || pointer.snapshotId() > commit.snapshot() || pointer.barred() >= commit.snapshot()) {
                 return ahead(pointer);
             }
             if (pointer.generation() > commit.generation()) {
@@ -213,6 +217,37 @@ final class PointerGate {
         return Optional.empty();
     }
 
+    /**
+     * Deletes the objects of aborted snapshots if there are many, as when only one worker cannot write. A former leader
+     * could still record such a snapshot, so the pointer has to bar it first. Call this while no snapshot is in progress.
+     */
+    void sweepAborted() {
+        long committed = restored().map(CommittedSnapshot::snapshot).orElse(0L);
+        long last = state.nextSnapshot() - 1;
+        var known = last - Math.max(committed, lastSwept) < ABORTED_MAX ? null : look();
+        if (known == null) {
+            return;
+        }
+        known.pointer().filter(this::isOwn).ifPresent(pointer -> {
+            long barred = Math.min(pointer.barred(), last);
+            if (barred <= Math.max(committed, lastSwept)) {
+                write(known, pointer.barring(Math.max(last, pointer.barred())));
+                return;
+            }
+            lastSwept = barred;
+            var cluster = state.cluster().orElseThrow();
+            store.sweep(name -> cluster.snapshotOf(name)
+                            .filter(id -> id > committed && id <= barred && id != pointer.snapshotId())
+                            .isPresent())
+                    .whenDone(swept -> log.debug("sweep of aborted snapshots: {}", swept));
+        });
+    }
+
+    /** Returns the snapshot that the next generation would restore. */
+    private Optional<CommittedSnapshot> restored() {
+        return state.lastCommitted().or(() -> state.savepoint().map(Savepoint::snapshot));
+    }
+
     /** Starts the generation that a former leader has recorded, because the current one can commit nothing any more. */
     private Optional<ControlEntry> restart(Pointer pointer) {
         if (pointer.generation() > state.generation() + 1) {
@@ -231,11 +266,12 @@ final class PointerGate {
             Optional<CommittedSnapshot> snapshot,
             Optional<String> elsewhere) {
         long revision = known.pointer().map(Pointer::revision).orElse(0L) + 1;
+        long barred = known.pointer().map(Pointer::barred).orElse(0L);
         var origin = known.pointer()
                 .map(Pointer::origin)
                 .orElseGet(() -> state.origin().map(Pointer::identity));
         return new Pointer(
-                Pointer.VERSION, revision, cluster(), false, generation, groups, origin, snapshot, elsewhere);
+                Pointer.VERSION, revision, cluster(), false, generation, barred, groups, origin, snapshot, elsewhere);
     }
 
     private String cluster() {

@@ -1,0 +1,182 @@
+package dev.gyre.stream.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.node.JobControl;
+import dev.gyre.stream.node.JobMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests what an operator sees of a simulated cluster whose snapshots are in a bucket. */
+class BucketJobTest {
+    private final BucketWorld world = new BucketWorld(1);
+
+    private BucketCluster runWithInput(int records) {
+        world.feed(records);
+        return BucketCluster.run(world.jobIn("a"), 4, cluster -> {});
+    }
+
+    @Test
+    void outageHoldsOutputBackAndShowsInTheStatus() {
+        for (var refused : List.of("", "pointer.json")) {
+            long before = world.fed();
+            var last = BucketCluster.run(world.jobIn("a"), 14, cluster -> {
+                var generation = new long[1];
+                cluster.at(4, () -> {
+                    generation[0] = cluster.status().generation();
+                    world.buckets.refuse(request -> request.contains(refused));
+                    world.feed(50);
+                });
+                cluster.at(10, () -> {
+                    assertThat(cluster.notices()).contains("a/job-count/", "the server does not answer");
+                    assertThat(world.committed()).isEqualTo(before);
+                    world.buckets.refuse(request -> false);
+                });
+                cluster.at(13, () -> assertThat(cluster.status().generation()).isEqualTo(generation[0]));
+            });
+            assertThat(last.notices()).isEmpty();
+            world.assertExact();
+        }
+    }
+
+    @Test
+    void fencedClusterStopsAndCannotBeResumed() {
+        world.watch("a");
+        world.feed(30);
+        var old = BucketCluster.run(world.jobIn("a"), 12, cluster -> {
+            cluster.at(4, () -> {
+                runWithInput(30);
+                world.assertExact();
+                world.feed(30);
+            });
+            cluster.at(7, () -> {
+                assertThat(cluster.notices()).contains("the job is suspended", "is fenced", "its own prefix");
+                cluster.simulation().client(JobControl.class).call("n1", new JobControl.ResumeJob(), Duration.ofSeconds(1));
+            });
+        });
+        assertThat(old.notices()).contains("is fenced").doesNotContain("suspended");
+        assertThat(world.committed()).isEqualTo(60);
+    }
+
+    @Test
+    void heirOfAClusterWithoutSnapshotUsesHigherGenerations() {
+        world.buckets.refuse(request -> request.contains("snapshot-"));
+        long generation = runWithInput(30).status().generation();
+        world.buckets.refuse(request -> false);
+        assertThat(runWithInput(30).status().generation()).isGreaterThan(generation);
+        world.assertExact();
+    }
+
+    @Test
+    void programWithOtherKeyGroupsDoesNotTakeOver() {
+        runWithInput(30);
+        var owner = world.pointer("a");
+        var other = BucketCluster.run(world.job(32).snapshotsIn(world.buckets.location("a")), 4, cluster -> {});
+        assertThat(other.notices()).contains("has 16 key groups, but this program has 32", "another prefix");
+        assertThat(world.pointer("a")).isEqualTo(owner);
+    }
+
+    @Test
+    void clusterThatMovesIntoAnOccupiedPrefixWaitsAndCanReturn() {
+        BucketCluster.run(new BucketWorld(2).job().snapshotsIn(world.buckets.location("taken")), 4, cluster -> {});
+        var owner = world.pointer("taken");
+        world.feed(30);
+        BucketCluster.run(world.jobIn("a"), 24, cluster -> {
+            cluster.at(4, () -> cluster.restartAll(world.jobIn("taken")));
+            cluster.at(12, () -> {
+                assertThat(cluster.notices()).contains("s3://bucket/taken/job-count belongs to cluster");
+                cluster.restartAll(world.jobIn("a"));
+                world.feed(30);
+            });
+        });
+        assertThat(world.pointer("taken")).isEqualTo(owner);
+        world.assertExact();
+    }
+
+    @Test
+    void moveWaitsForThePreviousBucketAndThenEmptiesIt() {
+        world.feed(30);
+        BucketCluster.run(world.jobIn("a"), 30, cluster -> {
+            cluster.at(4, () -> {
+                world.buckets.refuse(request -> request.contains(" a/"));
+                cluster.restartAll(world.jobIn("b"));
+                world.feed(30);
+            });
+            cluster.at(14, () -> {
+                assertThat(cluster.notices()).contains("can be read in neither place", "a/job-count");
+                world.buckets.refuse(request -> false);
+            });
+        });
+        world.assertExact();
+        assertThat(world.parts("a")).hasSizeLessThanOrEqualTo(3); // those of a snapshot that the restart interrupted
+        runWithInputIn("b");
+    }
+
+    private void runWithInputIn(String prefix) {
+        world.feed(30);
+        BucketCluster.run(world.jobIn(prefix), 4, cluster -> {});
+        world.assertExact();
+    }
+
+    @Test
+    void serverThatIgnoresConditionsIsRefused() {
+        world.buckets.ignoreConditions();
+        assertThat(runWithInput(30).notices()).contains("ignores the conditions");
+        assertThat(world.committed()).isZero();
+    }
+
+    @Test
+    void workerThatCannotWriteDoesNotFillTheBucket() {
+        world.watch("a");
+        BucketCluster.run(world.jobIn("a"), 30, cluster -> {
+            cluster.at(4, () -> world.buckets.refuse(request -> request.contains("-of-1-")));
+        });
+        assertThat(world.parts("a")).hasSizeLessThan(30);
+        world.buckets.refuse(request -> false);
+        runWithInputIn("a");
+    }
+
+    private static void savepoint(BucketCluster cluster, String url, List<Answer> answers) {
+        cluster.simulation()
+                .client(JobMessage.class)
+                .call("n1", new JobMessage.JobSavepoint(url), Duration.ofSeconds(2))
+                .whenDone(outcome -> {
+                    if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(var answer))) {
+                        answers.add(answer);
+                    }
+                });
+    }
+
+    @Test
+    void trialFromASavepointDoesNotTakeItsOriginalOver() {
+        var answers = new ArrayList<Answer>();
+        world.feed(30);
+        BucketCluster.run(world.jobIn("a"), 7, cluster -> cluster.at(4, () -> savepoint(cluster, "s3://bucket/saved", answers)));
+        assertThat(answers).singleElement().isInstanceOf(Answer.Done.class);
+        var owner = world.pointer("a");
+        var saved = world.buckets.location("saved");
+
+        var trial = BucketCluster.run(world.jobIn("a").startingFrom(saved), 4, cluster -> {});
+        assertThat(trial.notices()).contains("starts from the savepoint in s3://bucket/saved, and that job did not");
+        assertThat(world.pointer("a")).isEqualTo(owner);
+
+        // Under its own prefix it runs, and later resumes from there although the program still names the savepoint.
+        for (int start = 0; start < 2; start++) {
+            world.feed(30);
+            assertThat(BucketCluster.run(world.jobIn("b").startingFrom(saved), 4, cluster -> {}).notices()).isEmpty();
+            world.assertExact();
+        }
+    }
+
+    @Test
+    void requestCannotSendASavepointToAnotherServer() {
+        var answers = new ArrayList<Answer>();
+        BucketCluster.run(world.jobIn("a"), 6, cluster -> cluster.at(4, () -> savepoint(cluster, "s3://bucket/saved?endpoint=http://127.0.0.1:1", answers)));
+        assertThat(answers).singleElement().isInstanceOfSatisfying(Answer.Refused.class, refused -> assertThat(refused.reason())
+                .contains("leave the endpoint out"));
+    }
+}

@@ -1,0 +1,139 @@
+package dev.gyre.stream.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.stream.control.ControlEntry;
+import dev.gyre.stream.control.ControlEntry.AbortSnapshot;
+import dev.gyre.stream.control.ControlEntry.BeginSnapshot;
+import dev.gyre.stream.control.ControlEntry.CommitSnapshot;
+import dev.gyre.stream.control.ControlEntry.StartGeneration;
+import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.Operation;
+import dev.gyre.stream.control.SnapshotPart;
+import dev.gyre.stream.snapshot.Background;
+import dev.gyre.stream.snapshot.BucketSnapshots;
+import dev.gyre.stream.snapshot.MemoryBuckets;
+import dev.gyre.stream.snapshot.SnapshotLocation;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the races between a former and a current leader of one cluster, which seeds find only rarely. */
+class PointerGateTest {
+    private static final int GROUPS = 8;
+    private static final List<Integer> WORKERS = List.of(0);
+
+    private final SnapshotLocation location = new MemoryBuckets(1).location("a");
+    private final Leader former = new Leader();
+    private final Leader current = new Leader();
+
+    /** A node with its own replica of the log. */
+    private final class Leader {
+        final ControlState state = new ControlState(GROUPS);
+        final PointerGate gate = new PointerGate(
+                state, new BucketSnapshots(location, Background.INLINE), () -> 0, () -> {}, reason -> {});
+
+        Optional<ControlEntry> start() {
+            var last = state.lastCommitted().map(snapshot -> snapshot.snapshot());
+            var start = new StartGeneration(state.generation() + 1, WORKERS, last);
+            return persist(() -> gate.admitStart(start, GROUPS, Optional.empty()));
+        }
+
+        Optional<ControlEntry> commit() {
+            var begun = (Operation.Snapshot) state.operation().orElseThrow();
+            var part = new SnapshotPart(0, "snapshot-" + begun.snapshot() + "-by-c-of-0-in-1-1", 1, 0);
+            var commit = new CommitSnapshot(begun.snapshot(), state.generation(), List.of(part));
+            return persist(() -> gate.admitCommit(commit, begun));
+        }
+
+        void begin() {
+            apply(new BeginSnapshot(state.nextSnapshot(), state.generation(), state.version(), Optional.empty()));
+        }
+
+        void apply(ControlEntry entry) {
+            assertThat(state.apply(entry)).noneMatch(Decision.Refused.class::isInstance);
+        }
+
+        /** Asks often enough for a conflict, a read and a write. */
+        private static Optional<ControlEntry> persist(Supplier<Optional<ControlEntry>> attempt) {
+            return Stream.generate(attempt).limit(6).flatMap(Optional::stream).findFirst();
+        }
+    }
+
+    /** Leaves both nodes in generation 1, with snapshot 1 committed and snapshot 2 in progress. */
+    @BeforeEach
+    void startJob() {
+        for (var node : List.of(former, current)) {
+            node.state.apply(new ControlEntry.NameCluster("c"));
+            node.apply(new ControlEntry.RegisterWorker(0, 1));
+        }
+        everywhere(former.start().orElseThrow());
+        former.begin();
+        current.begin();
+        everywhere(former.commit().orElseThrow());
+        former.begin();
+        current.begin();
+    }
+
+    private void everywhere(ControlEntry entry) {
+        former.apply(entry);
+        current.apply(entry);
+    }
+
+    private Pointer pointer() {
+        return Pointer.read(location.open(), location).pointer().orElseThrow();
+    }
+
+    @Test
+    void recordedSnapshotIsAbortedInTheLogBeforeThePointerIsSetBack() {
+        assertThat(former.commit()).containsInstanceOf(CommitSnapshot.class); // its proposal is delayed
+
+        var first = current.start();
+        assertThat(first).containsInstanceOf(AbortSnapshot.class);
+        assertThat(pointer().snapshotId()).isEqualTo(2);
+
+        current.apply(first.orElseThrow());
+        assertThat(current.start()).containsInstanceOf(StartGeneration.class);
+        assertThat(pointer().snapshotId()).isEqualTo(1);
+    }
+
+    @Test
+    void recordedGenerationBarsTheSnapshotsOfThePreviousOne() {
+        var start = current.start();
+        assertThat(start).containsInstanceOf(StartGeneration.class);
+
+        assertThat(former.commit()).isEqualTo(start);
+        assertThat(pointer().snapshotId()).isEqualTo(1);
+    }
+
+    @Test
+    void formerLeaderCannotSetThePointerBack() {
+        current.apply(current.commit().orElseThrow());
+        current.begin();
+        current.apply(current.commit().orElseThrow());
+
+        assertThat(former.commit()).isEmpty();
+        var restarted = new Leader();
+        restarted.state.restore(former.state.encode());
+        assertThat(restarted.start()).isEmpty();
+        assertThat(restarted.gate.trouble().orElseThrow()).contains("snapshot 3", "restored from a backup");
+        assertThat(pointer().snapshotId()).isEqualTo(3);
+    }
+
+    @Test
+    void formerLeaderCannotRecordASnapshotThatHasBeenSwept() {
+        for (int i = 0; i < 10; i++) {
+            current.apply(new AbortSnapshot(current.state.nextSnapshot() - 1, 1, "a worker cannot write"));
+            current.gate.sweepAborted();
+            current.begin();
+        }
+
+        assertThat(former.commit()).isEmpty();
+        assertThat(pointer().snapshotId()).isEqualTo(1);
+        assertThat(current.commit()).containsInstanceOf(CommitSnapshot.class);
+    }
+}
