@@ -22,9 +22,15 @@ final class Minio implements AutoCloseable {
     static final String KEY = "key-of-the-test";
     static final String SECRET = "secret-of-the-test";
 
+    static {
+        // For the provider that jobs find by themselves. It must not look for credentials anywhere else.
+        System.setProperty("aws.accessKeyId", KEY);
+        System.setProperty("aws.secretAccessKey", SECRET);
+        System.setProperty("aws.disableEc2Metadata", "true");
+    }
+
     private final Path folder;
     private final int port = freePort();
-    private final S3Buckets buckets = buckets(KEY, SECRET);
     private final S3Client client = S3Client.builder()
             .endpointOverride(URI.create(endpoint()))
             .forcePathStyle(true)
@@ -98,7 +104,7 @@ final class Minio implements AutoCloseable {
     }
 
     SnapshotLocation location(String prefix) {
-        return SnapshotLocation.of(url(prefix)).using(buckets);
+        return SnapshotLocation.of(url(prefix));
     }
 
     /** Kills the server. Its data stays. */
@@ -114,7 +120,6 @@ final class Minio implements AutoCloseable {
     @Override
     public void close() {
         kill();
-        buckets.close();
         client.close();
     }
 }

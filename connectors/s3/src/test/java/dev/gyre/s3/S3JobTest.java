@@ -171,10 +171,7 @@ class S3JobTest {
     void durableJobMovesIntoTheBucketAndBack() throws Exception {
         var settings = LOCAL.durableIn(folder.resolve("data"));
         var inBucket = job("out").snapshotsIn(minio.location("moving"));
-        var inFolder = job("out")
-                .snapshotsIn(
-                        SnapshotLocation.resolve(folder.toUri().toString(), Optional.of(minio.location("moving"))));
-        for (var job : List.of(job("out"), inBucket, inFolder, job("out"))) {
+        for (var job : List.of(job("out"), inBucket, job("out"))) {
             try (var running = LocalJob.start(job, settings)) {
                 feed(limit.get() + 100, "out", 0);
                 assertThat(running.failure()).isEmpty();

@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.snapshot.SnapshotLocation;
@@ -42,6 +43,11 @@ public final class LocationFact {
                 .filter(fact -> fact.topic().equals(TOPIC))
                 .map(ProgramDescription.Fact::value)
                 .orElse(SnapshotRouter.OWN_STORAGE);
+    }
+
+    /** Returns whether this cluster has taken the job over from another, which used the same bucket. */
+    public static boolean isInherited(ControlState state) {
+        return state.origin().map(Savepoint::folder).equals(Optional.of(of(state.runningProgram())));
     }
 
     /** Returns whether the job writes to another store than that of its last snapshot, and so cannot refer to it. */

@@ -59,6 +59,7 @@ public final class SnapshotRouter implements SnapshotStore {
     private Optional<String> leftLocation = Optional.empty();
 
     private long firstSnapshotAfterMove;
+    private Optional<String> readFailure = Optional.empty();
     private boolean isLive;
     private int snapshotsUntilSweep;
     private boolean isSweeping;
@@ -87,6 +88,11 @@ public final class SnapshotRouter implements SnapshotStore {
         return gates;
     }
 
+    /** Returns a notice if this node has failed to read the last snapshot, and the job has not committed one since. */
+    public Optional<String> notice() {
+        return readFailure.map(why -> "node " + node.nodeId() + " has failed to read the last snapshot: " + why);
+    }
+
     /** Returns the location that this node is configured with, unless it uses the job's own storage. */
     public Optional<SnapshotLocation> location() {
         return stores.location();
@@ -106,6 +112,7 @@ public final class SnapshotRouter implements SnapshotStore {
             }
             case Decision.SnapshotAborted aborted -> snapshotsUntilSweep = 0;
             case Decision.SnapshotCommitted(var snapshot) -> {
+                readFailure = Optional.empty();
                 noteLocation(snapshot.snapshot());
                 if (live && isLeader && --snapshotsUntilSweep < 0) {
                     sweep(snapshot.snapshot());
@@ -199,11 +206,12 @@ public final class SnapshotRouter implements SnapshotStore {
                 .map(savepoint -> savepoint.folder())
                 .orElseGet(() -> LocationFact.of(state.snapshotProgram()));
         var recorded = stores.at(location);
-        if (recorded.equals(stores.configured())) {
-            return read.apply(recorded);
-        }
-        return readers.computeIfAbsent(location, first -> new FallbackReader(recorded, stores.configured()))
-                .read(read);
+        var bytes = recorded.equals(stores.configured())
+                ? read.apply(recorded)
+                : readers.computeIfAbsent(location, first -> new FallbackReader(recorded, stores.configured()))
+                        .read(read);
+        bytes.whenDone(outcome -> Outcomes.error(outcome).ifPresent(error -> readFailure = Optional.of(error.text())));
+        return bytes;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.stream.checkpoint.LocationFact;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Savepoint;
 import java.util.Optional;
@@ -42,7 +43,7 @@ final class InitialSavepoint {
             return whyMissing.map(why -> "the job cannot start: " + why);
         }
         var origin = state.origin().map(Savepoint::snapshot);
-        return named.filter(savepoint -> !origin.equals(Optional.of(savepoint.snapshot())))
+        return named.filter(savepoint -> !origin.equals(Optional.of(savepoint.snapshot())) && !LocationFact.isInherited(state))
                 .map(
                         savepoint -> "the savepoint in " + savepoint.folder() + " is not used, because the job has run"
                                 + " before and resumes from its own state. To start from the savepoint, use empty data folders");

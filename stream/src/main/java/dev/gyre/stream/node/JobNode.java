@@ -431,6 +431,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         var notices = new ArrayList<>(jobLog.exclusions());
         health.shortage().ifPresent(notices::add);
         initialSavepoint.notice().ifPresent(notices::add);
+        stores.notice().ifPresent(notices::add);
         notices.addAll(supervisor.notices());
         notices.addAll(monitor.sources().notices());
         return notices;

@@ -28,6 +28,7 @@ public final class BucketSnapshots implements SnapshotStore {
     private final SnapshotLocation location;
     private final BucketRequests requests;
     private final int partBytes;
+    private final MergedReads reads = new MergedReads((name, offset, length) -> existing(name, request(own -> own.read(name, offset, length))));
 
     /** The searches in progress. Workers repeat their reports, and each repetition would queue more in an outage. */
     private final TreeMap<String, Promise<String>> searches = new TreeMap<>();
@@ -95,7 +96,7 @@ public final class BucketSnapshots implements SnapshotStore {
         if (length == 0) {
             return Promise.of(StoreOutcomeFactory.ok(new byte[0])); // HTTP has no empty range
         }
-        return existing(name, request(own -> own.read(name, offset, length)))
+        return reads.read(name, offset, length)
                 .then(read -> Promise.of(read.flatMap(bytes -> bytes.length == length
                         ? read
                         : StoreOutcomeFactory.failed(

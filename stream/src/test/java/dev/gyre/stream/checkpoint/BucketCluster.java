@@ -36,11 +36,6 @@ final class BucketCluster {
         this.job = job;
     }
 
-    /** Runs a cluster without faults, and returns it for its last status. */
-    static BucketCluster run(Job job, int seconds, Consumer<BucketCluster> script) {
-        return run(job, 1, Set.of(), Duration.ofSeconds(seconds), Duration.ZERO, script);
-    }
-
     /** Runs a cluster on a thread of its own, so that a step of one cluster's script can run another. */
     static BucketCluster run(
             Job job, long seed, Set<FaultKind> faults, Duration chaos, Duration settle, Consumer<BucketCluster> script) {

@@ -2,6 +2,9 @@ package dev.gyre.stream.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.Consumer;
+import java.util.Set;
+import dev.gyre.stream.Job;
 import dev.gyre.core.Outcome;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.node.JobControl;
@@ -15,16 +18,23 @@ import org.junit.jupiter.api.Test;
 class BucketJobTest {
     private final BucketWorld world = new BucketWorld(1);
 
+    private long lastSeed;
+
+    /** Runs a cluster without faults, and returns it for its last status. Its seed gives it an id of its own. */
+    private BucketCluster run(Job job, int seconds, Consumer<BucketCluster> script) {
+        return BucketCluster.run(job, ++lastSeed, Set.of(), Duration.ofSeconds(seconds), Duration.ZERO, script);
+    }
+
     private BucketCluster runWithInput(int records) {
         world.feed(records);
-        return BucketCluster.run(world.jobIn("a"), 4, cluster -> {});
+        return run(world.jobIn("a"), 4, cluster -> {});
     }
 
     @Test
     void outageHoldsOutputBackAndShowsInTheStatus() {
         for (var refused : List.of("", "pointer.json")) {
             long before = world.fed();
-            var last = BucketCluster.run(world.jobIn("a"), 14, cluster -> {
+            var last = run(world.jobIn("a"), 14, cluster -> {
                 var generation = new long[1];
                 cluster.at(4, () -> {
                     generation[0] = cluster.status().generation();
@@ -47,7 +57,7 @@ class BucketJobTest {
     void fencedClusterStopsAndCannotBeResumed() {
         world.watch("a");
         world.feed(30);
-        var old = BucketCluster.run(world.jobIn("a"), 12, cluster -> {
+        var old = run(world.jobIn("a"), 12, cluster -> {
             cluster.at(4, () -> {
                 runWithInput(30);
                 world.assertExact();
@@ -75,17 +85,17 @@ class BucketJobTest {
     void programWithOtherKeyGroupsDoesNotTakeOver() {
         runWithInput(30);
         var owner = world.pointer("a");
-        var other = BucketCluster.run(world.job(32).snapshotsIn(world.buckets.location("a")), 4, cluster -> {});
+        var other = run(world.job(32).snapshotsIn(world.buckets.location("a")), 4, cluster -> {});
         assertThat(other.notices()).contains("has 16 key groups, but this program has 32", "another prefix");
         assertThat(world.pointer("a")).isEqualTo(owner);
     }
 
     @Test
     void clusterThatMovesIntoAnOccupiedPrefixWaitsAndCanReturn() {
-        BucketCluster.run(new BucketWorld(2).job().snapshotsIn(world.buckets.location("taken")), 4, cluster -> {});
+        run(new BucketWorld(2).job().snapshotsIn(world.buckets.location("taken")), 4, cluster -> {});
         var owner = world.pointer("taken");
         world.feed(30);
-        BucketCluster.run(world.jobIn("a"), 24, cluster -> {
+        run(world.jobIn("a"), 24, cluster -> {
             cluster.at(4, () -> cluster.restartAll(world.jobIn("taken")));
             cluster.at(12, () -> {
                 assertThat(cluster.notices()).contains("s3://bucket/taken/job-count belongs to cluster");
@@ -100,7 +110,7 @@ class BucketJobTest {
     @Test
     void moveWaitsForThePreviousBucketAndThenEmptiesIt() {
         world.feed(30);
-        BucketCluster.run(world.jobIn("a"), 30, cluster -> {
+        run(world.jobIn("a"), 30, cluster -> {
             cluster.at(4, () -> {
                 world.buckets.refuse(request -> request.contains(" a/"));
                 cluster.restartAll(world.jobIn("b"));
@@ -118,7 +128,7 @@ class BucketJobTest {
 
     private void runWithInputIn(String prefix) {
         world.feed(30);
-        BucketCluster.run(world.jobIn(prefix), 4, cluster -> {});
+        run(world.jobIn(prefix), 4, cluster -> {});
         world.assertExact();
     }
 
@@ -132,7 +142,7 @@ class BucketJobTest {
     @Test
     void workerThatCannotWriteDoesNotFillTheBucket() {
         world.watch("a");
-        BucketCluster.run(world.jobIn("a"), 30, cluster -> {
+        run(world.jobIn("a"), 30, cluster -> {
             cluster.at(4, () -> world.buckets.refuse(request -> request.contains("-of-1-")));
         });
         assertThat(world.parts("a")).hasSizeLessThan(30);
@@ -155,19 +165,19 @@ class BucketJobTest {
     void trialFromASavepointDoesNotTakeItsOriginalOver() {
         var answers = new ArrayList<Answer>();
         world.feed(30);
-        BucketCluster.run(world.jobIn("a"), 7, cluster -> cluster.at(4, () -> savepoint(cluster, "s3://bucket/saved", answers)));
+        run(world.jobIn("a"), 7, cluster -> cluster.at(4, () -> savepoint(cluster, "s3://bucket/saved", answers)));
         assertThat(answers).singleElement().isInstanceOf(Answer.Done.class);
         var owner = world.pointer("a");
         var saved = world.buckets.location("saved");
 
-        var trial = BucketCluster.run(world.jobIn("a").startingFrom(saved), 4, cluster -> {});
+        var trial = run(world.jobIn("a").startingFrom(saved), 4, cluster -> {});
         assertThat(trial.notices()).contains("starts from the savepoint in s3://bucket/saved, and that job did not");
         assertThat(world.pointer("a")).isEqualTo(owner);
 
         // Under its own prefix it runs, and later resumes from there although the program still names the savepoint.
         for (int start = 0; start < 2; start++) {
             world.feed(30);
-            assertThat(BucketCluster.run(world.jobIn("b").startingFrom(saved), 4, cluster -> {}).notices()).isEmpty();
+            assertThat(run(world.jobIn("b").startingFrom(saved), 4, cluster -> {}).notices()).isEmpty();
             world.assertExact();
         }
     }
@@ -175,7 +185,7 @@ class BucketJobTest {
     @Test
     void requestCannotSendASavepointToAnotherServer() {
         var answers = new ArrayList<Answer>();
-        BucketCluster.run(world.jobIn("a"), 6, cluster -> cluster.at(4, () -> savepoint(cluster, "s3://bucket/saved?endpoint=http://127.0.0.1:1", answers)));
+        run(world.jobIn("a"), 6, cluster -> cluster.at(4, () -> savepoint(cluster, "s3://bucket/saved?endpoint=http://127.0.0.1:1", answers)));
         assertThat(answers).singleElement().isInstanceOfSatisfying(Answer.Refused.class, refused -> assertThat(refused.reason())
                 .contains("leave the endpoint out"));
     }

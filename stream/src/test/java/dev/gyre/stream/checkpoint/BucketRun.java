@@ -30,9 +30,9 @@ public final class BucketRun {
         world = new BucketWorld(seed);
     }
 
-    /** Describes the first seed with which {@link #takeovers} fails, or returns an empty string. */
-    public static String firstFailure(long first, int seeds) {
-        return SeedSweep.firstFailure(first, seeds, BucketRun::takeovers);
+    /** Describes the first seed with which {@link #takeovers} fails, or returns an empty string. For mutants. */
+    public static String firstFailure(int seeds) {
+        return SeedSweep.firstFailure(1, seeds, BucketRun::takeovers);
     }
 
     /** A second cluster takes over while the first is running. Both lose their disks, and a third finishes the job. */

@@ -15,7 +15,7 @@ class BucketSimulationTest {
 
     @Test
     void outputIsExactWhenClustersTakeOverFromEachOther() {
-        assertThat(BucketRun.firstFailure(SEED, SEEDS)).as(REPLAY).isEmpty();
+        assertThat(SeedSweep.firstFailure(SEED, SEEDS, BucketRun::takeovers)).as(REPLAY).isEmpty();
     }
 
     @Test

@@ -2,6 +2,8 @@ package dev.gyre.stream.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
+import java.util.ArrayList;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import java.nio.ByteBuffer;
@@ -80,8 +82,28 @@ class BucketSnapshotsTest implements Background {
     }
 
     @Test
+    void readsThatLieCloseTogetherShareARequest() {
+        var bytes = new byte[1 << 20];
+        new Random(1).nextBytes(bytes);
+        bucket.put("x", List.of(ByteBuffer.wrap(bytes)));
+        var requests = new ArrayList<String>();
+        buckets.refuse(request -> !requests.add(request));
+
+        var offsets = List.of(500, 30, 10, 12, bytes.length - 5);
+        var reads = offsets.stream().map(offset -> store.read("x", offset, 5)).toList();
+        var beyond = store.read("x", bytes.length - 4, 5);
+        drain();
+
+        assertThat(requests).as("the first read, those near the start, and those at the end").hasSize(3);
+        assertThat(reads).map(read -> read.outcome().orThrow()).containsExactlyElementsOf(offsets.stream()
+                .map(offset -> Arrays.copyOfRange(bytes, offset, offset + 5))
+                .toList());
+        assertThat(beyond.outcome().toString()).contains("has fewer than");
+    }
+
+    @Test
     void serverThatHangsOccupiesFewThreads() {
-        var reads = IntStream.range(0, 100).mapToObj(i -> store.read("x", i, 1)).toList();
+        var reads = IntStream.range(0, 100).mapToObj(i -> store.read("x" + i, 0, 1)).toList();
         assertThat(running).hasSize(8);
         drain();
         assertThat(reads).allMatch(Promise::isDone);

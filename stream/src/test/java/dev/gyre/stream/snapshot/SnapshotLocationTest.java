@@ -24,11 +24,11 @@ class SnapshotLocationTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            https://host/bucket?token=SECRET             | must begin with s3://
-            s3://key:SECRET@bucket/x                     | must not contain credentials
-            s3://bucket/x?endpoint=http://key:SECRET@h   | must not contain credentials
-            s3://bucket/x?secretKey=SECRET               | only parameters are endpoint and region
-            s3://bucket/x?endpoint=http://host?SECRET    | such as https://host:9000
+            https://host/bucket?token=hunter2             | must begin with s3://
+            s3://key:hunter2@bucket/x                     | must not contain credentials
+            s3://bucket/x?endpoint=http://key:hunter2@h   | must not contain credentials
+            s3://bucket/x?secretKey=hunter2               | only parameters are endpoint and region
+            s3://bucket/x?endpoint=http://host?hunter2    | such as https://host:9000
             s3://bucket/x?endpoint=host:9000             | such as https://host:9000
             s3://host:9000/bucket                        | To name a server
             s3://bucket/x/../y                           | parts of its prefix
@@ -38,7 +38,7 @@ class SnapshotLocationTest {
         assertThatThrownBy(() -> SnapshotLocation.of(url))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(advice)
-                .hasMessageNotContaining("SECRET")
+                .hasMessageNotContaining("hunter2")
                 .hasNoCause();
     }
 
