@@ -73,8 +73,13 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         ownGroups.forEach(group -> promotions.put(group, new VoterPromotion(controllers)));
     }
 
+    /** Returns the status of a group, unless this node lacks it, as it does {@code snapshots} if those are elsewhere. */
+    private Optional<RaftStatus> status(String group) {
+        return groups.names().contains(group) ? groups.status(group) : Optional.empty();
+    }
+
     private void promoteLearners() {
-        promotions.forEach((group, promotion) -> groups.status(group)
+        promotions.forEach((group, promotion) -> status(group)
                 .flatMap(status -> promotion.next(status.core(), List.copyOf(groups.liveMembers(group))))
                 .ifPresent(target -> groups.changeMembership(group, target) // a refusal is retried in the next interval
                         .whenDone(outcome -> log.info(
@@ -276,7 +281,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     }
 
     private Promise<MembershipAdminMessage> sendToLeader(ChangeGroup change) {
-        var leader = groups.status(change.group())
+        var leader = status(change.group())
                 .flatMap(status -> status.core().leadership().leader());
         if (leader.isEmpty()) {
             return Promise.of(failed(
@@ -292,7 +297,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     /** Carries out a step at the group's leader. */
     private Promise<MembershipAdminMessage> change(ChangeGroup change) {
         change.address().ifPresent(at -> node.peers().introduce(change.node(), at));
-        return groups.status(change.group())
+        return status(change.group())
                 .map(status -> status.core().membership())
                 .flatMap(members -> target(members, change))
                 .map(target -> groups.changeMembership(change.group(), target)

@@ -21,7 +21,7 @@ class BucketMutantsTest {
     @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
             checkpoint/PointerGate    ¦ if (pointer.snapshotId() == commit.snapshot()) {  ¦ if (true) {
             checkpoint/PointerGate    ¦ pointer.generation() == start.generation() && isRestored ¦ !pointer.inherited()
-            checkpoint/PointerGate    ¦ return pointer.cluster().equals(cluster());       ¦ return state.generation() > 0 || pointer.cluster().equals(cluster());
+            checkpoint/Pointer        ¦ JSON.encode(this), before.tag)                    ¦ JSON.encode(this), bucket.get(NAME).map(Bucket.Tagged::tag))
             checkpoint/SnapshotRouter ¦ stores.configured().deleteAborted(name)           ¦ stores.configured().delete(name)
             checkpoint/SnapshotRouter ¦ !kept.contains(name)                              ¦ true
             """)

@@ -60,7 +60,7 @@ public final class BucketRun {
         });
     }
 
-    /** Feeds input, makes the bucket unreliable, and restarts nodes, of which one is often the leader. */
+    /** Feeds input, makes the bucket unreliable, and restarts nodes, often between the pointer and the log. */
     private void disturb(BucketCluster cluster, Duration length) {
         double seconds = length.toMillis() / 1000.0;
         for (double at = 0; at < seconds; at += 0.1) {
@@ -71,7 +71,12 @@ public final class BucketRun {
                 world.buckets.failAtRate(List.of(0.0, 0.02, 0.1).get(random.nextInt(3)));
                 var refused = List.of("nothing", "nothing", "nothing", "", "-of-1-", "get a/job-count/pointer")
                         .get(random.nextInt(6));
-                world.buckets.refuse(request -> request.contains(refused));
+                world.buckets.refuse(request -> {
+                    if (request.matches("put .*pointer.json") && random.nextInt(15) == 0) {
+                        cluster.at(0.002, () -> cluster.restart(cluster.simulation().anyNode()));
+                    }
+                    return request.contains(refused);
+                });
             });
         }
         for (double at = random.nextDouble(1, 8); at < seconds; at += random.nextDouble(1, 8)) {
