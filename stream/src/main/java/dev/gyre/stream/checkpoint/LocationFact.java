@@ -1,8 +1,8 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.ProgramDescription;
+import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -110,7 +110,8 @@ record Pointer(
 
     /** Returns a copy that bars the snapshots up to {@code last}. */
     Pointer barring(long last) {
-        return new Pointer(VERSION, revision + 1, cluster, inherited, generation, last, groups, origin, snapshot, elsewhere);
+        return new Pointer(
+                VERSION, revision + 1, cluster, inherited, generation, last, groups, origin, snapshot, elsewhere);
     }
 
     /**

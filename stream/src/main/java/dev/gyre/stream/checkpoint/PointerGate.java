@@ -194,7 +194,9 @@ final class PointerGate {
             if (!isOwn(pointer)) {
                 return fenced(pointer);
             }
-            if (pointer.inherited() || pointer.snapshotId() > commit.snapshot() || pointer.barred() >= commit.snapshot()) {
+            if (pointer.inherited()
+                    || pointer.snapshotId() > commit.snapshot()
+                    || pointer.barred() >= commit.snapshot()) {
                 return ahead(pointer);
             }
             if (pointer.generation() > commit.generation()) {

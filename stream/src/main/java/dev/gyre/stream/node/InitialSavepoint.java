@@ -43,7 +43,8 @@ final class InitialSavepoint {
             return whyMissing.map(why -> "the job cannot start: " + why);
         }
         var origin = state.origin().map(Savepoint::snapshot);
-        return named.filter(savepoint -> !origin.equals(Optional.of(savepoint.snapshot())) && !LocationFact.isInherited(state))
+        return named.filter(savepoint ->
+                        !origin.equals(Optional.of(savepoint.snapshot())) && !LocationFact.isInherited(state))
                 .map(
                         savepoint -> "the savepoint in " + savepoint.folder() + " is not used, because the job has run"
                                 + " before and resumes from its own state. To start from the savepoint, use empty data folders");

@@ -28,7 +28,8 @@ public final class BucketSnapshots implements SnapshotStore {
     private final SnapshotLocation location;
     private final BucketRequests requests;
     private final int partBytes;
-    private final MergedReads reads = new MergedReads((name, offset, length) -> existing(name, request(own -> own.read(name, offset, length))));
+    private final MergedReads reads =
+            new MergedReads((name, offset, length) -> existing(name, request(own -> own.read(name, offset, length))));
 
     /** The searches in progress. Workers repeat their reports, and each repetition would queue more in an outage. */
     private final TreeMap<String, Promise<String>> searches = new TreeMap<>();

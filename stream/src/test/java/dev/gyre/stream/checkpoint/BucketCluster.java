@@ -38,7 +38,12 @@ final class BucketCluster {
 
     /** Runs a cluster on a thread of its own, so that a step of one cluster's script can run another. */
     static BucketCluster run(
-            Job job, long seed, Set<FaultKind> faults, Duration chaos, Duration settle, Consumer<BucketCluster> script) {
+            Job job,
+            long seed,
+            Set<FaultKind> faults,
+            Duration chaos,
+            Duration settle,
+            Consumer<BucketCluster> script) {
         var cluster = new BucketCluster(job);
         ServiceFactory<Nothing, Void> factory = node -> {
             ClusterJob.embed(node, RaftGroups.embed(node), cluster.job, SETTINGS);

@@ -2,16 +2,16 @@ package dev.gyre.stream.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.Consumer;
-import java.util.Set;
-import dev.gyre.stream.Job;
 import dev.gyre.core.Outcome;
+import dev.gyre.stream.Job;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Tests what an operator sees of a simulated cluster whose snapshots are in a bucket. */
@@ -65,7 +65,9 @@ class BucketJobTest {
             });
             cluster.at(7, () -> {
                 assertThat(cluster.notices()).contains("the job is suspended", "is fenced", "its own prefix");
-                cluster.simulation().client(JobControl.class).call("n1", new JobControl.ResumeJob(), Duration.ofSeconds(1));
+                cluster.simulation()
+                        .client(JobControl.class)
+                        .call("n1", new JobControl.ResumeJob(), Duration.ofSeconds(1));
             });
         });
         assertThat(old.notices()).contains("is fenced").doesNotContain("suspended");
@@ -177,7 +179,9 @@ class BucketJobTest {
         // Under its own prefix it runs, and later resumes from there although the program still names the savepoint.
         for (int start = 0; start < 2; start++) {
             world.feed(30);
-            assertThat(run(world.jobIn("b").startingFrom(saved), 4, cluster -> {}).notices()).isEmpty();
+            assertThat(run(world.jobIn("b").startingFrom(saved), 4, cluster -> {})
+                            .notices())
+                    .isEmpty();
             world.assertExact();
         }
     }
@@ -185,8 +189,15 @@ class BucketJobTest {
     @Test
     void requestCannotSendASavepointToAnotherServer() {
         var answers = new ArrayList<Answer>();
-        run(world.jobIn("a"), 6, cluster -> cluster.at(4, () -> savepoint(cluster, "s3://bucket/saved?endpoint=http://127.0.0.1:1", answers)));
-        assertThat(answers).singleElement().isInstanceOfSatisfying(Answer.Refused.class, refused -> assertThat(refused.reason())
-                .contains("leave the endpoint out"));
+        run(
+                world.jobIn("a"),
+                6,
+                cluster -> cluster.at(
+                        4, () -> savepoint(cluster, "s3://bucket/saved?endpoint=http://127.0.0.1:1", answers)));
+        assertThat(answers)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Answer.Refused.class,
+                        refused -> assertThat(refused.reason()).contains("leave the endpoint out"));
     }
 }

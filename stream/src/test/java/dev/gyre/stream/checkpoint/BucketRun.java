@@ -73,7 +73,9 @@ public final class BucketRun {
                         .get(random.nextInt(6));
                 world.buckets.refuse(request -> {
                     if (request.matches("put .*pointer.json") && random.nextInt(15) == 0) {
-                        cluster.at(0.002, () -> cluster.restart(cluster.simulation().anyNode()));
+                        cluster.at(
+                                0.002,
+                                () -> cluster.restart(cluster.simulation().anyNode()));
                     }
                     return request.contains(refused);
                 });

@@ -46,12 +46,15 @@ final class BucketWorld {
 
     /** Returns a job that writes each key with its count so far. Keys change in turns, so snapshots are incremental. */
     Job job(int groups) {
-        return Job.named(JOB, groups, flow -> flow.source("numbers", new Numbers())
-                .keyBy("key", BucketWorld::key)
-                .fold("count", 0L, (count, number) -> count + 1)
-                .entries()
-                .map(entry -> entry.key() + " " + entry.value())
-                .sink("lines", (Sink<String>) Transactions::new));
+        return Job.named(
+                JOB,
+                groups,
+                flow -> flow.source("numbers", new Numbers())
+                        .keyBy("key", BucketWorld::key)
+                        .fold("count", 0L, (count, number) -> count + 1)
+                        .entries()
+                        .map(entry -> entry.key() + " " + entry.value())
+                        .sink("lines", (Sink<String>) Transactions::new));
     }
 
     Job job() {
@@ -122,7 +125,8 @@ final class BucketWorld {
         var transaction = staged.remove(id);
         if (transaction != null) {
             output.addAll(transaction.lines);
-            watched.filter(location -> pointer(location).map(Pointer::snapshotId).orElse(0L) < transaction.snapshot)
+            watched.filter(location ->
+                            pointer(location).map(Pointer::snapshotId).orElse(0L) < transaction.snapshot)
                     .ifPresent(location -> violations.add(transaction + " is visible before the pointer names it"));
         }
     }

@@ -45,7 +45,9 @@ class MovingSnapshotsTest {
     }
 
     private Job jobIn(Path shared) throws IOException {
-        return world.job().snapshotsIn(SnapshotLocation.of(Files.createDirectories(shared)).using(world.buckets));
+        return world.job()
+                .snapshotsIn(
+                        SnapshotLocation.of(Files.createDirectories(shared)).using(world.buckets));
     }
 
     private static List<String> names(Path directory) {
@@ -56,13 +58,18 @@ class MovingSnapshotsTest {
     void jobMovesBetweenAllStoresAndLeavesNoReplicaBehind() throws IOException {
         var shared = folder.resolve("shared");
         world.feed(30);
-        run(world.job(), () -> assertThat(names(folder.resolve("nodes/n0"))).anyMatch(name -> name.startsWith("snapshots.")));
+        run(
+                world.job(),
+                () -> assertThat(names(folder.resolve("nodes/n0"))).anyMatch(name -> name.startsWith("snapshots.")));
         run(jobIn(shared), () -> {
             for (var node : List.of("n0", "n1", "n2")) {
-                assertThat(names(folder.resolve("nodes").resolve(node))).noneMatch(name -> name.startsWith("snapshots."));
+                assertThat(names(folder.resolve("nodes").resolve(node)))
+                        .noneMatch(name -> name.startsWith("snapshots."));
             }
         });
-        run(world.jobIn("a"), () -> assertThat(names(shared.resolve("job-count"))).hasSizeLessThanOrEqualTo(6));
+        run(
+                world.jobIn("a"),
+                () -> assertThat(names(shared.resolve("job-count"))).hasSizeLessThanOrEqualTo(6));
         run(jobIn(shared), () -> {});
         var renamed = Files.move(shared, folder.resolve("renamed"));
         run(jobIn(renamed), () -> {});

@@ -2,12 +2,12 @@ package dev.gyre.stream.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Arrays;
-import java.util.ArrayList;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -43,7 +43,8 @@ class BucketSnapshotsTest implements Background {
             var bytes = new byte[size];
             random.nextBytes(bytes);
             int split = random.nextInt(size + 1);
-            var stored = store.put("x", List.of(ByteBuffer.wrap(bytes, 0, split), ByteBuffer.wrap(bytes, split, size - split)));
+            var stored = store.put(
+                    "x", List.of(ByteBuffer.wrap(bytes, 0, split), ByteBuffer.wrap(bytes, split, size - split)));
             drain();
             assertThat(stored.outcome().orThrow().size()).isEqualTo(size);
             assertThat(bucket.get("x").orElseThrow().bytes()).isEqualTo(bytes);
@@ -94,16 +95,21 @@ class BucketSnapshotsTest implements Background {
         var beyond = store.read("x", bytes.length - 4, 5);
         drain();
 
-        assertThat(requests).as("the first read, those near the start, and those at the end").hasSize(3);
-        assertThat(reads).map(read -> read.outcome().orThrow()).containsExactlyElementsOf(offsets.stream()
-                .map(offset -> Arrays.copyOfRange(bytes, offset, offset + 5))
-                .toList());
+        assertThat(requests)
+                .as("the first read, those near the start, and those at the end")
+                .hasSize(3);
+        assertThat(reads)
+                .map(read -> read.outcome().orThrow())
+                .containsExactlyElementsOf(offsets.stream()
+                        .map(offset -> Arrays.copyOfRange(bytes, offset, offset + 5))
+                        .toList());
         assertThat(beyond.outcome().toString()).contains("has fewer than");
     }
 
     @Test
     void serverThatHangsOccupiesFewThreads() {
-        var reads = IntStream.range(0, 100).mapToObj(i -> store.read("x" + i, 0, 1)).toList();
+        var reads =
+                IntStream.range(0, 100).mapToObj(i -> store.read("x" + i, 0, 1)).toList();
         assertThat(running).hasSize(8);
         drain();
         assertThat(reads).allMatch(Promise::isDone);

@@ -22,7 +22,7 @@ public final class MemoryBuckets implements Bucket.Provider {
     private final SplittableRandom random;
     private final TreeMap<String, Bucket.Tagged> objects = new TreeMap<>();
     private final TreeMap<String, OpenUpload> uploads = new TreeMap<>();
-    private final List<Supplier<?>> delayed = new ArrayList<>();
+    private final List<Runnable> delayed = new ArrayList<>();
 
     private double failureRate;
     private Predicate<String> isRefused = request -> false;
@@ -73,7 +73,7 @@ public final class MemoryBuckets implements Bucket.Provider {
 
     private synchronized <T> T serve(String request, Supplier<T> effect) {
         if (!delayed.isEmpty() && random.nextInt(10) == 0) {
-            delayed.remove(random.nextInt(delayed.size())).get();
+            delayed.remove(random.nextInt(delayed.size())).run();
         }
         var failure = new RpcError(ErrorCode.CRASH, "cannot " + request + ": the server does not answer");
         if (isRefused.test(request)) {
@@ -82,11 +82,12 @@ public final class MemoryBuckets implements Bucket.Provider {
         if (random.nextDouble() >= failureRate) {
             return effect.get();
         }
+        Runnable unanswered = () -> Objects.requireNonNull(effect.get());
         switch (random.nextInt(4)) {
-            case 0 -> effect.get();
-            case 1 -> delayed.add(effect);
+            case 0 -> unanswered.run();
+            case 1 -> delayed.add(unanswered);
             case 2 -> {
-                effect.get(); // the answer is lost, and the client retries
+                unanswered.run(); // and the client retries
                 return effect.get();
             }
             default -> {}
@@ -102,7 +103,8 @@ public final class MemoryBuckets implements Bucket.Provider {
     }
 
     private static byte[] join(List<ByteBuffer> content) {
-        var all = ByteBuffer.allocate(content.stream().mapToInt(ByteBuffer::remaining).sum());
+        var all = ByteBuffer.allocate(
+                content.stream().mapToInt(ByteBuffer::remaining).sum());
         content.forEach(slice -> all.put(slice.duplicate()));
         return all.array();
     }
@@ -118,8 +120,10 @@ public final class MemoryBuckets implements Bucket.Provider {
 
             @Override
             public Optional<byte[]> read(String name, long offset, int length) {
-                return get(name).map(Tagged::bytes).map(bytes -> Arrays.copyOfRange(
-                        bytes, (int) Math.min(offset, bytes.length), (int) Math.min(offset + length, bytes.length)));
+                return get(name)
+                        .map(Tagged::bytes)
+                        .map(bytes -> Arrays.copyOfRange(bytes, (int) Math.min(offset, bytes.length), (int)
+                                Math.min(offset + length, bytes.length)));
             }
 
             @Override
@@ -191,10 +195,12 @@ public final class MemoryBuckets implements Bucket.Provider {
 
             @Override
             public List<Upload> uploads() {
-                return serve("list uploads", () -> uploads.entrySet().stream()
-                        .filter(open -> open.getValue().key.startsWith(prefix))
-                        .map(open -> new Upload(open.getValue().key.substring(prefix.length()), open.getKey()))
-                        .toList());
+                return serve(
+                        "list uploads",
+                        () -> uploads.entrySet().stream()
+                                .filter(open -> open.getValue().key.startsWith(prefix))
+                                .map(open -> new Upload(open.getValue().key.substring(prefix.length()), open.getKey()))
+                                .toList());
             }
         };
     }
