@@ -3,6 +3,7 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
@@ -154,8 +155,8 @@ final class ClusterScript {
             Machines.reboot(run, node);
         }
 
-        void shutDown(String node) {
-            Machines.shutDown(run, node);
+        Promise<Machines.Command> shutDown(String node) {
+            return Machines.shutDown(run, node);
         }
 
         /** Shuts a node down gracefully, and starts it with {@code job}. */

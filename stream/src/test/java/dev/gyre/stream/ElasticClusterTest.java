@@ -4,6 +4,7 @@ import static dev.gyre.stream.ClusterScript.NODES;
 import static dev.gyre.stream.WordFiles.counts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Outcome;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
@@ -11,6 +12,8 @@ import dev.gyre.stream.node.MembershipAdminMessage.AddNode;
 import dev.gyre.stream.node.MembershipAdminMessage.RemoveNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -220,6 +223,24 @@ class ElasticClusterTest {
                     assertThat(status.alive()).containsExactly("n0");
                     assertThat(status.notices()).singleElement().asString().contains("majority of the voters");
                 })
+                .play();
+    }
+
+    @Test
+    void removedSpareNoticesThatItHasNoLeaderAndShutsDownAtOnce() {
+        var drained = new ArrayList<Outcome<Machines.Command>>();
+        script(3)
+                .withEmptyMachines()
+                .then(cluster -> {
+                    cluster.start("n3", job, NODES, "--join");
+                    cluster.send("n0", new AddNode("n3"));
+                })
+                .then(cluster -> cluster.send("n0", new RemoveNode("n3")))
+                .then(cluster -> {
+                    assertThat(cluster.status("n3").quorum()).isFalse();
+                    cluster.shutDown("n3").whenDone(drained::add);
+                })
+                .after(Duration.ofMillis(200), cluster -> assertThat(drained).hasSize(1))
                 .play();
     }
 }

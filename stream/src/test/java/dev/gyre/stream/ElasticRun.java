@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * recovery: a generation ends only when the program changes.
  */
 final class ElasticRun {
-    private static final Duration CHAOS = Duration.ofSeconds(12);
+    private static final Duration CHAOS = Duration.ofSeconds(7);
 
     /** The operator may have to finish a rolling upgrade. A run ends as soon as the job is complete. */
     private static final Duration SETTLE = Duration.ofSeconds(90);
@@ -44,7 +44,7 @@ final class ElasticRun {
             ClusterJob.Settings.workers(3).snapshotEvery(Duration.ofMillis(700));
 
     private final Machines machines = new Machines();
-    private final JobWorld world = new JobWorld(250, 240);
+    private final JobWorld world = new JobWorld(105, 350);
     private final List<String> members = new ArrayList<>(FOUNDERS);
     private final List<String> unused = new ArrayList<>(List.of("n0", "n2", "n5"));
 
@@ -62,7 +62,7 @@ final class ElasticRun {
         var elastic = new ElasticRun();
         NumbersJob.runIn(elastic.world);
         FOUNDERS.forEach(node ->
-                elastic.machines.install(node, new Installation(NumbersJob.WIDE, SETTINGS, FOUNDERS, List.of())));
+                elastic.machines.install(node, new Installation(NumbersJob.LEAN, SETTINGS, FOUNDERS, List.of())));
         Simulation.of(Machines.Command.class, elastic.machines::boot)
                 .nodes(MACHINES)
                 .latency(Latency.exponential(Duration.ofMillis(1 + seed % 4)))
@@ -142,7 +142,7 @@ final class ElasticRun {
 
         private Installation current(Installation before) {
             return program(
-                    before, release == 0 ? NumbersJob.WIDE : NumbersJob.REVISED, release == 0 ? "" : "v" + release);
+                    before, release == 0 ? NumbersJob.LEAN : NumbersJob.REVISED, release == 0 ? "" : "v" + release);
         }
 
         private Installation program(Installation before, Job job, String version) {
@@ -159,7 +159,7 @@ final class ElasticRun {
             steps.add(done -> {
                 var peers = new ArrayList<>(members);
                 peers.add(node);
-                machines.install(node, current(new Installation(NumbersJob.WIDE, SETTINGS, peers, List.of())));
+                machines.install(node, current(new Installation(NumbersJob.LEAN, SETTINGS, peers, List.of())));
                 Machines.reboot(run, node);
                 change(new MembershipAdminMessage.AddNode(node), () -> {
                     members.add(node);

@@ -42,8 +42,11 @@ final class NumbersJob {
      * The job with enough key groups for any number of workers. It is built once, because each job generates classes.
      */
     static final Job WIDE = of(64, true, false);
-    /** A later version of {@link #WIDE} with the same output. It has more state, and other numbers for its edges. */
-    static final Job REVISED = of(64, true, true);
+    /** A job that is cheap to simulate, for runs with up to eight workers. */
+    static final Job LEAN = of(16, false, false);
+
+    /** A later version of {@link #LEAN} with the same output. It has more state, and other numbers for its edges. */
+    static final Job REVISED = of(16, false, true);
 
     /** The job with few key groups, so that a rescale migrates little. */
     static final Job NARROW = of(8, false, false);

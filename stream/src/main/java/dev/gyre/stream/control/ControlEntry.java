@@ -43,7 +43,7 @@ public sealed interface ControlEntry {
      *     that earlier releases used
      * @param workers the number of workers in the leader's settings, which counts only in the first such entry
      */
-    record EnrolNodes(List<String> nodes, int workers) implements ControlEntry {}
+    record RegisterNodes(List<String> nodes, int workers) implements ControlEntry {}
 
     /**
      * Makes a changed setting the desired number of workers.
@@ -76,7 +76,7 @@ public sealed interface ControlEntry {
      * @param against the fingerprint of the program that took the last snapshot; empty text for an earlier release
      * @param refusal why it may not, or empty if it may
      */
-    record JudgeProgram(String program, String against, Optional<String> refusal) implements ControlEntry {}
+    record ProgramChecked(String program, String against, Optional<String> refusal) implements ControlEntry {}
 
     /**
      * Begins a snapshot whose commit ends the generation, and makes another program the job's. Sources emit nothing after

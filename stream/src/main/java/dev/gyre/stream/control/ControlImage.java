@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param places see {@link JobState#places}
  * @param snapshotGroups see {@link ControlState#snapshotGroups}
  * @param cluster the identity of the cluster
- * @param staff the nodes and the desired number of workers; absent before stored format 12, and in a {@code LocalJob}
+ * @param clusterNodes the nodes and the desired number of workers; absent before stored format 12, and in a {@code LocalJob}
  * @param droppedSources the sources that have been dropped since the last snapshot; absent before stored format 12
  */
 record ControlImage(
@@ -40,7 +40,7 @@ record ControlImage(
         Optional<Integer> places,
         Optional<Integer> snapshotGroups,
         Optional<ClusterIdentity> cluster,
-        Optional<Staff> staff,
+        Optional<ClusterNodes> clusterNodes,
         Optional<List<SourcePartitionTable.KeptSource>> droppedSources) {
     /** The workers of one assignment version. */
     record VersionedSet(long version, List<Integer> workers) {}

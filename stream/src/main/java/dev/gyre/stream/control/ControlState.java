@@ -33,7 +33,7 @@ public final class ControlState {
     private final SnapshotTransitions snapshots;
     private final RescaleTransitions rescales;
     private final PartitionTransitions partitions;
-    private final StaffTransitions staff;
+    private final NodeTransitions nodes;
     private final UpgradeTransitions upgrades;
 
     /**
@@ -49,7 +49,7 @@ public final class ControlState {
         snapshots = new SnapshotTransitions(job);
         rescales = new RescaleTransitions(job);
         partitions = new PartitionTransitions(job);
-        staff = new StaffTransitions(job);
+        nodes = new NodeTransitions(job);
         upgrades = new UpgradeTransitions(job);
     }
 
@@ -67,10 +67,10 @@ public final class ControlState {
             case ControlEntry.NameCluster(var id) -> job.name(id);
             case ControlEntry.WorkerLost(var worker, var incarnation) -> generations.lose(worker, incarnation);
             case ControlEntry.WorkerLeft(var worker, var incarnation) -> generations.lose(worker, incarnation);
-            case ControlEntry.EnrolNodes(var nodes, var workers) -> staff.enrol(nodes, workers);
-            case ControlEntry.ConfigureWorkers(var before, var workers) -> staff.configure(before, workers);
-            case ControlEntry.KeepWorkers(var version, var request) -> staff.keep(version, request);
-            case ControlEntry.JudgeProgram judged -> upgrades.judge(judged);
+            case ControlEntry.RegisterNodes(var ids, var workers) -> nodes.register(ids, workers);
+            case ControlEntry.ConfigureWorkers(var before, var workers) -> nodes.configure(before, workers);
+            case ControlEntry.KeepWorkers(var version, var request) -> nodes.keep(version, request);
+            case ControlEntry.ProgramChecked checked -> upgrades.check(checked);
             case ControlEntry.BeginUpgrade upgrade -> upgrades.begin(upgrade);
             case ControlEntry.RevertUpgrade(var generation, var reason) -> upgrades.revert(generation, reason);
             case ControlEntry.AdoptSavepoint(var savepoint) -> generations.adopt(savepoint);
@@ -197,17 +197,17 @@ public final class ControlState {
 
     /** Returns the ids of the nodes in the order of their worker numbers. It is empty in a {@code LocalJob}. */
     public List<String> nodes() {
-        return job.staff.map(Staff::nodes).orElse(List.of());
+        return job.clusterNodes.map(ClusterNodes::nodes).orElse(List.of());
     }
 
     /** Returns the number of workers to which a cluster returns when enough nodes are available. */
     public Optional<Integer> desiredWorkers() {
-        return job.staff.map(Staff::desired);
+        return job.clusterNodes.map(ClusterNodes::desired);
     }
 
     /** Returns the number of workers on which the settings of a cluster's nodes last agreed. */
     public Optional<Integer> configuredWorkers() {
-        return job.staff.map(Staff::configured);
+        return job.clusterNodes.map(ClusterNodes::configured);
     }
 
     /** Returns whether a worker takes part in the running generation, or in the rescale in progress. */

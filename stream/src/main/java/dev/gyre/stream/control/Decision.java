@@ -11,8 +11,8 @@ import java.util.Optional;
  */
 public sealed interface Decision {
     /**
-     * The entry requires no action: its preconditions did not hold, or it only {@linkplain ControlEntry.Settle answered
-     * a request} or {@linkplain ControlEntry.NameCluster named the cluster}.
+     * The entry requires no action: its preconditions did not hold, or it has changed only what does not concern
+     * workers, such as the answer to a request or the list of nodes.
      *
      * @param reason why there is nothing to do
      */

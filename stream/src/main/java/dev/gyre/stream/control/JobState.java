@@ -35,10 +35,10 @@ final class JobState {
     final ProgramRegistry programs = new ProgramRegistry();
     Optional<Integer> snapshotGroups = Optional.empty();
     Optional<ClusterIdentity> cluster = Optional.empty();
-    Optional<Staff> staff = Optional.empty();
+    Optional<ClusterNodes> clusterNodes = Optional.empty();
 
     /**
-     * The number of workers for the next generation of a job that has no {@link Staff}: a {@code LocalJob}, or a cluster
+     * The number of workers for the next generation of a job that has no {@link ClusterNodes}: a {@code LocalJob}, or a cluster
      * while it replays the log of an earlier release.
      */
     int places;
@@ -49,6 +49,11 @@ final class JobState {
 
     static List<Decision> refused(String reason) {
         return List.of(new Decision.Refused(reason));
+    }
+
+    /** Returns the result of an entry that has been applied, but requires no action of any worker. */
+    static List<Decision> noAction(String outcome) {
+        return List.of(new Decision.Refused(outcome)); // the one decision that workers ignore
     }
 
     ControlImage image() {
@@ -73,7 +78,7 @@ final class JobState {
                 Optional.of(places),
                 snapshotGroups,
                 cluster,
-                staff,
+                clusterNodes,
                 Optional.of(partitions.keptDropped()));
     }
 
@@ -101,7 +106,7 @@ final class JobState {
         boolean isOfEarlierRelease = image.programs().isEmpty();
         snapshotGroups = isOfEarlierRelease ? lastCommitted().map(last -> groups) : image.snapshotGroups();
         cluster = image.cluster();
-        staff = image.staff();
+        clusterNodes = image.clusterNodes();
     }
 
     List<Decision> name(String id) {
@@ -109,12 +114,12 @@ final class JobState {
             boolean hasRun = lastVersion > 0;
             cluster = Optional.of(new ClusterIdentity(id, hasRun ? lastSnapshot : 0));
         }
-        return refused("the cluster is named " + cluster.get().id());
+        return noAction("the cluster is named " + cluster.get().id());
     }
 
     /** Makes the size of the current assignment the desired one, because a user has asked for it. */
     void desireCurrentWorkers() {
-        staff = staff.map(before -> before.desiring(workersNow().size()));
+        clusterNodes = clusterNodes.map(before -> before.desiring(workersNow().size()));
     }
 
     /** Returns whether a worker takes part in the running generation. */
@@ -220,7 +225,7 @@ final class JobState {
             return refused("request " + request + " is a duplicate");
         }
         requests.note(Optional.of(request), isDone ? Status.DONE : Status.REFUSED, detail);
-        return refused("request " + request + ": " + detail);
+        return noAction("request " + request + ": " + detail);
     }
 
     /** Breaks the generation if {@code worker}, whose incarnation has ended, takes part in it. */

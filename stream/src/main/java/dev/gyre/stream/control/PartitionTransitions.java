@@ -48,7 +48,7 @@ record PartitionTransitions(JobState job) {
             return JobState.refused("generation " + generation + " is not running");
         }
         job.partitions.drop(source);
-        return JobState.refused("source " + source + " is dropped");
+        return JobState.noAction("source " + source + " is dropped");
     }
 
     List<Decision> finished(ControlEntry.PartitionsFinished finished) {

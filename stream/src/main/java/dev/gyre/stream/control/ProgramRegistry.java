@@ -79,7 +79,7 @@ final class ProgramRegistry {
     }
 
     /** Records a verdict, unless its program has one or no live worker has that program. */
-    void judgeOnce(ProgramVerdict verdict) {
+    void putVerdict(ProgramVerdict verdict) {
         if (isInstalled(verdict.program())) {
             verdicts.putIfAbsent(verdict.program(), verdict);
         }

@@ -6,11 +6,11 @@ import java.util.Optional;
 
 /** Applies the entries that switch a running job to another program. */
 record UpgradeTransitions(JobState job) {
-    List<Decision> judge(ControlEntry.JudgeProgram judged) {
-        if (judged.against().equals(job.programs.snapshotFingerprint())) {
-            job.programs.judgeOnce(new ProgramVerdict(judged.program(), judged.refusal()));
+    List<Decision> check(ControlEntry.ProgramChecked checked) {
+        if (checked.against().equals(job.programs.snapshotFingerprint())) {
+            job.programs.putVerdict(new ProgramVerdict(checked.program(), checked.refusal()));
         }
-        return JobState.refused("program " + judged.program() + " has been checked");
+        return JobState.noAction("program " + checked.program() + " has been checked");
     }
 
     List<Decision> begin(ControlEntry.BeginUpgrade upgrade) {

@@ -95,7 +95,7 @@ final class WorkerPool {
 
     /** Returns an entry that records what the members or their workers have made known, or lets a worker leave. */
     Optional<ControlEntry> update() {
-        return enrolment()
+        return registration()
                 .or(this::verdict)
                 .or(this::setting)
                 .or(this::departure)
@@ -108,13 +108,13 @@ final class WorkerPool {
         return source.map(one -> new ControlEntry.DropSource(one.generation(), one.source()));
     }
 
-    private Optional<ControlEntry> enrolment() {
+    private Optional<ControlEntry> registration() {
         if (state.nodes().containsAll(members)) {
             return Optional.empty();
         }
         var nodes = new LinkedHashSet<>(state.nodes().isEmpty() ? peers : List.<String>of());
         nodes.addAll(members);
-        return Optional.of(new ControlEntry.EnrolNodes(List.copyOf(nodes), settings.workersToBegin()));
+        return Optional.of(new ControlEntry.RegisterNodes(List.copyOf(nodes), settings.workersToBegin()));
     }
 
     private Optional<ControlEntry> verdict() {
@@ -126,7 +126,8 @@ final class WorkerPool {
         return state.programOf(first.getKey())
                 .filter(program -> isAlive(first.getKey(), check.incarnation())
                         && state.verdict(first.getKey()).isEmpty())
-                .map(program -> new ControlEntry.JudgeProgram(program.fingerprint(), check.against(), check.refusal()));
+                .map(program ->
+                        new ControlEntry.ProgramChecked(program.fingerprint(), check.against(), check.refusal()));
     }
 
     /** Adopts a changed setting once all live workers have it, so that it applies once in a rolling restart. */

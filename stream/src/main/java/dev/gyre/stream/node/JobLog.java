@@ -33,7 +33,7 @@ final class JobLog {
     /** Logs a decision that is not merely replayed. */
     void decided(ControlEntry entry, Decision decision) {
         switch (decision) {
-            case Decision.Refused none when entry instanceof ControlEntry.JudgeProgram -> logExclusions();
+            case Decision.Refused none when entry instanceof ControlEntry.ProgramChecked -> logExclusions();
             case Decision.WorkerGone gone
             when entry instanceof ControlEntry.WorkerLeft -> {
                 write(Level.INFO, "node " + name(gone.worker()) + " has left");

@@ -193,7 +193,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 delay -> node.timers().after(delay, new Signal.Turn()),
                 () -> node.timers().after(Duration.ZERO, new Signal.Carry()));
         node.timers().every(settings.control().heartbeatTimeout().dividedBy(TICKS_PER_TIMEOUT), new Signal.Tick());
-        this.leaderWatch = new LeaderWatch(node::nowNanos, settings.timing());
+        this.leaderWatch = new LeaderWatch(
+                node::nowNanos, settings.timing(), settings.control().heartbeatTimeout());
         this.drains = new Drains(state, this::sendObservation);
         this.health = new NodeHealth(node, group, state, supervisor, leaderWatch);
         if (!settings.startsTogether()) {
@@ -232,6 +233,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      */
     public Promise<Boolean> drain() {
         supervisor.leave();
+        watchLeader();
         health.update();
         return supervisor.isRegistered() ? drains.drain(workerId()) : Promise.of(new Outcome.Ok<>(true));
     }
@@ -273,6 +275,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             case Event.Signal(Signal.Carry()) -> supervisor.transport().tick();
             case Event.Signal(Signal.Repeat()) -> supervisor.repeat();
             case Event.Signal(Signal.Tick()) -> {
+                watchLeader();
                 beginWhenCaughtUp();
                 reconcileMembers();
                 supervisor.tick();
@@ -391,6 +394,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     }
 
     private Answer status(Request request) {
+        watchLeader();
         var isolation = health.isolation().filter(notice -> !settings.startsTogether());
         if (isolation.isPresent()) {
             return isolatedStatus(request.id(), isolation.get());
@@ -465,7 +469,15 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
 
     /** Returns the leader of the job's Raft group, if this node knows one. */
     public Optional<String> leader() {
-        return leader;
+        return leader.filter(id -> settings.startsTogether() || id.equals(node.nodeId()) || leaderWatch.hasQuorum());
+    }
+
+    private void watchLeader() {
+        if (!settings.startsTogether()
+                && leader.isPresent()
+                && (isLeader() || raft.liveMembers().contains(leader.get()))) {
+            leaderWatch.heard();
+        }
     }
 
     /**
@@ -491,7 +503,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
 
     /** Sends a report to the leader. Without a leader it is dropped; the next leader solicits it again. */
     private void sendReport(Report report) {
-        if (leader.isEmpty()) {
+        if (leader().isEmpty()) {
             return;
         }
         if (leader.get().equals(node.nodeId())) {
@@ -507,7 +519,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         if (isLeader()) {
             carryOut(coordinator.observe(worker, observation, node.nowNanos()));
         } else {
-            leader.ifPresent(id -> node.network().send(id, new JobMessage.Observed(worker, observation)));
+            leader().ifPresent(id -> node.network().send(id, new JobMessage.Observed(worker, observation)));
         }
     }
 
@@ -553,7 +565,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 coordinate(new ControlInput.ProposalEnded(ProposalOutcome.UNKNOWN));
             case RaftEvent.LeaderChanged(var role, var term, var newLeader) -> {
                 leader = newLeader;
-                leaderWatch.changed(newLeader);
+                watchLeader();
                 shareMembers();
                 coordinate(role == RoleName.LEADER ? new ControlInput.Leads() : new ControlInput.Follows());
                 beginWhenCaughtUp();

@@ -1,34 +1,33 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.raft.core.Timing;
-import java.util.Optional;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** The leader of the job's Raft group as this node knows it, and whether it has been missing for longer than an election. */
+/**
+ * The time since this node last heard a leader of the job's Raft group. Knowing one is not enough: a learner never
+ * campaigns, so it remembers its leader even after it has been cut off or removed.
+ */
 final class LeaderWatch {
     /** An election may have to be repeated after a split vote. */
     private static final int ELECTION_TIMEOUTS = 2;
 
     private final LongSupplier clock;
     private final long patienceNanos;
-    private Optional<String> leader = Optional.empty();
-    private long lostNanos;
+    private long heardNanos;
 
-    LeaderWatch(LongSupplier clock, Timing timing) {
+    LeaderWatch(LongSupplier clock, Timing timing, Duration heartbeatTimeout) {
         this.clock = clock;
-        this.patienceNanos = ELECTION_TIMEOUTS * timing.electionTimeoutMaxNanos();
-        this.lostNanos = clock.getAsLong() - patienceNanos;
+        this.patienceNanos = Math.max(ELECTION_TIMEOUTS * timing.electionTimeoutMaxNanos(), heartbeatTimeout.toNanos());
+        this.heardNanos = clock.getAsLong() - patienceNanos;
     }
 
-    void changed(Optional<String> next) {
-        if (leader.isPresent()) {
-            lostNanos = clock.getAsLong();
-        }
-        leader = next;
+    void heard() {
+        heardNanos = clock.getAsLong();
     }
 
     /** Returns false if this node has been without a leader for so long that it cannot be in touch with a majority. */
     boolean hasQuorum() {
-        return leader.isPresent() || clock.getAsLong() - lostNanos < patienceNanos;
+        return clock.getAsLong() - heardNanos < patienceNanos;
     }
 }

@@ -50,7 +50,7 @@ final class NodeHealth {
             return Optional.of("the node knows no leader");
         }
         if (!supervisor.isRegistered()) {
-            return Optional.of("the node's worker is not registered yet");
+            return isolation().or(() -> Optional.of("the node's worker is not registered yet"));
         }
         int worker = supervisor.id();
         var program = ProgramStatus.stateOf(worker, state);
@@ -67,6 +67,11 @@ final class NodeHealth {
 
     /** Returns a notice if the node cannot know the job's present state. */
     Optional<String> isolation() {
+        if (!supervisor.hasBegun() && leader.hasQuorum() && state.nodes().isEmpty() && state.hasRun()) {
+            return Optional.of(
+                    "node " + node.nodeId()
+                            + " gets no work until the leader has numbered the nodes. If this lasts, the leader runs an earlier release of Gyre: upgrade the other nodes");
+        }
         if (!supervisor.hasBegun()) {
             return Optional.of(
                     "node " + node.nodeId() + " does not know the state of the job yet: it is catching up with"

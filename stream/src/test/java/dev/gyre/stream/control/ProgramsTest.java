@@ -158,7 +158,7 @@ class ProgramsTest extends Coordinating {
 
         coordinator.setNodes(List.of("n0", "n1", "n2"), List.of("late", "n1", "n2"));
         step(new ControlInput.Tick());
-        state.apply(new ControlEntry.EnrolNodes(List.of("early", "n2"), 5));
+        state.apply(new ControlEntry.RegisterNodes(List.of("early", "n2"), 5));
 
         var replica = new ControlState(8);
         replica.restore(state.encode());

@@ -11,18 +11,18 @@ import java.util.List;
  * @param desired the number of workers to which the job returns: that of the last rescale that a user has requested, or of
  *     the last change of the settings
  */
-record Staff(List<String> nodes, int configured, int desired) {
-    Staff {
+record ClusterNodes(List<String> nodes, int configured, int desired) {
+    ClusterNodes {
         nodes = List.copyOf(nodes);
     }
 
-    Staff plus(List<String> others) {
+    ClusterNodes plus(List<String> others) {
         var all = new LinkedHashSet<>(nodes);
         all.addAll(others);
-        return new Staff(List.copyOf(all), configured, desired);
+        return new ClusterNodes(List.copyOf(all), configured, desired);
     }
 
-    Staff desiring(int workers) {
-        return new Staff(nodes, configured, workers);
+    ClusterNodes desiring(int workers) {
+        return new ClusterNodes(nodes, configured, workers);
     }
 }

@@ -4,21 +4,22 @@ import java.util.List;
 import java.util.Optional;
 
 /** Applies the entries that concern the nodes of a cluster and the desired number of workers. */
-record StaffTransitions(JobState job) {
-    List<Decision> enrol(List<String> nodes, int workers) {
+record NodeTransitions(JobState job) {
+    List<Decision> register(List<String> nodes, int workers) {
         // A job of an earlier release keeps the size to which it may have been rescaled.
         int desired = job.assignment.isPresent() ? job.places : workers;
-        var staff = job.staff
-                .orElseGet(() -> new Staff(List.of(), workers, desired))
+        var clusterNodes = job.clusterNodes
+                .orElseGet(() -> new ClusterNodes(List.of(), workers, desired))
                 .plus(nodes);
-        job.staff = Optional.of(staff);
-        return JobState.refused("the nodes are " + staff.nodes());
+        job.clusterNodes = Optional.of(clusterNodes);
+        return JobState.noAction("the nodes are " + clusterNodes.nodes());
     }
 
     List<Decision> configure(int before, int workers) {
-        job.staff = job.staff.map(
-                staff -> staff.configured() == before ? new Staff(staff.nodes(), workers, workers) : staff);
-        return JobState.refused("the desired number of workers is " + job.staff.map(Staff::desired));
+        job.clusterNodes = job.clusterNodes.map(clusterNodes -> clusterNodes.configured() == before
+                ? new ClusterNodes(clusterNodes.nodes(), workers, workers)
+                : clusterNodes);
+        return JobState.noAction("the desired number of workers is " + job.clusterNodes.map(ClusterNodes::desired));
     }
 
     List<Decision> keep(long version, String request) {
