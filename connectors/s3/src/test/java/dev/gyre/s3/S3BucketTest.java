@@ -4,6 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
+import org.junit.jupiter.api.Timeout;
+import java.time.Duration;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.snapshot.Background;
 import dev.gyre.stream.snapshot.Bucket;
@@ -117,6 +122,20 @@ class S3BucketTest {
                         .hasMessageNotContainingAny(key, "another-secret")
                         .hasNoCause();
             }
+        }
+    }
+
+    @Test
+    @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void uploadToAServerThatReadsNothingEnds() throws IOException {
+        try (var deaf = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var impatient = S3Buckets.configuring(client -> client.overrideConfiguration(overrides -> overrides
+                        .apiCallAttemptTimeout(Duration.ofMillis(500))
+                        .retryStrategy(AwsRetryStrategy.doNotRetry())))) {
+            var location = SnapshotLocation.of("s3://bucket/a?endpoint=http://127.0.0.1:" + deaf.getLocalPort());
+            var moreThanSocketsBuffer = List.of(ByteBuffer.allocate(32 << 20));
+            assertThatThrownBy(() -> location.using(impatient).open().put("x", moreThanSocketsBuffer))
+                    .hasMessageContaining("the server does not answer");
         }
     }
 

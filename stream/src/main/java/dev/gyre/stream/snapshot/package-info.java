@@ -9,10 +9,11 @@
  *   <tr><td>{@code LocalJob} with {@code durableIn}</td><td>{@link DirectorySnapshots}</td></tr>
  *   <tr><td>{@code ClusterJob}, by default</td><td>{@link ReplicatedSnapshots}</td></tr>
  *   <tr><td>{@code ClusterJob} with {@code snapshotsIn}</td><td>{@link DirectorySnapshots#shared}</td></tr>
+ *   <tr><td>either, with a {@link SnapshotLocation} in a bucket</td><td>{@link BucketSnapshots}</td></tr>
  * </table>
  *
- * <p>The only type that an application may need is {@link ReplicatedSnapshots.Settings}, which bounds the size of the
- * snapshots that a cluster stores on its own nodes.
+ * <p>An application may need {@link SnapshotLocation}, and {@link ReplicatedSnapshots.Settings}, which bounds the size of
+ * the snapshots that a cluster stores on its own nodes.
  *
  * <p>All stores implement {@link SnapshotStore}, which holds named, immutable objects. For each snapshot, every worker
  * writes one object, called its {@linkplain SnapshotPart part}, which has one {@linkplain Section section} for each
