@@ -419,6 +419,8 @@
         <files.seeds>500</files.seeds>
         <logrotate.seconds>120</logrotate.seconds>
         <csv.load.megabytes>2048</csv.load.megabytes>
+        <bucket.seeds>500</bucket.seeds>
+        <bucket.mutants>true</bucket.mutants>
         <jdbc.slow>true</jdbc.slow>
         <kafka.soak>true</kafka.soak>
         <job.kills.stride>1</job.kills.stride>
@@ -461,6 +463,8 @@
                 <files.seeds>${files.seeds}</files.seeds>
                 <logrotate.seconds>${logrotate.seconds}</logrotate.seconds>
                 <csv.load.megabytes>${csv.load.megabytes}</csv.load.megabytes>
+                <bucket.seeds>${bucket.seeds}</bucket.seeds>
+                <bucket.mutants>${bucket.mutants}</bucket.mutants>
                 <jdbc.slow>${jdbc.slow}</jdbc.slow>
                 <kafka.soak>${kafka.soak}</kafka.soak>
                 <job.kills.stride>${job.kills.stride}</job.kills.stride>

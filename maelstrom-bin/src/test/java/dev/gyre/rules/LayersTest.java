@@ -14,6 +14,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -245,6 +246,7 @@ class LayersTest {
                 .resideOutsideOfPackage(JOB_SERVER)
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("java.net..", "com.sun.net.httpserver..", JOB_SERVER)
+                        .and(not(equivalentTo(URISyntaxException.class)))
                         .and(not(equivalentTo(URI.class)))) // a value that jobs may keep in their state
                 .check(CLASSES);
     }

@@ -399,13 +399,24 @@ public final class ClusterJob {
                 arguments);
     }
 
+    /** Returns the job with the location of snapshots that the environment names, or unchanged if it names none. */
+    private static Job withLocationOfLaunch(Job job) {
+        var variable = "GYRE_SNAPSHOTS";
+        var url = System.getenv().getOrDefault(variable, "").strip();
+        try {
+            return url.isEmpty() ? job : job.snapshotsIn(SnapshotLocation.resolve(url, job.snapshotLocation()));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new IllegalArgumentException(variable + ": " + e.getMessage(), e);
+        }
+    }
+
     private static JobConsole console(
             NodeContext<JobControl, Void> node,
             Function<NodeContext<?, ?>, Job> job,
             Settings settings,
             LongSupplier records) {
         var groups = RaftGroups.embed(node);
-        var built = SnapshotsVariable.applyTo(job.apply(node));
+        var built = withLocationOfLaunch(job.apply(node));
         var launch = new Launch(built, settings, JobFlags.in(node.arguments(), System.getenv()), "");
         return new JobConsole(node, launch.embedNode(node, groups, membership(node, groups)), graph(built), records);
     }

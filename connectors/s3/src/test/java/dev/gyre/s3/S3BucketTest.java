@@ -4,19 +4,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
-import org.junit.jupiter.api.Timeout;
-import java.time.Duration;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.snapshot.Background;
 import dev.gyre.stream.snapshot.Bucket;
 import dev.gyre.stream.snapshot.BucketSnapshots;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +22,9 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 
 /** Tests the contract of {@link Bucket}, and the messages of its errors, against a real server. */
 class S3BucketTest {

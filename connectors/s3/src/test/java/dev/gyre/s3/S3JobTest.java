@@ -134,14 +134,14 @@ class S3JobTest {
         try (buckets;
                 var old = LocalJob.start(durable, LOCAL)) {
             feed(100, "out", 0);
-            try (var heir = LocalJob.start(durable, LOCAL)) {
+            try (var successor = LocalJob.start(durable, LOCAL)) {
                 feed(200, "out", 0);
                 assertThatThrownBy(() -> old.await(Minio.PATIENCE))
                         .isInstanceOf(JobException.class)
                         .hasMessageContainingAll("s3://snapshots/takeover/job-count", "is fenced");
                 feed(300, "out", 0);
-                assertThat(heir.failure()).isEmpty();
-                assertThat(heir.check(job).isCompatible()).isTrue();
+                assertThat(successor.failure()).isEmpty();
+                assertThat(successor.check(job).isCompatible()).isTrue();
             }
         }
     }

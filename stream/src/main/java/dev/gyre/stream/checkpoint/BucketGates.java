@@ -56,11 +56,11 @@ final class BucketGates implements EntryGate {
     @Override
     public Optional<Savepoint> origin(Optional<Savepoint> named) {
         return gateOf(stores.configured())
-                .map(gate -> gate.origin(named, plan.groups(), whyNoHeir()))
+                .map(gate -> gate.origin(named, plan.groups(), whyNoTakeover()))
                 .orElse(named);
     }
 
-    private Optional<String> whyNoHeir() {
+    private Optional<String> whyNoTakeover() {
         return plan.vertices().stream()
                 .filter(vertex -> vertex.part() instanceof Vertex.Part.Reads(LogSource<?> log))
                 .findFirst()
@@ -75,12 +75,12 @@ final class BucketGates implements EntryGate {
             var program = state.programOf(start.workers().getFirst());
             var url = LocationFact.of(program);
             int groups = program.map(ProgramDescription::groups).orElse(plan.groups());
-            var elsewhere = state.savepoint()
+            var snapshotLocation = state.savepoint()
                     .map(Savepoint::folder)
                     .or(() -> state.lastCommitted().map(last -> LocationFact.of(state.snapshotProgram())))
                     .filter(recorded -> !recorded.equals(url));
             return gateOf(stores.at(url))
-                    .map(gate -> gate.admitStart(start, groups, elsewhere))
+                    .map(gate -> gate.admitStart(start, groups, snapshotLocation))
                     .orElse(Optional.of(entry));
         }
         if (entry instanceof ControlEntry.CommitSnapshot commit

@@ -46,7 +46,7 @@ public final class LocationFact {
     }
 
     /** Returns whether this cluster has taken the job over from another, which used the same bucket. */
-    public static boolean isInherited(ControlState state) {
+    public static boolean isTakenOver(ControlState state) {
         return state.origin().map(Savepoint::folder).equals(Optional.of(of(state.runningProgram())));
     }
 

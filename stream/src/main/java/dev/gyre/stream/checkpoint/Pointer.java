@@ -18,26 +18,27 @@ import java.util.Optional;
  *
  * @param revision counts the writes, so that no content occurs twice
  * @param cluster the id of the owner
- * @param inherited whether the owner has taken the job over, and has not started a generation yet
+ * @param takingOver whether the owner has taken the job over, and has not started a generation yet
  * @param generation the highest generation that any owner may have started
- * @param barred the owner records no further snapshot up to this id, so the objects of aborted ones can be deleted
+ * @param abortedUpTo the owner records no further snapshot up to this id, so the objects of aborted ones can be deleted
  * @param groups the number of key groups
  * @param origin identifies the savepoint from which the job once started
  * @param snapshot the snapshot to resume from
- * @param elsewhere where that snapshot is, in the form of {@link Savepoint#folder}, unless it is next to the pointer
+ * @param snapshotLocation where that snapshot is, in the form of {@link Savepoint#folder}, unless it is next to the
+ *     pointer
  */
 @JsonTypeName("pointer")
 record Pointer(
         int version,
         long revision,
         String cluster,
-        boolean inherited,
+        boolean takingOver,
         long generation,
-        long barred,
+        long abortedUpTo,
         int groups,
         Optional<String> origin,
         Optional<CommittedSnapshot> snapshot,
-        Optional<String> elsewhere) {
+        Optional<String> snapshotLocation) {
     static final String NAME = "pointer.json";
     static final int VERSION = 1;
 
@@ -103,26 +104,36 @@ record Pointer(
         return snapshot.map(CommittedSnapshot::snapshot).orElse(0L);
     }
 
-    /** Returns the pointer with which {@code heir} takes the job over. */
-    Pointer inheritedBy(String heir) {
-        return new Pointer(VERSION, revision + 1, heir, true, generation, 0, groups, origin, snapshot, elsewhere);
+    /** Returns the pointer with which {@code successor} takes the job over. */
+    Pointer takenOverBy(String successor) {
+        return new Pointer(
+                VERSION, revision + 1, successor, true, generation, 0, groups, origin, snapshot, snapshotLocation);
     }
 
-    /** Returns a copy that bars the snapshots up to {@code last}. */
-    Pointer barring(long last) {
+    /** Returns a copy that rules out the snapshots up to {@code last}. */
+    Pointer withAbortedUpTo(long last) {
         return new Pointer(
-                VERSION, revision + 1, cluster, inherited, generation, last, groups, origin, snapshot, elsewhere);
+                VERSION,
+                revision + 1,
+                cluster,
+                takingOver,
+                generation,
+                last,
+                groups,
+                origin,
+                snapshot,
+                snapshotLocation);
     }
 
     /**
-     * Returns the savepoint that the heir adopts. It has the pointer's generation, so that the heir's generations are
+     * Returns the savepoint that the new owner adopts. It has the pointer's generation, so that its generations are
      * higher than all whose sinks may still be running. For the same reason there is one, without parts, even if no
      * snapshot was ever committed.
      */
-    Savepoint inheritance(SnapshotLocation location) {
+    Savepoint toSavepoint(SnapshotLocation location) {
         var from = snapshot.orElseGet(() -> new CommittedSnapshot(0, 0, 0, List.of(), List.of(), List.of()));
         return new Savepoint(
-                elsewhere.orElseGet(location::toString),
+                snapshotLocation.orElseGet(location::toString),
                 groups,
                 new CommittedSnapshot(
                         from.snapshot(),

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  *   <li><b>The start of a generation.</b> The pointer may be ahead of the log, and name a snapshot that was aborted
  *       after all. That is harmless while the generation lasts: the snapshot is complete, and neither its objects nor
  *       its prepared output are deleted. A new generation, however, may discard that output. So the pointer is first
- *       set back to the snapshot that the generation restores. It also gets the new generation, which bars the snapshots
- *       of the old one, should a former leader still try to record them.
+ *       set back to the snapshot that the generation restores. It also gets the new generation, which rules out the
+ *       snapshots of the old one, should a former leader still try to record them.
  * </ul>
  *
  * <p>The pointer is never set back from a snapshot that the log could still commit, because a former leader's proposal
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>A cluster that has never run and finds a pointer takes the job over: it writes its own id into the pointer, and
  * adopts the snapshot like a savepoint. From then on the conditional writes of the previous owner fail, so it can
  * neither commit a snapshot, with its output, nor start a generation. It may still commit the output of the adopted
- * snapshot, as the heir does, and commits are idempotent.
+ * snapshot, as the new owner does, and commits are idempotent.
  *
  * <p>Every decision is taken on the pointer as this node saw it last. That may be outdated, but a write then fails, and
  * an entry that an earlier pointer has recorded stays safe to propose.
@@ -97,9 +97,9 @@ final class PointerGate {
     /**
      * Returns the savepoint from which a cluster that has never run starts, and takes the job over if the bucket has it.
      *
-     * @param whyNoHeir why this program cannot continue the job of another cluster, if it cannot
+     * @param whyNoTakeover why this program cannot continue the job of another cluster, if it cannot
      */
-    Optional<Savepoint> origin(Optional<Savepoint> named, int groups, Optional<String> whyNoHeir) {
+    Optional<Savepoint> origin(Optional<Savepoint> named, int groups, Optional<String> whyNoTakeover) {
         var known = look();
         if (known == null) {
             return Optional.empty();
@@ -109,10 +109,10 @@ final class PointerGate {
         }
         var pointer = known.pointer().get();
         if (isOwn(pointer)) {
-            return pointer.inherited() ? Optional.of(pointer.inheritance(location)) : named;
+            return pointer.takingOver() ? Optional.of(pointer.toSavepoint(location)) : named;
         }
-        whyNoHeir
-                .or(() -> whyNoHeir(pointer, named, groups))
+        whyNoTakeover
+                .or(() -> whyNoTakeover(pointer, named, groups))
                 .ifPresentOrElse(
                         why -> refuse(location + " holds the job of another cluster, which this one cannot continue: "
                                 + why + ". To run a separate job, use another prefix"),
@@ -123,16 +123,16 @@ final class PointerGate {
                                     location,
                                     pointer.cluster(),
                                     pointer.snapshotId());
-                            write(known, pointer.inheritedBy(cluster()));
+                            write(known, pointer.takenOverBy(cluster()));
                         });
         return Optional.empty();
     }
 
-    private static Optional<String> whyNoHeir(Pointer pointer, Optional<Savepoint> named, int groups) {
+    private static Optional<String> whyNoTakeover(Pointer pointer, Optional<Savepoint> named, int groups) {
         if (pointer.groups() != groups) {
             return Optional.of("that job has " + pointer.groups() + " key groups, but this program has " + groups);
         }
-        if (pointer.elsewhere().equals(Optional.of(SnapshotRouter.OWN_STORAGE))) {
+        if (pointer.snapshotLocation().equals(Optional.of(SnapshotRouter.OWN_STORAGE))) {
             return Optional.of("that cluster was moving here, and its last snapshot is still on its own disks");
         }
         return named.filter(savepoint -> !pointer.origin().equals(Optional.of(Pointer.identity(savepoint))))
@@ -143,9 +143,10 @@ final class PointerGate {
     /**
      * Admits the start of a generation.
      *
-     * @param elsewhere where the snapshot to restore is, unless it is in this bucket
+     * @param snapshotLocation where the snapshot to restore is, unless it is in this bucket
      */
-    Optional<ControlEntry> admitStart(ControlEntry.StartGeneration start, int groups, Optional<String> elsewhere) {
+    Optional<ControlEntry> admitStart(
+            ControlEntry.StartGeneration start, int groups, Optional<String> snapshotLocation) {
         var known = look();
         if (known == null) {
             return Optional.empty();
@@ -153,7 +154,7 @@ final class PointerGate {
         var restored = restored();
         if (known.pointer().isPresent()) {
             var pointer = known.pointer().get();
-            if (state.generation() == 0 && (!isOwn(pointer) || pointer.inherited())) {
+            if (state.generation() == 0 && (!isOwn(pointer) || pointer.takingOver())) {
                 return Optional.empty(); // see origin
             }
             if (!isOwn(pointer)) {
@@ -163,7 +164,7 @@ final class PointerGate {
                     == restored.map(CommittedSnapshot::snapshot).orElse(0L);
             if (pointer.generation() > start.generation()
                     || pointer.snapshotId() >= state.nextSnapshot()
-                    || (pointer.inherited() && (!isRestored || pointer.generation() != state.generation()))) {
+                    || (pointer.takingOver() && (!isRestored || pointer.generation() != state.generation()))) {
                 return ahead(pointer);
             }
             if (isInProgress(pointer.snapshotId())) {
@@ -173,7 +174,7 @@ final class PointerGate {
                 return pass(start);
             }
         }
-        write(known, next(known, start.generation(), groups, restored, elsewhere));
+        write(known, next(known, start.generation(), groups, restored, snapshotLocation));
         return Optional.empty();
     }
 
@@ -194,9 +195,9 @@ final class PointerGate {
             if (!isOwn(pointer)) {
                 return fenced(pointer);
             }
-            if (pointer.inherited()
+            if (pointer.takingOver()
                     || pointer.snapshotId() > commit.snapshot()
-                    || pointer.barred() >= commit.snapshot()) {
+                    || pointer.abortedUpTo() >= commit.snapshot()) {
                 return ahead(pointer);
             }
             if (pointer.generation() > commit.generation()) {
@@ -221,7 +222,8 @@ final class PointerGate {
 
     /**
      * Deletes the objects of aborted snapshots if there are many, as when only one worker cannot write. A former leader
-     * could still record such a snapshot, so the pointer has to bar it first. Call this while no snapshot is in progress.
+     * could still record such a snapshot, so the pointer has to rule it out first. Call this while no snapshot is in
+     * progress.
      */
     void sweepAborted() {
         long committed = restored().map(CommittedSnapshot::snapshot).orElse(0L);
@@ -231,15 +233,15 @@ final class PointerGate {
             return;
         }
         known.pointer().filter(this::isOwn).ifPresent(pointer -> {
-            long barred = Math.min(pointer.barred(), last);
-            if (barred <= Math.max(committed, lastSwept)) {
-                write(known, pointer.barring(Math.max(last, pointer.barred())));
+            long abortedUpTo = Math.min(pointer.abortedUpTo(), last);
+            if (abortedUpTo <= Math.max(committed, lastSwept)) {
+                write(known, pointer.withAbortedUpTo(Math.max(last, pointer.abortedUpTo())));
                 return;
             }
-            lastSwept = barred;
+            lastSwept = abortedUpTo;
             var cluster = state.cluster().orElseThrow();
             store.sweep(name -> cluster.snapshotOf(name)
-                            .filter(id -> id > committed && id <= barred && id != pointer.snapshotId())
+                            .filter(id -> id > committed && id <= abortedUpTo && id != pointer.snapshotId())
                             .isPresent())
                     .whenDone(swept -> log.debug("sweep of aborted snapshots: {}", swept));
         });
@@ -266,14 +268,23 @@ final class PointerGate {
             long generation,
             int groups,
             Optional<CommittedSnapshot> snapshot,
-            Optional<String> elsewhere) {
+            Optional<String> snapshotLocation) {
         long revision = known.pointer().map(Pointer::revision).orElse(0L) + 1;
-        long barred = known.pointer().map(Pointer::barred).orElse(0L);
+        long abortedUpTo = known.pointer().map(Pointer::abortedUpTo).orElse(0L);
         var origin = known.pointer()
                 .map(Pointer::origin)
                 .orElseGet(() -> state.origin().map(Pointer::identity));
         return new Pointer(
-                Pointer.VERSION, revision, cluster(), false, generation, barred, groups, origin, snapshot, elsewhere);
+                Pointer.VERSION,
+                revision,
+                cluster(),
+                false,
+                generation,
+                abortedUpTo,
+                groups,
+                origin,
+                snapshot,
+                snapshotLocation);
     }
 
     private String cluster() {

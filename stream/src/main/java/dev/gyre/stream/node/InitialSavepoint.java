@@ -44,7 +44,7 @@ final class InitialSavepoint {
         }
         var origin = state.origin().map(Savepoint::snapshot);
         return named.filter(savepoint ->
-                        !origin.equals(Optional.of(savepoint.snapshot())) && !LocationFact.isInherited(state))
+                        !origin.equals(Optional.of(savepoint.snapshot())) && !LocationFact.isTakenOver(state))
                 .map(
                         savepoint -> "the savepoint in " + savepoint.folder() + " is not used, because the job has run"
                                 + " before and resumes from its own state. To start from the savepoint, use empty data folders");

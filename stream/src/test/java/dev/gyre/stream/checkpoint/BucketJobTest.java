@@ -75,7 +75,7 @@ class BucketJobTest {
     }
 
     @Test
-    void heirOfAClusterWithoutSnapshotUsesHigherGenerations() {
+    void successorOfAClusterWithoutSnapshotUsesHigherGenerations() {
         world.buckets.refuse(request -> request.contains("snapshot-"));
         long generation = runWithInput(30).status().generation();
         world.buckets.refuse(request -> false);

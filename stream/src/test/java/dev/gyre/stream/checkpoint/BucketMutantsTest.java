@@ -20,7 +20,7 @@ class BucketMutantsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
             checkpoint/PointerGate    ¦ if (pointer.snapshotId() == commit.snapshot()) {  ¦ if (true) {
-            checkpoint/PointerGate    ¦ pointer.generation() == start.generation() && isRestored ¦ !pointer.inherited()
+            checkpoint/PointerGate    ¦ pointer.generation() == start.generation() && isRestored ¦ !pointer.takingOver()
             checkpoint/Pointer        ¦ JSON.encode(this), before.tag)                    ¦ JSON.encode(this), bucket.get(NAME).map(Bucket.Tagged::tag))
             checkpoint/SnapshotRouter ¦ stores.configured().deleteAborted(name)           ¦ stores.configured().delete(name)
             checkpoint/SnapshotRouter ¦ !kept.contains(name)                              ¦ true

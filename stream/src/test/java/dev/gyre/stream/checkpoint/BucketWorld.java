@@ -110,7 +110,7 @@ final class BucketWorld {
 
     private void checkObjects() {
         watched.ifPresent(location -> pointer(location)
-                .filter(pointer -> pointer.elsewhere().isEmpty())
+                .filter(pointer -> pointer.snapshotLocation().isEmpty())
                 .flatMap(Pointer::snapshot)
                 .filter(snapshot -> !buckets.names(location).containsAll(snapshot.objects()))
                 .ifPresent(snapshot -> violations.add("the pointer names the incomplete snapshot " + snapshot)));

@@ -1,6 +1,8 @@
 package dev.gyre.stream.checkpoint;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlEntry.AbortSnapshot;
@@ -89,6 +91,22 @@ class PointerGateTest {
     }
 
     @Test
+    void pointerOfVersionOneIsReadAndAnUnknownVersionIsRefused() {
+        var stored = """
+                {"type":"pointer","version":1,"revision":2,"cluster":"c","takingOver":false,"generation":1,
+                 "abortedUpTo":0,"groups":8,"snapshot":{"snapshot":1,"generation":1,"version":1,"finished":[],
+                 "finishedSources":[],"parts":[
+                  {"worker":0,"object":"snapshot-1-by-c-of-0-in-1-1","bytes":1,"checksum":0,"older":[]}]}}
+                """;
+        var written = pointer();
+        location.open().put(Pointer.NAME, List.of(UTF_8.encode(stored)));
+        assertThat(pointer()).isEqualTo(written);
+
+        location.open().put(Pointer.NAME, List.of(UTF_8.encode(stored.replaceFirst("1", "2"))));
+        assertThatThrownBy(this::pointer).hasMessageContaining("has version 2");
+    }
+
+    @Test
     void recordedSnapshotIsAbortedInTheLogBeforeThePointerIsSetBack() {
         assertThat(former.commit()).containsInstanceOf(CommitSnapshot.class); // its proposal is delayed
 
@@ -102,7 +120,7 @@ class PointerGateTest {
     }
 
     @Test
-    void recordedGenerationBarsTheSnapshotsOfThePreviousOne() {
+    void recordedGenerationRulesOutTheSnapshotsOfThePreviousOne() {
         var start = current.start();
         assertThat(start).containsInstanceOf(StartGeneration.class);
 
