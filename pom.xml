@@ -42,6 +42,7 @@
     <module>connectors/s3</module>
     <module>connectors/flink</module>
     <module>connectors/orders</module>
+    <module>connectors/kubernetes</module>
     <module>examples</module>
     <module>maelstrom-bin</module>
   </modules>

@@ -1,0 +1,18 @@
+# The operator's image. Build it from connectors/kubernetes/Containerfile.
+image: localhost/gyre-operator:0.2.0
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# The namespaces whose jobs the operator runs. It gets a Role in each, and no rights elsewhere.
+# If the list is empty, it is the namespace of the release.
+watchNamespaces: []
+
+resources:
+  requests:
+    cpu: 100m
+    memory: 384Mi
+  limits:
+    memory: 384Mi
+
+nodeSelector: {}
+tolerations: []

@@ -1,0 +1,81 @@
+package dev.gyre.operator;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.gyre.operator.kube.Manifests;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.RuntimeInfo;
+import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.function.Function;
+
+/**
+ * The operator's process. The Helm chart configures it with these environment variables:
+ *
+ * <ul>
+ * <li>{@code GYRE_OPERATOR_NAMESPACE}: the namespace in which the operator runs.
+ * <li>{@code GYRE_OPERATOR_WATCH}: the namespaces of its jobs, separated by commas.
+ * <li>{@code GYRE_OPERATOR_PROBES}: the {@code HOST:PORT} at which it serves {@code /health/live}.
+ * </ul>
+ */
+public final class GyreOperator {
+    /** Any step may be interrupted, so there is no reason to wait long for one. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(30);
+
+    private GyreOperator() {}
+
+    /** Runs the operator until the process is ended. */
+    public static void main(String[] arguments) throws IOException {
+        run(pod -> new InetSocketAddress(pod.getStatus().getPodIP(), Manifests.PORT));
+    }
+
+    /** Starts the operator, which reaches the node in a pod at the address that {@code addressOf} returns. */
+    public static void run(Function<Pod, InetSocketAddress> addressOf) throws IOException {
+        var namespace = variable("GYRE_OPERATOR_NAMESPACE");
+        var watched = variable("GYRE_OPERATOR_WATCH").split(",", -1);
+        var probes = URI.create("//" + variable("GYRE_OPERATOR_PROBES"));
+
+        KubernetesClient client = new KubernetesClientBuilder().build();
+        var operator = new Operator(settings -> settings.withKubernetesClient(client)
+                .checkingCRDAndValidateLocalModel(false)
+                .withReconciliationTerminationTimeout(STOP_TIMEOUT));
+        // By default the SDK gives up after five attempts, and an outage of the API server would end a job's polling.
+        var retry = new GenericRetry().withoutMaxAttempts().setMaxInterval(MAX_RETRY_PAUSE.toMillis());
+        operator.register(
+                new JobReconciler(client, namespace, addressOf),
+                settings -> settings.settingNamespaces(watched).withRetry(retry));
+        operator.installShutdownHook(STOP_TIMEOUT);
+        operator.start();
+        serveProbe(new InetSocketAddress(probes.getHost(), probes.getPort()), operator.getRuntimeInfo());
+    }
+
+    /** Fails the probe when a watch has broken down, because the operator would no longer see changes. */
+    private static void serveProbe(InetSocketAddress address, RuntimeInfo runtime) throws IOException {
+        var server = HttpServer.create(address, 0);
+        server.createContext("/health/live", exchange -> {
+            try (exchange) {
+                boolean healthy = runtime.allEventSourcesAreHealthy();
+                exchange.sendResponseHeaders(
+                        healthy ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE, -1);
+            }
+        });
+        server.start();
+    }
+
+    private static String variable(String name) {
+        var value = System.getenv(name);
+        if (value == null || value.isBlank()) {
+            throw new IllegalArgumentException(
+                    "the environment variable " + name + " must be set; the Helm chart does that");
+        }
+        return value;
+    }
+}

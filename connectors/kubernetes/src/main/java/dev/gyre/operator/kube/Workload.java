@@ -1,0 +1,138 @@
+package dev.gyre.operator.kube;
+
+import dev.gyre.operator.api.GyreJob;
+import dev.gyre.operator.plan.Observation;
+import dev.gyre.operator.plan.PodState;
+import dev.gyre.operator.security.Access;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The pods of a job and the objects that they need, as they were at the beginning of one reconciliation. */
+public final class Workload {
+    private final KubernetesClient client;
+    private final OwnedObjects objects;
+    private final Manifests manifests;
+    private final Access access;
+    private final ConfigMap founding;
+    private final StatefulSet set;
+    private final List<Pod> pods;
+
+    /** Creates or updates all objects of a job. This starts the pods of a new job, but changes no existing pod. */
+    public Workload(KubernetesClient client, GyreJob job, Manifests manifests, Instant now)
+            throws GeneralSecurityException, IOException {
+        this.client = client;
+        this.manifests = manifests;
+        objects = new OwnedObjects(client, job);
+        var name = job.getMetadata().getName();
+        var storedSet = objects.find(StatefulSet.class, name);
+        access = new Secrets(objects, name).ensure(manifests.certificateNames(), now);
+        manifests.surroundings().forEach(objects::apply);
+
+        int replicas = storedSet
+                .map(stored -> stored.getSpec().getReplicas())
+                .orElse(job.getSpec().replicas());
+        var storedFounding = objects.find(ConfigMap.class, manifests.foundingName());
+        var plan = storedSet.isEmpty()
+                ? new Founding(replicas, false)
+                : storedFounding.map(Founding::of).orElse(new Founding(replicas, true));
+        founding = objects.apply(manifests.founding(plan), storedFounding);
+        set = objects.apply(manifests.statefulSet(replicas), storedSet);
+
+        // Not from a cache, which might still show a pod as ready that the previous step has deleted.
+        pods = client
+                .pods()
+                .inNamespace(job.getMetadata().getNamespace())
+                .withLabelSelector(manifests.selector())
+                .list()
+                .getItems()
+                .stream()
+                .filter(pod -> pod.hasOwnerReferenceFor(set))
+                .toList();
+    }
+
+    /** Returns the credentials with which the operator calls the job's nodes. */
+    public Access access() {
+        return access;
+    }
+
+    /** Returns the state of the pods. */
+    public Observation.Pods observe(Instant now) {
+        var revision =
+                set.getSpec().getTemplate().getMetadata().getAnnotations().get(Manifests.REVISION);
+        boolean synced = set.getStatus() != null
+                && Objects.equals(
+                        set.getStatus().getObservedGeneration(),
+                        set.getMetadata().getGeneration());
+        var states = pods.stream()
+                .map(pod -> state(pod, revision, now))
+                .sorted(Comparator.comparingInt(PodState::ordinal))
+                .toList();
+        return new Observation.Pods(set.getSpec().getReplicas(), synced, states);
+    }
+
+    private static PodState state(Pod pod, @Nullable String revision, Instant now) {
+        var name = pod.getMetadata().getName();
+        boolean started = !pod.isMarkedForDeletion()
+                && pod.getStatus().getPodIP() != null
+                && pod.getStatus().getContainerStatuses().stream()
+                        .anyMatch(container -> container.getName().equals(Manifests.CONTAINER)
+                                && container.getState().getRunning() != null);
+        var readiness = pod.getStatus().getConditions().stream()
+                .filter(condition -> condition.getType().equals("Ready"))
+                .findFirst();
+        boolean ready = started
+                && readiness
+                        .filter(condition -> condition.getStatus().equals("True"))
+                        .isPresent();
+        var since = readiness
+                .map(PodCondition::getLastTransitionTime)
+                .orElse(pod.getMetadata().getCreationTimestamp());
+        return new PodState(
+                name,
+                Integer.parseInt(name.substring(name.lastIndexOf('-') + 1)),
+                Objects.equals(revision, pod.getMetadata().getAnnotations().get(Manifests.REVISION)),
+                pod.isMarkedForDeletion(),
+                started,
+                ready,
+                ready ? Duration.ZERO : Duration.between(Instant.parse(since), now));
+    }
+
+    /** Returns one of the pods that were observed. */
+    public Pod pod(String name) {
+        return pods.stream()
+                .filter(pod -> pod.getMetadata().getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Records that the job has run, so that nodes with empty folders join its cluster instead of founding one. */
+    public void markFounded() {
+        var done = new Founding(Founding.of(founding).founders(), true);
+        objects.apply(manifests.founding(done), Optional.of(founding));
+    }
+
+    /** Sets the number of pods. */
+    public void scale(int replicas) {
+        objects.apply(manifests.statefulSet(replicas), Optional.of(set));
+    }
+
+    /** Deletes a pod gracefully. This fails with a conflict if the pod has changed since it was observed. */
+    public void delete(String name) {
+        var pod = pod(name);
+        client.resource(pod)
+                .lockResourceVersion(pod.getMetadata().getResourceVersion())
+                .delete();
+    }
+}

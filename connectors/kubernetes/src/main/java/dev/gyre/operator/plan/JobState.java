@@ -1,0 +1,44 @@
+package dev.gyre.operator.plan;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A job as its leader reports it.
+ *
+ * @param workers the nodes that have work
+ * @param alive the nodes that the leader hears from, with or without work
+ * @param members the nodes that belong to at least one of the job's Raft groups
+ * @param joined the nodes that belong to all of them
+ * @param otherProgram the live nodes that cannot get work, because their program is not the job's current one
+ * @param refusals for each node whose program the job has refused, the reason
+ * @param attempt the job's generation, under another name because Kubernetes uses that word for versions of a spec
+ */
+public record JobState(
+        Phase phase,
+        int desiredWorkers,
+        List<String> workers,
+        boolean rescaling,
+        Set<String> alive,
+        Set<String> members,
+        Set<String> joined,
+        Set<String> otherProgram,
+        Map<String, String> refusals,
+        Optional<Long> snapshot,
+        long attempt,
+        List<String> notices) {
+    /** The phases of a job. */
+    public enum Phase {
+        STARTING,
+        RUNNING,
+        SUSPENDED,
+        COMPLETE
+    }
+
+    /** Returns whether the job needs workers. */
+    boolean isActive() {
+        return phase == Phase.STARTING || phase == Phase.RUNNING;
+    }
+}

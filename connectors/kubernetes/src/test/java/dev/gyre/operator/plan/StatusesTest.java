@@ -1,0 +1,61 @@
+package dev.gyre.operator.plan;
+
+import static dev.gyre.operator.plan.Statuses.AVAILABLE;
+import static dev.gyre.operator.plan.Statuses.DEGRADED;
+import static dev.gyre.operator.plan.Statuses.READY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.operator.api.JobStatus;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+class StatusesTest {
+    private static final Instant LATER = Instant.parse("2026-01-01T00:00:00Z");
+
+    private final World world = new World(3);
+    private final Statuses later = new Statuses(2, LATER);
+
+    private static String state(JobStatus status, String type) {
+        var condition = status.condition(type).orElseThrow();
+        return condition.getStatus() + " " + condition.getReason();
+    }
+
+    @Test
+    void aJobThatScalesIsAvailableButNotReadyAndOnlyChangedConditionsGetANewTime() {
+        var status = later.during(world.observe(), new Step.ScalePods(3, 5), "");
+        assertThat(state(status, READY)).isEqualTo("False ScalingUp");
+        assertThat(state(status, AVAILABLE)).isEqualTo("True Running");
+        assertThat(status.conditions())
+                .filteredOn(condition -> condition.getLastTransitionTime().equals(LATER.toString()))
+                .containsExactly(status.condition(READY).orElseThrow());
+        assertThat(status.settledGeneration()).isEqualTo(1);
+    }
+
+    @Test
+    void aJobWithoutALeaderIsUnavailableAndKeepsItsLastSnapshot() {
+        world.hasLeader = false;
+        world.reconcile();
+        assertThat(state(world.status, AVAILABLE)).isEqualTo("False Unknown");
+        assertThat(world.status.workers()).isZero();
+        assertThat(world.status.snapshot()).isEqualTo(7);
+    }
+
+    @Test
+    void aFailureStaysUntilItsStepSucceedsOrIsNoLongerNeeded() {
+        var step = new Step.Rescale(4);
+        world.status = later.failed(later.during(world.observe(), step, ""), "timeout");
+        assertThat(state(world.status, DEGRADED)).isEqualTo("True StepFailed");
+        assertThat(later.during(world.observe(), step, "")).isEqualTo(world.status);
+
+        assertThat(state(later.succeeded(world.status), DEGRADED)).startsWith("False");
+        assertThat(state(later.during(world.observe(), new Step.Wait("Any", ""), ""), DEGRADED))
+                .startsWith("False");
+    }
+
+    @Test
+    void aSpecThatCannotBeAppliedEndsReadinessWithAMessageThatFitsAnEvent() {
+        var status = later.failed(world.status, "x".repeat(5_000));
+        assertThat(state(status, READY)).isEqualTo("False StepFailed");
+        assertThat(status.condition(DEGRADED).orElseThrow().getMessage()).hasSize(1024);
+    }
+}
