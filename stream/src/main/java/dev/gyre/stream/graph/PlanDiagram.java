@@ -47,8 +47,9 @@ final class PlanDiagram {
      *
      * @param depth the number of forks above it
      * @param isBranch whether it is the first row of a branch
+     * @param vertex the operator or sink, or the root of the stage to which an exit leads
      */
-    record Row(int depth, boolean isBranch, Kind kind, String text) {}
+    record Row(int depth, boolean isBranch, Kind kind, String text, Vertex vertex) {}
 
     /**
      * One stage.
@@ -57,7 +58,7 @@ final class PlanDiagram {
      * @param isSource whether it reads a source
      * @param isLocal whether its input comes only from its own worker
      */
-    record Box(int index, String title, boolean isSource, boolean isLocal, List<Row> rows) {}
+    record Box(int index, Vertex root, String title, boolean isSource, boolean isLocal, List<Row> rows) {}
 
     /**
      * An edge between two stages.
@@ -87,11 +88,12 @@ final class PlanDiagram {
                 && root.inputs().size() > 1) {
             boolean hasState =
                     factory.create(site(), emptyChain()).stream().anyMatch(KeyedStateOperator.class::isInstance);
-            rows.add(new Row(0, false, hasState ? Kind.STATE : Kind.STATELESS, root.name()));
+            rows.add(new Row(0, false, hasState ? Kind.STATE : Kind.STATELESS, root.name(), root));
         }
         addRows(root, 0, stage.index(), rows);
         boxes.add(new Box(
                 stage.index(),
+                root,
                 title(root),
                 root.part() instanceof Vertex.Part.Reads,
                 isLocal(root),
@@ -127,13 +129,13 @@ final class PlanDiagram {
             if (next.part() instanceof Vertex.Part.Applies(var factory)) {
                 boolean hasState = FailedRecordSkipper.unwrap(factory.create(site(), emptyChain()))
                         instanceof KeyedStateOperator<?>;
-                rows.add(new Row(depth, isFork, hasState ? Kind.STATE : Kind.STATELESS, next.name()));
+                rows.add(new Row(depth, isFork, hasState ? Kind.STATE : Kind.STATELESS, next.name(), next));
                 addRows(next, depth, stage, rows);
             } else if (next.part().isSink()) {
-                rows.add(new Row(depth, isFork, Kind.SINK, next.name()));
+                rows.add(new Row(depth, isFork, Kind.SINK, next.name(), next));
             } else {
                 int to = stageByRoot.getOrDefault(next.id(), -1);
-                rows.add(new Row(depth, isFork, Kind.EXIT, "stage " + (to + 1)));
+                rows.add(new Row(depth, isFork, Kind.EXIT, "stage " + (to + 1), next));
                 arrows.add(new Arrow(stage, rows.size() - 1, to, label(consumer)));
             }
         }

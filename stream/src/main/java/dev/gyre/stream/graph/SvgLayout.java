@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Computes the positions of the boxes in a plan's diagram. Stages are arranged in columns, each to the right of all its
@@ -15,6 +16,12 @@ final class SvgLayout {
     static final int HEADER = 28;
     static final int TOP = 56;
     private static final int PAD = 8;
+
+    /** The height of a footer: its lines, the shares of time, and their bar. */
+    static final int FOOTER = (AnnotatedPlan.Footer.MAX_LINES + 1) * ROW + 2 * PAD;
+
+    private static final int MIN_FOOTER_WIDTH = 240;
+    private static final int WIDTH_STEP = 60;
     private static final int SPACE = 26;
     private static final int LANE = 16;
     private static final int ARROW_ROOM = 64;
@@ -54,13 +61,22 @@ final class SvgLayout {
     record Link(PlanDiagram.Arrow arrow, List<Node> path) {}
 
     SvgLayout(PlanDiagram diagram) {
+        this(diagram, Optional.empty());
+    }
+
+    /** Lays out a diagram with room for {@code notes}. */
+    SvgLayout(PlanDiagram diagram, Optional<AnnotatedPlan.Notes> notes) {
         this.diagram = diagram;
         int[] column = columnsOf(diagram);
         for (int i = 0; i <= Arrays.stream(column).max().orElse(0); i++) {
             columns.add(new ArrayList<>());
         }
         for (var box : diagram.boxes()) {
-            place(new Node(box.index(), column[box.index()], width(box), height(box)));
+            place(new Node(
+                    box.index(),
+                    column[box.index()],
+                    notes.map(each -> width(box, each)).orElse(width(box)),
+                    height(box) + (notes.isPresent() ? FOOTER : 0)));
         }
         for (var arrow : diagram.arrows()) {
             link(arrow);
@@ -101,6 +117,21 @@ final class SvgLayout {
             widest = Math.max(widest, textWidth(row.text()) + (row.depth() + 3) * ROW);
         }
         return widest;
+    }
+
+    /** Returns the width with notes, rounded up so that it rarely changes with their digits. */
+    private static int width(PlanDiagram.Box box, AnnotatedPlan.Notes notes) {
+        int widest = Math.max(width(box), MIN_FOOTER_WIDTH);
+        for (var row : box.rows()) {
+            int note = row.kind() == PlanDiagram.Kind.EXIT
+                    ? 0
+                    : textWidth(notes.of(row.vertex()).text());
+            widest = Math.max(widest, textWidth(row.text()) + (row.depth() + 2) * ROW + note);
+        }
+        for (var line : notes.footer(box.root()).lines()) {
+            widest = Math.max(widest, textWidth(line.text()) + ROW);
+        }
+        return Math.ceilDiv(widest, WIDTH_STEP) * WIDTH_STEP;
     }
 
     private int height(PlanDiagram.Box box) {

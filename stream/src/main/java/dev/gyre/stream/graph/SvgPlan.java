@@ -1,28 +1,34 @@
 package dev.gyre.stream.graph;
 
 import java.util.Locale;
+import java.util.Optional;
 
 /** Renders a plan as a self-contained SVG document, with the stages as boxes from left to right. */
 final class SvgPlan {
     private static final String INK = "#1f2933";
     private static final String LINE = "#52606d";
+    private static final String WARNING = "#b42318";
+    private static final String BUSY = "#1f6fb2";
+    private static final String BACKPRESSURED = "#b96a00";
     private static final int SMALL = 11;
     private static final int NORMAL = 12;
 
     private final PlanDiagram diagram;
+    private final Optional<AnnotatedPlan.Notes> notes;
     private final SvgLayout layout;
     private final StringBuilder svg = new StringBuilder();
 
-    private SvgPlan(PlanDiagram diagram) {
+    SvgPlan(PlanDiagram diagram, Optional<AnnotatedPlan.Notes> notes) {
         this.diagram = diagram;
-        this.layout = new SvgLayout(diagram);
+        this.notes = notes;
+        this.layout = new SvgLayout(diagram, notes);
     }
 
     static String of(String job, Plan plan) {
-        return new SvgPlan(new PlanDiagram(plan)).draw(job, plan.groups());
+        return new SvgPlan(new PlanDiagram(plan), Optional.empty()).draw(job, plan.groups());
     }
 
-    private String draw(String job, int groups) {
+    String draw(String job, int groups) {
         var title = "job " + job;
         var legend = groups + " key groups   ◆ keyed state   ■ sink   → output to another stage";
         int width = Math.max(
@@ -78,6 +84,45 @@ final class SvgPlan {
         for (int i = 0; i < box.rows().size(); i++) {
             row(node, i, box.rows().get(i));
         }
+        notes.ifPresent(each -> annotate(node, box, each));
+    }
+
+    private void annotate(SvgLayout.Node node, PlanDiagram.Box box, AnnotatedPlan.Notes given) {
+        int left = node.x + 10;
+        int right = node.x + node.width - 10;
+        for (int i = 0; i < box.rows().size(); i++) {
+            var row = box.rows().get(i);
+            if (row.kind() != PlanDiagram.Kind.EXIT) {
+                note(right, rowY(node, i), "end", given.of(row.vertex()));
+            }
+        }
+        var footer = given.footer(box.root());
+        int top = node.y + node.height - SvgLayout.FOOTER;
+        line("<path d=\"M%d %d h%d\" stroke=\"#cbd2d9\"/>", node.x, top, node.width);
+        for (int i = 0; i < footer.lines().size(); i++) {
+            note(left, top + 16 + i * SvgLayout.ROW, "start", footer.lines().get(i));
+        }
+        int y = top + 16 + AnnotatedPlan.Footer.MAX_LINES * SvgLayout.ROW;
+        label(left, y, "start", BUSY, "busy " + Math.round(100 * footer.busy()) + "%");
+        label(right, y, "end", BACKPRESSURED, "backpressured " + Math.round(100 * footer.backpressured()) + "%");
+        long backpressured = Math.round((right - left) * footer.backpressured());
+        bar(left, y + 6, right - left, "#e4e7eb");
+        bar(right - backpressured, y + 6, backpressured, BACKPRESSURED);
+        bar(left, y + 6, Math.round((right - left) * footer.busy()), BUSY);
+    }
+
+    private void note(int x, int y, String anchor, AnnotatedPlan.Note note) {
+        label(x, y, anchor, note.isWarning() ? WARNING : LINE, note.text());
+    }
+
+    private void label(int x, int y, String anchor, String color, String text) {
+        line(
+                "<text x=\"%d\" y=\"%d\" font-size=\"%d\" fill=\"%s\" text-anchor=\"%s\">%s</text>",
+                x, y, SMALL, color, anchor, escaped(text));
+    }
+
+    private void bar(long x, int y, long width, String color) {
+        line("<rect x=\"%d\" y=\"%d\" width=\"%d\" height=\"5\" fill=\"%s\"/>", x, y, width, color);
     }
 
     private static int rowY(SvgLayout.Node node, int row) {

@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  * {@linkplain LocalJob#sources throughput and lag of the sources} in the field {@code sources}
  * <tr><td>{@code GET /metrics}<td>read<td>returns the {@linkplain LocalJob#metrics metrics} in the text format of Prometheus
  * <tr><td>{@code GET /metrics.json}<td>read<td>returns them as JSON
+ * <tr><td>{@code GET /metrics.svg}<td>read<td>returns the graph with the metrics on it
  * <tr><td>{@code GET /graph}, {@code GET /graph.svg}<td>read<td>returns the job's graph as text or as SVG
  * <tr><td>{@code POST /snapshot}<td>admin<td>{@linkplain LocalJob#snapshot takes a snapshot}
  * <tr><td>{@code POST /rescale?workers=4}<td>admin<td>{@linkplain LocalJob#rescale(int) changes the number of workers}

@@ -10,6 +10,7 @@ import dev.gyre.core.security.Authentication;
 import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.node.MetricsGraph;
 import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -92,6 +93,8 @@ final class Routes implements HttpHandler {
         get("/graph.svg", query -> HttpReply.drawing(running.job().toSvg()));
         get("/metrics", query -> HttpReply.metrics(PrometheusText.of(running.metrics())));
         get("/metrics.json", query -> HttpReply.json(running.metrics().toJson()));
+        var graph = new MetricsGraph(running.job().plan());
+        get("/metrics.svg", query -> HttpReply.drawing(graph.draw(running.metrics())));
         // The page contains nothing about the job, and has to load before it can ask for a token.
         routes.put("/", new Route("GET", Optional.empty(), List.of(), query -> HttpReply.page()));
     }

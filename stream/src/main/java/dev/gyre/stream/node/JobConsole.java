@@ -55,7 +55,7 @@ public final class JobConsole implements Service<JobControl, Void> {
                 case JobControl.JobGraph() -> network.reply(message, graph);
                 case JobControl.JobMetrics(var withGraph) -> {
                     var metrics = job.metrics();
-                    var svg = Boolean.TRUE.equals(withGraph) ? graph.svg() : null;
+                    var svg = Boolean.TRUE.equals(withGraph) ? job.draw(metrics) : null;
                     network.reply(message, new JobControl.JobMetricsOk(metrics, svg));
                 }
                 case JobControl.JobMetricsOk reply -> throw notARequest();

@@ -84,6 +84,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final JobLog jobLog;
     private final InitialSavepoint initialSavepoint;
     private final JobMonitor monitor;
+    private final MetricsGraph graph;
     private Optional<AutoscaleDriver> autoscaler = Optional.empty();
     private final LeaderWatch leaderWatch;
     private final Drains drains;
@@ -179,7 +180,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.parts = new SnapshotParts(stores, this::workerId);
         this.savepoints = new SavepointWriter(numbered, state, stores, settings.startsTogether(), this::ask);
         this.monitor = new JobMonitor(numbered, settings, state, this::workerId, this::isLeader);
-
+        this.graph = new MetricsGraph(settings.plan());
         this.supervisor = new WorkerSupervisor(
                 numbered,
                 settings,
@@ -449,6 +450,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     /** Returns the metrics over all workers. A node that is cut off knows only its own worker. */
     public JobMetrics metrics() {
         return monitor.metrics();
+    }
+
+    /** Returns the job's graph with {@code metrics} on it, as an SVG document. */
+    String draw(JobMetrics metrics) {
+        return graph.draw(metrics);
     }
 
     private void retryRequests() {
