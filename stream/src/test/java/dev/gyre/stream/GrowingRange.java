@@ -83,4 +83,9 @@ final class GrowingRange implements Source<Long> {
             }
         };
     }
+
+    /** Returns a source that emits the numbers below {@code limit}, and then waits for ever. */
+    static GrowingRange pausingAt(long limit) {
+        return new GrowingRange(limit, false);
+    }
 }

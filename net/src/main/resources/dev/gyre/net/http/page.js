@@ -109,21 +109,35 @@ function showRate(group) {
   lastCommit = now;
 }
 
-/** Shows the status of the job as this node knows it. The graph never changes, so it is fetched once. */
+/** Shows the status of the job and its metrics, as this node knows them. */
 async function showJob(node) {
   const job = await request("/", { type: "job_status" });
-  const [text, sources, notices, graph] = element("job").children;
+  const [text, sources, figures, notices, graph] = element("job").children;
   const leader = job.leader ? `leader ${job.leader}` : "no leader";
   const snapshot = job.snapshot == null ? "no snapshot yet" : `snapshot ${number(job.snapshot)}`;
   const at = job.workers.length ? ` on ${job.workers.join(" ")}` : "";
   text.textContent = `job ${job.phase}${at}: ${leader}, ${snapshot}, ${number(job.records)} records read at ${node}`;
   sources.textContent = (job.sources ?? []).map(describeSource).join("; ");
   notices.replaceChildren(...items(job.notices ?? []));
-  if (!graph.src) {
-    const { svg } = await request("/", { type: "job_graph" });
-    graph.src = `data:image/svg+xml,${encodeURIComponent(svg)}`;
-  }
+  const { metrics, svg } = await request("/", { type: "job_metrics", withGraph: true });
+  figures.textContent = describeMetrics(metrics);
+  graph.src = `data:image/svg+xml,${encodeURIComponent(svg)}`; // as an image, it can run no script
   element("job").hidden = false;
+}
+
+/** Describes the workers, the last snapshot, the recoveries and the autoscaler's advice, one per line. */
+function describeMetrics({ workers, snapshots, recoveries, recommendation }) {
+  const busy = workers.map((worker) => `${worker.node} ${Math.round(100 * worker.busy)}%`).join(", ");
+  const age = number(Math.round(snapshots.ageMillis / 1000));
+  return [
+    busy && `busy: ${busy}`,
+    snapshots.lastDurationMillis != null &&
+      `last snapshot: ${age} s ago, ${bytes(snapshots.lastBytes)} in ${number(snapshots.lastDurationMillis)} ms`,
+    `recoveries: ${number(recoveries)}`,
+    recommendation && `recommended workers: ${recommendation.workers}, because ${recommendation.reason}`,
+  ]
+    .filter(Boolean)
+    .join("\n");
 }
 
 /** Describes the throughput and the lag of a source at all workers. */

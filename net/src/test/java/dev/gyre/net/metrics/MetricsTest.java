@@ -130,6 +130,23 @@ class MetricsTest {
     }
 
     @Test
+    void furtherLabelsTellMetersApartAlsoWhenTheyAreRemoved() {
+        var red = monitor.withMeterLabel("color", "red");
+        var blue = monitor.withMeterLabel("color", "blue");
+        for (var view : List.of(red, blue)) {
+            view.withMeterLabel("size", "large").counter("events", "Events.", "a").accept(2);
+            view.timer("sync", "Syncs.", "a").accept(1);
+        }
+        assertThat(scrape()).contains("gyre_events_total{color=\"red\",node=\"n0\",of=\"a\",size=\"large\"} 2");
+
+        red.withMeterLabel("size", "large").unregisterMeter("events", "a");
+        red.unregisterMeter("sync", "a");
+        assertThat(scrape())
+                .contains("gyre_events_total{color=\"blue\"", "gyre_sync_seconds_count{color=\"blue\"")
+                .doesNotContain("color=\"red\"");
+    }
+
+    @Test
     void nodeIsReadyWhenEveryComponentIs() {
         monitor.notReady("b", "no leader");
         monitor.notReady("a", "catching up");

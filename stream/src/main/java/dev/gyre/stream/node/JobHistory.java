@@ -16,7 +16,8 @@ final class JobHistory {
     private long rescales;
     private long committed;
     private long aborted;
-    private boolean isRecovering;
+    /** Whether the next generation starts on request, and not because of a failure. */
+    private boolean isStartPlanned;
     /** When the snapshot in progress began, if this node saw that. */
     private Optional<Long> begunNanos = Optional.empty();
 
@@ -32,11 +33,10 @@ final class JobHistory {
     /** Takes note of a decision that has just been made, as opposed to one that is replayed from the log. */
     void decided(Decision decision, long nowNanos) {
         switch (decision) {
-            case Decision.GenerationBroken broken -> isRecovering = true;
-            case Decision.Suspended suspended -> isRecovering = false;
+            case Decision.Resumed resumed -> isStartPlanned = true;
             case Decision.GenerationStarted started -> {
-                recoveries += isRecovering ? 1 : 0;
-                isRecovering = false;
+                recoveries += isStartPlanned || started.generation() == 1 ? 0 : 1;
+                isStartPlanned = false;
             }
             case Decision.RescaleCommitted rescaled -> rescales++;
             case Decision.SnapshotBegun begun -> begunNanos = Optional.of(nowNanos);
