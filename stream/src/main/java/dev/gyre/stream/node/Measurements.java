@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The measurements that workers take, of one worker or of several together, and the arithmetic on them. */
@@ -116,18 +117,24 @@ public record Measurements(
     Measurements since(Measurements earlier, long nanos) {
         var interval = new Interval((double) Math.max(1, nanos));
         return new Measurements(
-                pair(partitions, earlier.partitions, Measurements::key, interval::rates),
-                pair(stages, earlier.stages, StageMetrics::stage, interval::rates),
-                pair(operators, earlier.operators, OperatorMetrics::operator, interval::rates),
-                pair(workers, earlier.workers, WorkerMetrics::node, interval::rates));
+                partitionsSince(earlier, interval),
+                pair(stages, earlier.stages, interval::rates),
+                pair(operators, earlier.operators, interval::rates),
+                pair(workers, earlier.workers, interval::rates));
     }
 
-    /** Applies {@code rates} to each element and its earlier value. An element that is new is its own earlier value. */
-    private static <T> List<T> pair(List<T> later, List<T> earlier, Function<T, Object> key, BinaryOperator<T> rates) {
-        var byKey = new LinkedHashMap<Object, T>();
-        earlier.forEach(each -> byKey.put(key.apply(each), each));
-        return later.stream()
-                .map(each -> rates.apply(byKey.getOrDefault(key.apply(each), each), each))
+    private List<PartitionMetrics> partitionsSince(Measurements earlier, Interval interval) {
+        var counted = new LinkedHashMap<Object, Long>();
+        earlier.partitions.forEach(each -> counted.put(key(each), each.records()));
+        return partitions.stream()
+                .map(each -> interval.withRate(counted.getOrDefault(key(each), 0L), each))
+                .toList();
+    }
+
+    /** Applies {@code rates} to each element and its earlier value. A worker lists the same elements every time. */
+    private static <T> List<T> pair(List<T> later, List<T> earlier, BinaryOperator<T> rates) {
+        return IntStream.range(0, later.size())
+                .mapToObj(i -> rates.apply(earlier.get(i), later.get(i)))
                 .toList();
     }
 
@@ -141,12 +148,12 @@ public record Measurements(
             return Math.clamp((double) (toNanos - fromNanos) / nanos, 0, 1);
         }
 
-        PartitionMetrics rates(PartitionMetrics from, PartitionMetrics to) {
+        PartitionMetrics withRate(long earlierRecords, PartitionMetrics to) {
             return new PartitionMetrics(
                     to.source(),
                     to.partition(),
                     to.records(),
-                    perSecond(from.records(), to.records()),
+                    perSecond(earlierRecords, to.records()),
                     to.lagRecords(),
                     to.lagBytes(),
                     to.lagMillis(),
