@@ -38,7 +38,8 @@ class MonitoringFilesTest {
     private static final Path ALERTS = Project.file("monitoring/alerts.yml");
     private static final Path DASHBOARD = Project.file("monitoring/dashboard.json");
     private static final Pattern METER = Pattern.compile("gyre_[a-z_]+");
-    private static final Pattern METER_OF_JOB = Pattern.compile("gyre_(job|worker|stage|operator|source|partition)_[a-z_]+");
+    private static final Pattern METER_OF_JOB =
+            Pattern.compile("gyre_(job|worker|stage|operator|source|partition)_[a-z_]+");
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofMillis(200);
 
@@ -148,7 +149,8 @@ class MonitoringFilesTest {
         var documented = names(METER_OF_JOB, Files.readString(Project.file("docs/monitoring.md")));
         var named = names(kind, Files.readString(ALERTS) + Files.readString(DASHBOARD));
         named.addAll(documented);
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(exported(scrape(port))).containsAll(named));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(exported(scrape(port))).containsAll(named));
 
         var scrape = scrape(port);
         assertThat(documented).containsAll(names(METER_OF_JOB, scrape));
@@ -157,7 +159,8 @@ class MonitoringFilesTest {
     }
 
     private static String scrape(int port) throws IOException {
-        try (var body = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+        try (var body =
+                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
             return new String(body.readAllBytes(), UTF_8);
         }
     }
@@ -167,7 +170,8 @@ class MonitoringFilesTest {
     }
 
     private static SortedSet<String> names(Pattern kind, String text) {
-        return new TreeSet<>(kind.matcher(text).results().map(MatchResult::group).toList());
+        return new TreeSet<>(
+                kind.matcher(text).results().map(MatchResult::group).toList());
     }
 
     private static void promtool(String input, String... arguments) throws IOException, InterruptedException {

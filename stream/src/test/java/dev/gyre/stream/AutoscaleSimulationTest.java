@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** Runs a job that scales itself in the simulator. {@code -Dautoscale.seeds=50} tries more seeds. */
@@ -35,13 +34,19 @@ class AutoscaleSimulationTest {
     /** The last seconds of each level of load, during which the number of workers must be settled. */
     private static final int SETTLED = 40;
 
-    private static final LongUnaryOperator FOURFOLD_PEAK =
-            nanos -> RATE * (nanos + 3 * Math.clamp(nanos - RISE * SECOND, 0, (FALL - RISE) * SECOND)) / SECOND;
+    /** Returns the records that have arrived by a time. */
+    private static long fourfoldPeak(long nanos) {
+        return RATE * (nanos + 3 * Math.clamp(nanos - RISE * SECOND, 0, (FALL - RISE) * SECOND)) / SECOND;
+    }
 
     @Test
     void jobSettlesWithinThreeRescalesWhenItsLoadRisesFourfoldAndWhenItFalls() {
         assertThat(SeedSweep.firstFailure(1, SEEDS, seed -> {
-                    var cluster = new LoadedCluster(1, Optional.of(SETTINGS), FOURFOLD_PEAK, FOURFOLD_PEAK.applyAsLong(END * SECOND));
+                    var cluster = new LoadedCluster(
+                            1,
+                            Optional.of(SETTINGS),
+                            AutoscaleSimulationTest::fourfoldPeak,
+                            fourfoldPeak(END * SECOND));
                     var at = new TreeMap<Integer, JobMetrics>();
                     cluster.run(seed, 6, Duration.ofSeconds(END + 10), run -> {
                         for (int second : List.of(RISE, FALL - SETTLED, FALL, END - SETTLED, END)) {
@@ -82,7 +87,8 @@ class AutoscaleSimulationTest {
 
         assertThat(seen).hasSize(6).allSatisfy(metrics -> {
             assertThat(metrics.parallelism()).isEqualTo(3);
-            assertThat(metrics.recommendation().map(Recommendation::workers).orElseThrow()).isGreaterThan(3);
+            assertThat(metrics.recommendation().map(Recommendation::workers).orElseThrow())
+                    .isGreaterThan(3);
         });
         cluster.assertExactOutput();
     }

@@ -137,7 +137,7 @@ class JobMetricsTest {
                 .contains(
                         "assignTimestamps 6 > 4, late 2",
                         "exchange by all 4 > 2",
-"windows 2 > 2",
+                        "windows 2 > 2",
                         "assignTimestamps #2 6 > 6, late 2",
                         "stragglers 2 > 2",
                         "punctual 4 > 4");
@@ -162,11 +162,13 @@ class JobMetricsTest {
     @Test
     void restartCountsAsARecoveryAndReplayedRecordsCountAgain() throws InterruptedException {
         var hasFailed = new AtomicBoolean();
-        var metrics = run(1, flow -> flow.source("in", Sources.range(0, 100, 1)).sink("out", Sinks.forEach(number -> {
-            if (number == 40 && !hasFailed.getAndSet(true)) {
-                throw new IllegalStateException("once");
-            }
-        })));
+        var metrics = run(
+                1,
+                flow -> flow.source("in", Sources.range(0, 100, 1)).sink("out", Sinks.forEach(number -> {
+                    if (number == 40 && !hasFailed.getAndSet(true)) {
+                        throw new IllegalStateException("once");
+                    }
+                })));
 
         assertThat(metrics.recoveries()).isEqualTo(1);
         assertThat(counts(metrics)).contains("out 141 > 140");
@@ -174,7 +176,8 @@ class JobMetricsTest {
 
     @Test
     void resumingIsNoRecovery() throws InterruptedException {
-        var job = Job.named("paused", flow -> flow.source("in", GrowingRange.pausingAt(1)).discard());
+        var job = Job.named(
+                "paused", flow -> flow.source("in", GrowingRange.pausingAt(1)).discard());
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
             running.suspend().join();
             running.resume().join();
@@ -198,7 +201,8 @@ class JobMetricsTest {
                         .sink("<b>&", Sinks.forEach(window -> {})));
         Job elastic = job.autoscaled(AutoscalerSettings.between(1, 4));
         try (var running = LocalJob.start(elastic, LocalJob.Settings.workers(2).upTo(4))) {
-            var watermark = Optional.of(Duration.ofMillis(EPOCH_MILLIS).plusSeconds(24).toNanos() - 1);
+            var watermark =
+                    Optional.of(Duration.ofMillis(EPOCH_MILLIS).plusSeconds(24).toNanos() - 1);
             await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
                 running.snapshot().join(); // which sends the partial aggregates of the open window
                 JobMetrics metrics = running.metrics();
@@ -219,7 +223,8 @@ class JobMetricsTest {
                     .doesNotContain("<b>", "<script>");
 
             var autoscaler = new Autoscaler(AutoscalerSettings.between(2, 8));
-            int workers = autoscaler.observe(running.metrics(), System.nanoTime()).workers();
+            int workers =
+                    autoscaler.observe(running.metrics(), System.nanoTime()).workers();
             assertThat(workers).isEqualTo(2);
         }
     }
@@ -230,6 +235,7 @@ class JobMetricsTest {
                 .autoscaled(AutoscalerSettings.between(1, 4));
 
         assertThatThrownBy(() -> LocalJob.start(job, LocalJob.Settings.workers(2)))
-                .hasMessageEndingWith("is autoscaled up to 4 workers, but its settings allow only 2: add upTo(4) to the settings");
+                .hasMessageEndingWith(
+                        "is autoscaled up to 4 workers, but its settings allow only 2: add upTo(4) to the settings");
     }
 }

@@ -49,7 +49,7 @@ final class LoadedCluster {
     /** A multiple of the partitions, so that the records of a key stay in order. */
     private static final int KEYS = 512;
 
-private static final int KEY_GROUPS = 64;
+    private static final int KEY_GROUPS = 64;
     static final int PARTITIONS = 8;
 
     private final int workers;
@@ -69,8 +69,7 @@ private static final int KEY_GROUPS = 64;
      * @param arrivedBy returns the number of records that have arrived by a time in nanoseconds
      * @param records the number of records after which the input ends
      */
-    LoadedCluster(
-            int workers, Optional<AutoscalerSettings> autoscaler, LongUnaryOperator arrivedBy, long records) {
+    LoadedCluster(int workers, Optional<AutoscalerSettings> autoscaler, LongUnaryOperator arrivedBy, long records) {
         this.workers = workers;
         this.autoscaler = autoscaler;
         this.arrivedBy = arrivedBy;
@@ -181,7 +180,9 @@ private static final int KEY_GROUPS = 64;
         @SuppressWarnings("unchecked") // the proxy forwards to a context of this type
         NodeContext<JobMessage, JobNode.Signal> context() {
             return (NodeContext<JobMessage, JobNode.Signal>) Proxy.newProxyInstance(
-                    NodeContext.class.getClassLoader(), new Class<?>[] {NodeContext.class}, (proxy, method, arguments) -> {
+                    NodeContext.class.getClassLoader(),
+                    new Class<?>[] {NodeContext.class},
+                    (proxy, method, arguments) -> {
                         try {
                             return method.getName().equals("nowNanos") ? nowNanos() : method.invoke(node, arguments);
                         } catch (InvocationTargetException e) {

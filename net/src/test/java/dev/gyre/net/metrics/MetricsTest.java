@@ -134,7 +134,9 @@ class MetricsTest {
         var red = monitor.withMeterLabel("color", "red");
         var blue = monitor.withMeterLabel("color", "blue");
         for (var view : List.of(red, blue)) {
-            view.withMeterLabel("size", "large").counter("events", "Events.", "a").accept(2);
+            view.withMeterLabel("size", "large")
+                    .counter("events", "Events.", "a")
+                    .accept(2);
             view.timer("sync", "Syncs.", "a").accept(1);
         }
         assertThat(scrape()).contains("gyre_events_total{color=\"red\",node=\"n0\",of=\"a\",size=\"large\"} 2");

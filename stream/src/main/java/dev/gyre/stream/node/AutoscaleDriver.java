@@ -73,9 +73,11 @@ final class AutoscaleDriver {
 
     private void follow(Recommendation recommendation, long nowNanos) {
         int current = state.workers().size();
-        int usable = state.alive().size() - state.excluded().size();
-        int workers = Math.min(recommendation.workers(), Math.max(current, usable));
-        if (state.phase() != JobPhase.RUNNING || workers == current) {
+        int workers = Math.min(
+                recommendation.workers(), Math.max(current, state.eligible().size()));
+        // A cluster that has lost or drained a worker returns to its desired number by itself.
+        boolean isReturning = workers > current && state.desiredWorkers().equals(Optional.of(workers));
+        if (state.phase() != JobPhase.RUNNING || workers == current || isReturning) {
             return;
         }
         log.info("{}: autoscaling from {} to {} workers: {}", node.nodeId(), current, workers, recommendation.reason());

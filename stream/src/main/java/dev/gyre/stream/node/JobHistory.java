@@ -16,8 +16,10 @@ final class JobHistory {
     private long rescales;
     private long committed;
     private long aborted;
-    /** Whether the next generation starts on request, and not because of a failure. */
+    /** Whether the next generation starts on request or for an upgrade, and not because of a failure. */
     private boolean isStartPlanned;
+
+    private boolean isSnapshotForUpgrade;
     /** When the snapshot in progress began, if this node saw that. */
     private Optional<Long> begunNanos = Optional.empty();
 
@@ -39,10 +41,14 @@ final class JobHistory {
                 isStartPlanned = false;
             }
             case Decision.RescaleCommitted rescaled -> rescales++;
-            case Decision.SnapshotBegun begun -> begunNanos = Optional.of(nowNanos);
+            case Decision.SnapshotBegun begun -> {
+                begunNanos = Optional.of(nowNanos);
+                isSnapshotForUpgrade = begun.operation().isForUpgrade();
+            }
             case Decision.SnapshotAborted failed -> aborted++;
             case Decision.SnapshotCommitted snapshot -> {
                 committed++;
+                isStartPlanned = isSnapshotForUpgrade;
                 lastCommitNanos = nowNanos;
                 lastDurationNanos = begunNanos.map(begun -> nowNanos - begun);
             }

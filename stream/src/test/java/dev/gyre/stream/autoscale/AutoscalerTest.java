@@ -45,7 +45,10 @@ class AutoscalerTest {
             int mean = rate;
             var job = new ModelJob(SETTINGS, 4).runSeconds(2400, () -> mean * (0.5 + random.nextDouble()));
 
-            assertThat(job.history).as("at %d records a second", rate).doesNotHaveDuplicates().hasSizeLessThanOrEqualTo(3);
+            assertThat(job.history)
+                    .as("at %d records a second", rate)
+                    .doesNotHaveDuplicates()
+                    .hasSizeLessThanOrEqualTo(3);
         }
     }
 
@@ -136,8 +139,10 @@ class AutoscalerTest {
     @Test
     void invalidSettingsAreRefusedWithTheirValue() {
         assertThatThrownBy(() -> AutoscalerSettings.between(3, 2)).hasMessageEndingWith("but was 3 with the maximum 2");
-        assertThatThrownBy(() -> SETTINGS.withTargetUtilization(70)).hasMessageEndingWith("from 0.1 to 0.9, but was 70.0");
+        assertThatThrownBy(() -> SETTINGS.withTargetUtilization(70))
+                .hasMessageEndingWith("from 0.1 to 0.9, but was 70.0");
         assertThatThrownBy(() -> SETTINGS.withTargetUtilization(Double.NaN)).hasMessageEndingWith("but was NaN");
-        assertThatThrownBy(() -> SETTINGS.withWindow(Duration.ofSeconds(1))).hasMessageEndingWith("from 4 s to a year, but was PT1S");
+        assertThatThrownBy(() -> SETTINGS.withWindow(Duration.ofSeconds(1)))
+                .hasMessageEndingWith("from 4 s to a year, but was PT1S");
     }
 }

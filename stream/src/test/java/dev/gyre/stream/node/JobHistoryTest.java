@@ -1,0 +1,46 @@
+package dev.gyre.stream.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.stream.control.CommittedSnapshot;
+import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.Operation;
+import dev.gyre.stream.exchange.Assignment;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class JobHistoryTest {
+    private final JobHistory history = new JobHistory("job", new ControlState(2), 0);
+
+    private void start(long generation) {
+        var assignment = Assignment.of(generation, 2, List.of(0));
+        history.decided(
+                new Decision.GenerationStarted(generation, assignment, List.of(), List.of(), Optional.empty()), 0);
+    }
+
+    private void snapshot(boolean isForUpgrade) {
+        var operation = new Operation.Snapshot(1, 1, List.of(0), List.of(), List.of(), isForUpgrade, Optional.empty());
+        history.decided(new Decision.SnapshotBegun(1, operation), 0);
+        history.decided(
+                new Decision.SnapshotCommitted(new CommittedSnapshot(1, 1, 1, List.of(), List.of(), List.of())), 0);
+    }
+
+    private long recoveries() {
+        return history.summary(Optional.empty(), 0).recoveries();
+    }
+
+    @Test
+    void switchToAnotherProgramIsNoRecoveryButAFailureRightAfterItIs() {
+        start(1);
+        snapshot(true);
+        start(2);
+        assertThat(recoveries()).isZero();
+
+        start(3);
+        snapshot(false);
+        start(4);
+        assertThat(recoveries()).isEqualTo(2);
+    }
+}
