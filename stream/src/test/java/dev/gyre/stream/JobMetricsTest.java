@@ -223,8 +223,8 @@ class JobMetricsTest {
                     .doesNotContain("<b>", "<script>");
 
             var autoscaler = new Autoscaler(AutoscalerSettings.between(2, 8));
-            int workers =
-                    autoscaler.observe(running.metrics(), System.nanoTime()).workers();
+            JobMetrics metrics = running.metrics();
+            int workers = autoscaler.observe(metrics, System.nanoTime()).workers();
             assertThat(workers).isEqualTo(2);
         }
     }

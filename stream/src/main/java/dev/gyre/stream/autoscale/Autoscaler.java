@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * var autoscaler = new Autoscaler(AutoscalerSettings.between(2, 8));
  * // …
- * int workers = autoscaler.observe(running.metrics(), System.nanoTime()).workers();
+ * JobMetrics metrics = running.metrics();
+ * int workers = autoscaler.observe(metrics, System.nanoTime()).workers();
  * }</pre>
  *
  * <h2>The number of workers</h2>
