@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * recovery: a generation ends only when the program changes.
  */
 final class ElasticRun {
-    private static final Duration CHAOS = Duration.ofSeconds(7);
+    /** The seeds up to this one, which every build runs, have half as long a chaos phase as the later ones. */
+    private static final long LAST_SHORT_SEED = 100;
 
     /** The operator may have to finish a rolling upgrade. A run ends as soon as the job is complete. */
     private static final Duration SETTLE = Duration.ofSeconds(90);
@@ -44,7 +45,8 @@ final class ElasticRun {
             ClusterJob.Settings.workers(3).snapshotEvery(Duration.ofMillis(700));
 
     private final Machines machines = new Machines();
-    private final JobWorld world = new JobWorld(105, 350);
+    private final Duration chaos;
+    private final JobWorld world;
     private final List<String> members = new ArrayList<>(FOUNDERS);
     private final List<String> unused = new ArrayList<>(List.of("n0", "n2", "n5"));
 
@@ -55,11 +57,15 @@ final class ElasticRun {
     private JobControl.@Nullable JobStatusOk completed;
     private JobControl.@Nullable JobStatusOk latest;
 
-    private ElasticRun() {}
+    private ElasticRun(long seed) {
+        int seconds = seed <= LAST_SHORT_SEED ? 5 : 10;
+        this.chaos = Duration.ofSeconds(seconds);
+        this.world = new JobWorld(15L * seconds, 350); // the input lasts a little longer than the chaos
+    }
 
     /** Runs one seed, and adds what has happened in it to {@code counts}. */
     static void run(long seed, Set<FaultKind> faults, Map<String, Long> counts) {
-        var elastic = new ElasticRun();
+        var elastic = new ElasticRun(seed);
         NumbersJob.runIn(elastic.world);
         FOUNDERS.forEach(node ->
                 elastic.machines.install(node, new Installation(NumbersJob.LEAN, SETTINGS, FOUNDERS, List.of())));
@@ -67,7 +73,7 @@ final class ElasticRun {
                 .nodes(MACHINES)
                 .latency(Latency.exponential(Duration.ofMillis(1 + seed % 4)))
                 .faults(faults)
-                .chaos(CHAOS)
+                .chaos(elastic.chaos)
                 .settle(SETTLE)
                 .run(seed, run -> elastic.new Operator(run).begin());
         var last = Objects.requireNonNull(elastic.completed, () -> "the job is not complete: " + elastic.latest);
@@ -91,12 +97,12 @@ final class ElasticRun {
         }
 
         void begin() {
-            run.after(Duration.ofSeconds(1), this::proceed);
-            run.after(CHAOS, this::awaitCompletion);
+            run.after(Duration.ofMillis(500), this::proceed);
+            run.after(chaos, this::awaitCompletion);
         }
 
         private void proceed() {
-            if (steps.isEmpty() && run.nowNanos() < CHAOS.toNanos()) {
+            if (steps.isEmpty() && run.nowNanos() < chaos.toNanos()) {
                 plan();
             }
             if (!steps.isEmpty()) {
