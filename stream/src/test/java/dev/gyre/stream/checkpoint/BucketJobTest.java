@@ -124,7 +124,12 @@ class BucketJobTest {
             });
         });
         world.assertExact();
-        assertThat(world.parts("a")).hasSizeLessThanOrEqualTo(3); // those of a snapshot that the restart interrupted
+        var last = world.pointer("a").flatMap(Pointer::snapshot).orElseThrow();
+        var older = last.parts().stream().flatMap(part -> part.older().stream()).toList();
+        assertThat(older)
+                .as("objects that the last snapshot in a needed")
+                .isNotEmpty()
+                .noneMatch(world.parts("a")::contains);
         runWithInputIn("b");
     }
 

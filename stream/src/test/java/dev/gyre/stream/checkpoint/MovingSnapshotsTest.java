@@ -67,9 +67,10 @@ class MovingSnapshotsTest {
                         .noneMatch(name -> name.startsWith("snapshots."));
             }
         });
+        int before = names(shared.resolve("job-count")).size();
         run(
                 world.jobIn("a"),
-                () -> assertThat(names(shared.resolve("job-count"))).hasSizeLessThanOrEqualTo(6));
+                () -> assertThat(names(shared.resolve("job-count"))).hasSizeLessThan(before));
         run(jobIn(shared), () -> {});
         var renamed = Files.move(shared, folder.resolve("renamed"));
         run(jobIn(renamed), () -> {});
