@@ -3,7 +3,7 @@ package dev.gyre.operator;
 import com.sun.net.httpserver.HttpServer;
 import dev.gyre.operator.kube.Manifests;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.RuntimeInfo;
@@ -30,6 +30,9 @@ public final class GyreOperator {
 
     private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(30);
 
+    /** The reconciler retries too, and more retries in the client would only delay the report of a refused request. */
+    private static final int CLIENT_RETRIES = 2;
+
     private GyreOperator() {}
 
     /** Runs the operator until the process is ended. */
@@ -43,7 +46,9 @@ public final class GyreOperator {
         var watched = variable("GYRE_OPERATOR_WATCH").split(",", -1);
         var probes = URI.create("//" + variable("GYRE_OPERATOR_PROBES"));
 
-        KubernetesClient client = new KubernetesClientBuilder().build();
+        var config = Config.autoConfigure(null);
+        config.setRequestRetryBackoffLimit(CLIENT_RETRIES);
+        var client = new KubernetesClientBuilder().withConfig(config).build();
         var operator = new Operator(settings -> settings.withKubernetesClient(client)
                 .checkingCRDAndValidateLocalModel(false)
                 .withReconciliationTerminationTimeout(STOP_TIMEOUT));
