@@ -17,13 +17,14 @@ final class DirectTransport implements FrameTransport {
     private final NodeContext<?, ?> node;
     private final Sender sender;
     private final Receiver receiver;
-    private final int workerId;
+
+    /** The number of this node's worker, which is known by the time that it is registered. */
+    private int workerId;
 
     DirectTransport(Context context) {
         this.node = context.node();
         this.sender = context.sender();
         this.receiver = context.receiver();
-        this.workerId = node.nodeIds().indexOf(node.nodeId());
     }
 
     @Override
@@ -45,7 +46,9 @@ final class DirectTransport implements FrameTransport {
     }
 
     @Override
-    public void setIncarnation(long incarnation) {}
+    public void setIncarnation(long incarnation) {
+        workerId = node.nodeIds().indexOf(node.nodeId());
+    }
 
     @Override
     public void beginGeneration(long generation, IntFunction<Optional<Long>> incarnations) {}
