@@ -64,7 +64,7 @@ final class Image {
         return programs.java(words);
     }
 
-    /** Archives the classes that the first process has loaded so far, which halves the time of later starts. */
+    /** Archives the classes that the first process has loaded so far, which shortens later starts. */
     void archiveClasses() throws IOException {
         var text = Files.readString(loadedClasses);
         var wholeLines =
