@@ -33,6 +33,7 @@ module dev.gyre.core {
     exports dev.gyre.core.simulation;
     exports dev.gyre.core.codec to
             dev.gyre.net,
+            dev.gyre.raft,
             dev.gyre.replica;
     exports dev.gyre.core.host.realtime to
             dev.gyre.net;

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import dev.gyre.core.Role;
-import dev.gyre.core.json.CompactForm;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -41,7 +41,7 @@ record Hello(
     /** The first protocol with {@link dev.gyre.core.json.WireFeature#PACKED}. */
     static final int PACKED_SINCE = 2;
 
-    /** The first protocol with {@link dev.gyre.core.json.CompactForm}. */
+    /** The first protocol with {@link dev.gyre.core.codec.CompactForm}. */
     static final int COMPACT_SINCE = 3;
 
     /** The first bytes of every hello. */

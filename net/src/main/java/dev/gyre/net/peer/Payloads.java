@@ -1,8 +1,8 @@
 package dev.gyre.net.peer;
 
+import dev.gyre.core.codec.CompactForm;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadType;
-import dev.gyre.core.json.CompactForm;
 import io.netty.buffer.ByteBufOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

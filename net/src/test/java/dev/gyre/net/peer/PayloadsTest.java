@@ -3,10 +3,10 @@ package dev.gyre.net.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.codec.CompactForm;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.codec.PayloadTypes;
-import dev.gyre.core.json.CompactForm;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import java.io.DataOutput;

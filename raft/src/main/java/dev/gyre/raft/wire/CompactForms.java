@@ -1,6 +1,6 @@
 package dev.gyre.raft.wire;
 
-import dev.gyre.core.json.CompactForm;
+import dev.gyre.core.codec.CompactForm;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.wire.RaftWire.Beat;
 import dev.gyre.raft.wire.RaftWire.RaftAppend;

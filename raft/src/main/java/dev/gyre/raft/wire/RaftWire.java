@@ -2,7 +2,7 @@ package dev.gyre.raft.wire;
 
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
-import dev.gyre.core.json.CompactForm;
+import dev.gyre.core.codec.CompactForm;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.SnapshotChunk;

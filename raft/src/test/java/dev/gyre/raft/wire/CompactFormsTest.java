@@ -2,9 +2,9 @@ package dev.gyre.raft.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.codec.CompactForm;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.PayloadTypes;
-import dev.gyre.core.json.CompactForm;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.storage.EntryCodec;

@@ -1,4 +1,4 @@
-package dev.gyre.core.json;
+package dev.gyre.core.codec;
 
 import java.io.DataOutput;
 import java.io.IOException;
@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 import java.nio.ByteBuffer;
 
 /**
- * Internal. A hand-written binary encoding of a frequent message, which Gyre's network host uses instead of Jackson if
+ * A hand-written binary encoding of a frequent message, which Gyre's network host uses instead of Jackson if
  * the receiver supports it. It saves time for each message, and spares a new process the compilation of Jackson's code.
  *
  * <p>The encoding has no field names and no version. It belongs to a version of the protocol between nodes, and
