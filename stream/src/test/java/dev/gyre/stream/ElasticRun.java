@@ -97,8 +97,24 @@ final class ElasticRun {
         }
 
         void begin() {
-            run.after(Duration.ofMillis(500), this::proceed);
+            awaitFirstStart();
             run.after(chaos, this::awaitCompletion);
+        }
+
+        /** The first start needs all founders, so none may be removed before it. */
+        private void awaitFirstStart() {
+            run.after(
+                    POLL_INTERVAL,
+                    () -> jobClient
+                            .call(any(members), new JobControl.JobStatus(), POLL_INTERVAL)
+                            .whenDone(outcome -> {
+                                if (outcome instanceof Outcome.Ok<JobControl>(JobControl.JobStatusOk status)
+                                        && status.generation() > 0) {
+                                    proceed();
+                                } else {
+                                    awaitFirstStart();
+                                }
+                            }));
         }
 
         private void proceed() {
