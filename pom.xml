@@ -420,6 +420,9 @@
         <files.seeds>500</files.seeds>
         <logrotate.seconds>120</logrotate.seconds>
         <csv.load.megabytes>2048</csv.load.megabytes>
+        <elastic.seeds>5000</elastic.seeds>
+        <autoscale.seeds>50</autoscale.seeds>
+        <job.upgrade>true</job.upgrade>
         <bucket.seeds>500</bucket.seeds>
         <bucket.mutants>true</bucket.mutants>
         <jdbc.slow>true</jdbc.slow>
@@ -464,6 +467,9 @@
                 <files.seeds>${files.seeds}</files.seeds>
                 <logrotate.seconds>${logrotate.seconds}</logrotate.seconds>
                 <csv.load.megabytes>${csv.load.megabytes}</csv.load.megabytes>
+                <elastic.seeds>${elastic.seeds}</elastic.seeds>
+                <autoscale.seeds>${autoscale.seeds}</autoscale.seeds>
+                <job.upgrade>${job.upgrade}</job.upgrade>
                 <bucket.seeds>${bucket.seeds}</bucket.seeds>
                 <bucket.mutants>${bucket.mutants}</bucket.mutants>
                 <jdbc.slow>${jdbc.slow}</jdbc.slow>
