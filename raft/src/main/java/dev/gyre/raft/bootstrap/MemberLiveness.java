@@ -29,13 +29,15 @@ final class MemberLiveness {
         }
     }
 
+    private final String self;
     private final LongSupplier clock;
     private final long timeoutNanos;
 
     /** A group has few members, so a list is faster to search than a map. */
     private final List<Member> members = new ArrayList<>();
 
-    MemberLiveness(LongSupplier clock, long timeoutNanos) {
+    MemberLiveness(String self, LongSupplier clock, long timeoutNanos) {
+        this.self = self;
         this.clock = clock;
         this.timeoutNanos = timeoutNanos;
     }
@@ -64,10 +66,17 @@ final class MemberLiveness {
         member.silentFromNanos = clock.getAsLong();
     }
 
-    /** Replaces the silent members with those that the leader has named. */
-    void adopt(List<String> silent) {
+    /**
+     * Replaces the silent members with those that the leader has named. This node is never among them, because no message
+     * would revoke that once it leads. Nor is the leader, although one of an earlier release may name itself.
+     */
+    void adopt(String leader, List<String> silent) {
         members.forEach(member -> member.owesAnswer = false);
-        silent.forEach(this::missed);
+        for (var name : silent) {
+            if (!name.equals(self) && !name.equals(leader)) {
+                missed(name);
+            }
+        }
     }
 
     /** Forgets all nodes except the named ones. */

@@ -87,8 +87,8 @@ public final class MessageFilter {
         this.identity = identity;
         this.roster = roster;
         this.guard = guard;
-        this.members =
-                new MemberLiveness(node::nowNanos, options.settings().timing().electionTimeoutMaxNanos());
+        this.members = new MemberLiveness(
+                node.nodeId(), node::nowNanos, options.settings().timing().electionTimeoutMaxNanos());
         this.leadership = core.status().leadership();
     }
 
@@ -192,7 +192,7 @@ public final class MessageFilter {
             decodingProblem = "";
             leaderHeardNanos = now;
             if (ofLeader instanceof RaftWire.RaftHeartbeat heartbeat) {
-                members.adopt(Objects.requireNonNullElse(heartbeat.silent(), List.of()));
+                members.adopt(src, Objects.requireNonNullElse(heartbeat.silent(), List.of()));
             }
         }
         return guard.examine(src, message) ? Verdict.PASS : Verdict.CONSUMED;
