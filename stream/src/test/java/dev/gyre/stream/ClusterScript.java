@@ -168,6 +168,12 @@ final class ClusterScript {
             run.client(MembershipAdminMessage.class).call(node, request, PAUSE);
         }
 
+        /** Sends a message from a member to the leader. */
+        void relay(MembershipAdminMessage message) {
+            var leader = Objects.requireNonNull(status().leader());
+            run.client().call("n0", new Machines.Command.Relay(leader, message), PAUSE);
+        }
+
         void send(String node, JobControl request) {
             run.client(JobControl.class).call(node, request, PAUSE);
         }

@@ -8,6 +8,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
+import dev.gyre.stream.node.MembershipAdminMessage;
 import dev.gyre.stream.node.MembershipAdminMessage.AddNode;
 import dev.gyre.stream.node.MembershipAdminMessage.RemoveNode;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +56,24 @@ class ElasticClusterTest {
                     assertThat(cluster.status("n3").workers()).containsExactly("n0", "n1", "n2", "n3");
                     assertThat(cluster.status().desiredWorkers()).isEqualTo(4);
                     assertThat(cluster.status().generation()).isEqualTo(1);
+                    assertThat(files.committed("out")).isEqualTo(counts(1, 2));
+                })
+                .play();
+    }
+
+    /** A change of leader during its admission leaves a node in this state. */
+    @Test
+    void memberOfOnlyTheJobsGroupJoinsThatOfTheSnapshots() {
+        script(3)
+                .withEmptyMachines()
+                .then(cluster -> {
+                    cluster.start("n3", job, NODES, "--join");
+                    cluster.relay(new MembershipAdminMessage.ChangeGroup("job", "n3", false, Optional.empty()));
+                })
+                .then(cluster -> cluster.send(new JobControl.Rescale(4)))
+                .then(cluster -> files.append("in", "b"))
+                .then(cluster -> {
+                    assertThat(cluster.status().workers()).contains("n3");
                     assertThat(files.committed("out")).isEqualTo(counts(1, 2));
                 })
                 .play();

@@ -10,6 +10,7 @@ import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.node.JobConsole;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobFlags;
+import dev.gyre.stream.node.MembershipAdminMessage;
 import dev.gyre.stream.node.NodesView;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,9 @@ final class Machines {
         record Drain() implements Command {}
 
         record Drained(boolean isDone) implements Command {}
+
+        /** Sends a message that only members may send. */
+        record Relay(String to, MembershipAdminMessage message) implements Command {}
     }
 
     /** Sets what a machine runs from its next start. */
@@ -79,8 +83,14 @@ final class Machines {
                 JobControl.class,
                 (NodeContext<JobControl, Void> own) ->
                         new JobConsole(own, job, new JobControl.JobGraphOk("", ""), () -> 0));
+        var members = node.networkFor(MembershipAdminMessage.class);
         return (event, network) -> {
-            if (event instanceof Event.Received<Command, Void>(var message)) {
+            if (!(event instanceof Event.Received<Command, Void>(var message))) {
+                return;
+            }
+            if (message.payload() instanceof Command.Relay(var to, var relayed)) {
+                members.send(to, relayed);
+            } else {
                 job.drain().whenDone(outcome -> network.reply(message, new Command.Drained(outcome.orThrow())));
             }
         };

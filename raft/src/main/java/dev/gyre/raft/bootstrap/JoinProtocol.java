@@ -216,10 +216,16 @@ public final class JoinProtocol<E> {
         return true;
     }
 
+    /**
+     * Returns whether a node may enter the group. Being a member of another group here suffices: a node that is not among
+     * the host's peers would otherwise stay out if the leader changes between its removal and its addition.
+     */
     private boolean isKnown(String other) {
         return node.nodeIds().contains(other)
                 || handler.isRejoining(other)
-                || (replica.isRunning() && replica.knownMembers().contains(other))
+                || (replica.isRunning()
+                        && (replica.knownMembers().contains(other)
+                                || node.peers().isMember(other)))
                 || initialMembers.all().contains(other)
                 || callers.contains(other);
     }

@@ -50,6 +50,8 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     /** How often a leader looks for learners to promote. A learner counts as caught up if it lags by less than this. */
     private static final Duration PROMOTION_INTERVAL = Duration.ofMillis(500);
 
+    private static final Outcome<MembershipAdminMessage> DONE = new Outcome.Ok<>(new MembershipAdminMessage.NodesOk());
+
     private final NodeContext<MembershipAdminMessage, Runnable> node;
     private final RaftGroups<?> groups;
     private final List<JobNode> jobs = new ArrayList<>();
@@ -215,7 +217,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         var errors = Outcomes.errors(outcomes);
         boolean isUnknown = !outcomes.stream().allMatch(outcome -> outcome instanceof Outcome.Failed);
         if (errors.isEmpty()) {
-            return new Outcome.Ok<>(new MembershipAdminMessage.NodesOk());
+            return DONE;
         }
         var reasons = errors.stream().map(RpcError::text).distinct().toList();
         return isUnknown
@@ -265,7 +267,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     /** Returns the outcome of a change that the leader has refused because this node is not a member. */
     private Outcome<MembershipAdminMessage> asNonMember(ChangeGroup change, boolean isUnknown) {
         if (change.isRemoval() && change.node().equals(node.nodeId())) {
-            return new Outcome.Ok<>(new MembershipAdminMessage.NodesOk());
+            return DONE;
         }
         return failed(
                 isUnknown ? ErrorCode.TIMEOUT : ErrorCode.TEMPORARILY_UNAVAILABLE,
@@ -297,28 +299,32 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     /** Carries out a step at the group's leader. */
     private Promise<MembershipAdminMessage> change(ChangeGroup change) {
         change.address().ifPresent(at -> node.peers().introduce(change.node(), at));
-        return status(change.group())
-                .map(status -> status.core().membership())
-                .flatMap(members -> target(members, change))
-                .map(target -> groups.changeMembership(change.group(), target)
-                        .<MembershipAdminMessage>map(members -> new MembershipAdminMessage.NodesOk()))
-                .orElseGet(() -> Promise.of(new Outcome.Ok<>(new MembershipAdminMessage.NodesOk())));
+        var members = status(change.group()).map(status -> status.core().membership());
+        if (members.isEmpty()) {
+            return Promise.of(DONE);
+        }
+        // A change that seems to be made already is submitted too. The group refuses it for good only once it is
+        // committed.
+        var target = target(members.get(), change);
+        return groups.changeMembership(change.group(), target).then(outcome -> {
+            boolean wasMade = target.equals(members.get())
+                    && outcome instanceof Outcome.Failed<Membership>(var error)
+                    && error.code().equals(ErrorCode.PRECONDITION_FAILED);
+            return Promise.of(wasMade ? DONE : outcome.map(changed -> new MembershipAdminMessage.NodesOk()));
+        });
     }
 
-    /** Returns the membership after the change, or nothing if the change has already been made. */
-    private static Optional<Membership> target(Membership members, ChangeGroup change) {
+    /** Returns the membership after the change. */
+    private static Membership target(Membership members, ChangeGroup change) {
         var id = change.node();
-        if (members.all().contains(id) != change.isRemoval()) {
-            return Optional.empty();
-        }
         var voters = new ArrayList<>(members.voters());
         var learners = new ArrayList<>(members.learners());
         if (change.isRemoval()) {
             voters.remove(id);
             learners.remove(id);
-        } else {
+        } else if (!members.all().contains(id)) {
             learners.add(id); // it asks for promotion when a voter's place is free
         }
-        return Optional.of(new Membership(voters, List.of(), learners));
+        return new Membership(voters, List.of(), learners);
     }
 }
