@@ -206,11 +206,13 @@ public final class Job {
     }
 
     private Job from(Savepoint first) {
-        return new Job(name, plan, types, initialValues, Optional.of(first), Optional.empty(), snapshotLocation, autoscaler);
+        return new Job(
+                name, plan, types, initialValues, Optional.of(first), Optional.empty(), snapshotLocation, autoscaler);
     }
 
     private Job lacking(String why) {
-        return new Job(name, plan, types, initialValues, Optional.empty(), Optional.of(why), snapshotLocation, autoscaler);
+        return new Job(
+                name, plan, types, initialValues, Optional.empty(), Optional.of(why), snapshotLocation, autoscaler);
     }
 
     private void requireNoLogSource() {
@@ -238,7 +240,8 @@ public final class Job {
      * @see dev.gyre.stream.autoscale.Autoscaler
      */
     public Job autoscaled(AutoscalerSettings settings) {
-        return new Job(name, plan, types, initialValues, savepoint, whyMissing, snapshotLocation, Optional.of(settings));
+        return new Job(
+                name, plan, types, initialValues, savepoint, whyMissing, snapshotLocation, Optional.of(settings));
     }
 
     /** Returns the settings given to {@link #autoscaled}, if any. */

@@ -289,14 +289,12 @@ public final class NodeLoop {
     }
 
     /** Returns the request that the node is serving, if any. */
-    @Nullable
-    Message<?> current() {
+    @Nullable Message<?> current() {
         return current;
     }
 
     /** Returns the sender of the request that the node is serving, if any. */
-    @Nullable
-    Principal currentSender() {
+    @Nullable Principal currentSender() {
         return currentSender;
     }
 

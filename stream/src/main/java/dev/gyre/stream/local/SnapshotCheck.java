@@ -74,6 +74,11 @@ public final class SnapshotCheck {
                         .orElseGet(() -> new BucketSnapshots(location, Background.INLINE)));
     }
 
+    /** Returns the check of a savepoint. One in a bucket is read with the default provider. */
+    public static SnapshotCheck of(Savepoint savepoint) {
+        return of(savepoint, Optional.empty());
+    }
+
     /**
      * Returns the check of a savepoint.
      *

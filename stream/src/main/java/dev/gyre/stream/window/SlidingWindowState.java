@@ -42,12 +42,10 @@ final class SlidingWindowState extends AlignedWindowState {
         final int hash;
         final TreeMap<Long, Slice> byStart = new TreeMap<>();
         /** The slice of the key's previous record, if that is known. */
-        @Nullable
-        Slice recent;
+        @Nullable Slice recent;
 
         /** The merged copies of all slices up to {@link #runningThrough}, or null. It is a cache, and is not stored. */
-        @Nullable
-        Object running;
+        @Nullable Object running;
 
         long runningThrough = Long.MIN_VALUE;
 
@@ -74,8 +72,7 @@ final class SlidingWindowState extends AlignedWindowState {
     }
 
     /** Returns the slices of a key, or null if it has none. */
-    @Nullable
-    KeySlices slicesOf(Object key, int hash) {
+    @Nullable KeySlices slicesOf(Object key, int hash) {
         return (KeySlices) byKey.get(key, hash);
     }
 
@@ -105,8 +102,7 @@ final class SlidingWindowState extends AlignedWindowState {
     }
 
     /** Returns the key whose next window is the earliest, if that ends at or before {@code time}, or else null. */
-    @Nullable
-    KeySlices firstDue(long time) {
+    @Nullable KeySlices firstDue(long time) {
         return queue.firstDue(time);
     }
 
