@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that the simulations detect planted bugs. An ordinary build runs the first mutants of each list, and only
+ * Tests that the simulations detect planted bugs. An ordinary build runs the first mutant of each list, and only
  * compiles the others. {@code -Dstream.mutants=common} runs them all. {@code -Dstream.mutants=all} adds the rare ones,
  * tries many more seeds, and prints how many each bug took.
  */
@@ -20,7 +20,7 @@ class StreamMutantsTest {
     private static final String SELECTION = System.getProperty("stream.mutants", "");
     private static final boolean IS_FULL = SELECTION.equals("all");
     /** How many mutants of each list are run. Each costs seconds, because the module is loaded and compiled anew. */
-    private static final int RUN_PER_LIST = SELECTION.isEmpty() ? 3 : Integer.MAX_VALUE;
+    private static final int RUN_PER_LIST = SELECTION.isEmpty() ? 1 : Integer.MAX_VALUE;
 
     private static final String RESCALES = "worker.RescaleRun";
     private static final String CRASHES = "JobRun";
