@@ -77,7 +77,7 @@ public final class Coordinator {
         planner.startFrom(savepoint);
     }
 
-    /** Has {@code gate} admit each entry before it is proposed. Call this before the first step. */
+    /** Sets the gate that must admit each entry before it is proposed. Call this before the first step. */
     public void passThrough(EntryGate gate) {
         planner.passThrough(gate);
     }
