@@ -118,7 +118,7 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
-          <!-- The class path of .ci/kubernetes. -->
+          <!-- The class path of .ci/kubernetes. A build without tests leaves it alone: it may use another local repository. -->
           <execution>
             <id>story</id>
             <phase>package</phase>
@@ -128,6 +128,7 @@
             <configuration>
               <outputFile>${project.build.directory}/test.classpath</outputFile>
               <regenerateFile>true</regenerateFile>
+              <skip>${maven.test.skip}</skip>
             </configuration>
           </execution>
         </executions>
