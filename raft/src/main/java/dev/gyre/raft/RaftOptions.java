@@ -207,8 +207,8 @@ public record RaftOptions<E>(
     /**
      * Returns a copy with which the group automatically takes back nodes that have lost their storage, one at a time.
      *
-     * <p>A node without a log asks the other nodes before it takes part. If they have entries, the leader removes it
-     * and adds it again as a learner, by committed membership changes. Any learner is promoted while the group has
+     * <p>A node without a log asks the other nodes before it takes part. If they have entries, the leader makes it
+     * a learner with an empty log, by committed membership changes. Any learner is promoted while the group has
      * fewer voters than it was founded with, so a spare node can also take the place of a voter that was removed. A
      * removed node is admitted again if it is started on an empty folder and the leader's host still lists it among the
      * cluster's nodes, or it is a member of another group of the leader's node.

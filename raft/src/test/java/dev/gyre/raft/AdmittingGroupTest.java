@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Admitting groups whose nodes lose their logs. {@code -Draft.join.seed=S -Draft.join.seeds=1} replays a seed. */
@@ -103,6 +104,25 @@ class AdmittingGroupTest {
                     });
             agree(seed, 10);
         }
+    }
+
+    /** If the node were out of the group for a moment, a leader that is elected just then would leave it out. */
+    @Test
+    void nodeThatLosesItsLogTwiceIsAMemberThroughout() {
+        var all = List.of("n0", "n1", "n2");
+        play(1, 3, EnumSet.noneOf(FaultKind.class), run -> {
+            run.after(Duration.ofSeconds(1), () -> propose(run, "n0"));
+            run.after(Duration.ofSeconds(2), () -> loseDisk(run, "n2"));
+            run.after(Duration.ofSeconds(5), () -> loseDisk(run, "n2"));
+        });
+        agree(1, 10);
+        assertThat(probes.at("n0").others.stream()
+                        .flatMap(event -> event instanceof RaftEvent.MembershipChanged<HostPut> changed
+                                ? Stream.of(changed.members())
+                                : Stream.empty()))
+                .anySatisfy(members -> assertThat(members.learners()).containsExactly("n2"))
+                .allSatisfy(members -> assertThat(members.all()).containsExactlyInAnyOrderElementsOf(all));
+        assertThat(members()).isEqualTo(Membership.of(all));
     }
 
     /** Two of three nodes have lost committed entries. Only the third has them, and it has no quorum alone. */

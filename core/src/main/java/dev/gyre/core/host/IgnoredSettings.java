@@ -102,8 +102,11 @@ final class IgnoredSettings {
                                 warnings.add("the variable " + name + " is ignored; did you mean GYRE_" + meant + "?"));
                 HostFlag.of("--" + name.substring(5).toLowerCase(Locale.ROOT).replace('_', '-'))
                         .filter(flag -> flag.scope() == Scope.SERVICE)
-                        .ifPresent(flag ->
-                                warnings.add("the variable " + name + " is ignored; use the flag " + flag.flag()));
+                        .ifPresent(flag -> warnings.add("the variable " + name
+                                + (flag == HostFlag.JOIN
+                                        ? " is read only by ClusterJob.run; otherwise"
+                                        : " is ignored;")
+                                + " use the flag " + flag.flag()));
             }
         }
     }

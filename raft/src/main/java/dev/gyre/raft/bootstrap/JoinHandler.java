@@ -6,36 +6,32 @@ import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.shared.EventLoop;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
- * The membership changes of the {@link JoinProtocol}: a leader removes a node that has lost its log, adds it again as a
- * learner, and promotes learners while there are fewer voters than at first.
+ * The membership changes of the {@link JoinProtocol}: a leader makes a node that has lost its log a learner,
+ * and promotes learners while there are fewer voters than at first.
  *
  * <p>A joining node repeats its request until it succeeds, and each request advances it by at least one step. No state
- * here needs to outlive the leader.
+ * here needs to outlive the leader. A member is never removed on the way: a later leader would not know that it was to
+ * be added again.
  */
 final class JoinHandler {
     private final EventLoop loop;
     private final JoiningReplica<?> replica;
     private final int targetVoters;
 
-    /** The incarnations of the nodes that this leader has added as learners after they were out of the group. */
-    private final TreeMap<String, Long> admitted = new TreeMap<>();
+    /** By node, the latest admission that this leader has prepared. */
+    private final TreeMap<String, Admission> admissions = new TreeMap<>();
 
-    /** The members that this leader has removed in order to add them again. */
-    private final TreeSet<String> rejoining = new TreeSet<>();
+    /** An admission of one incarnation of a node. It may be sent once {@code index} is committed in {@code term}. */
+    private record Admission(long incarnation, long term, long index) {}
 
     JoinHandler(EventLoop loop, JoiningReplica<?> replica, int targetVoters) {
         this.loop = loop;
         this.replica = replica;
         this.targetVoters = targetVoters;
-    }
-
-    boolean isRejoining(String node) {
-        return rejoining.contains(node);
     }
 
     /** Returns whether this node knows no members yet, or is a learner while a voter's place is free. */
@@ -67,7 +63,7 @@ final class JoinHandler {
     }
 
     /**
-     * Takes the next step for a node without a log: removes it, adds it as a learner, or admits it.
+     * Takes the next step for a node without a log: adds or demotes it, forgets its acknowledgements, or admits it.
      *
      * @param sendAdmission sends the admission, given this leader's term
      */
@@ -78,24 +74,30 @@ final class JoinHandler {
         // A promise completes within a step of the core, so the next change has to wait for a signal.
         Runnable nextStep = () -> admit(node, incarnation, sendAdmission);
         var members = members();
+        var status = replica.coreStatus();
+        long term = status.leadership().term();
+        var admission = admissions.get(node);
         if (!members.all().contains(node)) {
             replica.changeMembership(withLearner(members, node)).whenDone(outcome -> {
                 if (outcome instanceof Outcome.Ok) {
-                    admitted.put(node, incarnation);
-                    rejoining.remove(node);
+                    admissions.put(node, new Admission(incarnation, term, 0));
                     loop.signal(nextStep);
                 }
             });
-        } else if (Long.valueOf(incarnation).equals(admitted.get(node))) {
-            sendAdmission.accept(replica.coreStatus().leadership().term());
-        } else {
-            rejoining.add(node);
-            var others = members(minus(members.voters(), node), minus(members.learners(), node));
-            replica.changeMembership(others).whenDone(outcome -> {
+        } else if (admission != null && admission.incarnation() == incarnation && admission.term() == term) {
+            if (status.commitIndex() >= admission.index()) {
+                sendAdmission.accept(term);
+            }
+        } else if (members.isVoter(node)) {
+            var demoted = members(minus(members.voters(), node), plus(members.learners(), node));
+            replica.changeMembership(demoted).whenDone(outcome -> {
                 if (outcome instanceof Outcome.Ok) {
                     loop.signal(nextStep);
                 }
             });
+        } else {
+            replica.renewLearner(node)
+                    .ifPresent(index -> admissions.put(node, new Admission(incarnation, term, index)));
         }
     }
 

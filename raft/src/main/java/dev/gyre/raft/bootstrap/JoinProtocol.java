@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  *       group when all initial members have been heard or, after a timeout, a majority of the initial voters.
  *   <li><b>Late founders.</b> A node that is already in the group answers with {@link RaftKnown} and lists its
  *       cofounders. A cofounder that is still in the same incarnation has promised nothing, and founds the group too.
- *   <li><b>Rejoining.</b> Any other node enters as a new member. The leader's {@link JoinHandler} removes it by a
- *       committed change, which none of its votes or acknowledgements can have decided, adds it as a learner, and sends
+ *   <li><b>Rejoining.</b> Any other node enters as a new member. The leader's {@link JoinHandler} demotes it to a
+ *       learner, forgets its acknowledgements, commits an entry without its help, and sends
  *       {@link RaftAdmit} with the current term. The node starts with an empty log, no membership, and its vote in that
  *       term given to that leader. It therefore never votes in a term in which it may have voted before.
  * </ul>
@@ -217,12 +217,11 @@ public final class JoinProtocol<E> {
     }
 
     /**
-     * Returns whether a node may enter the group. Being a member of another group here suffices: a node that is not among
-     * the host's peers would otherwise stay out if the leader changes between its removal and its addition.
+     * Returns whether a node may enter the group. Being a member of another group here suffices, so that a node whose
+     * addition was interrupted enters the remaining groups by itself.
      */
     private boolean isKnown(String other) {
         return node.nodeIds().contains(other)
-                || handler.isRejoining(other)
                 || (replica.isRunning()
                         && (replica.knownMembers().contains(other)
                                 || node.peers().isMember(other)))

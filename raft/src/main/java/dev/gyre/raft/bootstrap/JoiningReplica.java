@@ -6,6 +6,7 @@ import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Status;
 import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.wire.Proposal;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -28,4 +29,7 @@ public interface JoiningReplica<E> {
 
     /** Starts a membership change; only a leader accepts one. */
     Promise<Membership> changeMembership(Membership target);
+
+    /** Forgets what a learner has acknowledged; see {@link dev.gyre.raft.core.RaftCore#renewLearner}. */
+    OptionalLong renewLearner(String learner);
 }

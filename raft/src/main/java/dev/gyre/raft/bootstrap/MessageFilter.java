@@ -153,6 +153,11 @@ public final class MessageFilter {
         return roster.addresses();
     }
 
+    /** Forgets what a member is known to have stored, because it has lost its log. */
+    public void forgetFloor(String member) {
+        roster.forgetFloor(member);
+    }
+
     /** Revises a leader's roster if it is out of date; see {@link RosterManager#refresh}. */
     public boolean refreshRoster(boolean tracksProgress) {
         return roster.refresh(tracksProgress);

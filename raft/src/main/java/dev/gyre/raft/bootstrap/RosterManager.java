@@ -87,6 +87,16 @@ final class RosterManager {
         return roster.member(member).map(Roster.Member::floor).orElse(Roster.Floor.NONE);
     }
 
+    /** Revises a leader's roster to have no floor for a member. A node that starts without a log is no old copy. */
+    void forgetFloor(String id) {
+        var status = core.status();
+        var listed = listMembers(status).stream()
+                .map(member ->
+                        member.id().equals(id) ? new Roster.Member(id, member.address(), Roster.Floor.NONE) : member)
+                .toList();
+        revise(status, listed);
+    }
+
     /** Stores a roster that a leader has sent, if it is newer than this node's. */
     void adopt(Roster sent) {
         if (sent.isNewerThan(roster)) {
@@ -173,7 +183,8 @@ final class RosterManager {
     }
 
     /** Returns the roster if it has to accompany a message of the core. */
-    @Nullable Roster attachmentFor(Message<?> message) {
+    @Nullable
+    Roster attachmentFor(Message<?> message) {
         boolean isDue = switch (message) {
             case Message.AppendEntries<?> append -> hasControlEntry(append.entries());
             case Message.InstallSnapshot<?> install -> true;

@@ -3,6 +3,7 @@ package dev.gyre.raft.core;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The role of the node that accepts proposals, replicates them and decides which entries are committed (thesis §3.5,
@@ -93,6 +94,19 @@ final class Leader<E> extends Role<E> {
 
     void requestNoOp() {
         isNoOpRequested = true;
+    }
+
+    /** See {@link RaftCore#renewLearner}. */
+    OptionalLong renewLearner(String learner) {
+        var membership = node.replica().membership();
+        if (change.isInProgress() || !membership.learners().contains(learner)) {
+            return OptionalLong.empty();
+        }
+        long nextIndex = node.replica().log().lastIndex() + 1;
+        peers.remove(learner);
+        peers.enter(membership, node.settings().limits(), nextIndex, node.now());
+        requestNoOp();
+        return OptionalLong.of(nextIndex);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.gyre.raft.core;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 
@@ -240,6 +241,17 @@ public final class RaftCore<E> {
         if (node.role() instanceof Leader<E> leader) {
             leader.requestNoOp();
         }
+    }
+
+    /**
+     * Makes a leader forget what a learner has acknowledged, because the learner has lost its log, and append a no-op in
+     * its next step. Once that is committed in this term, no decision depends on what the learner has lost.
+     *
+     * @return the index of the no-op, or empty if this node is not the leader, {@code learner} is not a learner, or a
+     *     membership change is in progress
+     */
+    public OptionalLong renewLearner(String learner) {
+        return node.role() instanceof Leader<E> leader ? leader.renewLearner(learner) : OptionalLong.empty();
     }
 
     /**

@@ -54,6 +54,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -458,6 +459,21 @@ public final class Group<E> implements JoiningReplica<E> {
         return refusal.isPresent()
                 ? unavailable(refusal.get())
                 : adminOperations.trackChange(target, step(new Input.ChangeMembership<>(target)));
+    }
+
+    @Override
+    public OptionalLong renewLearner(String learner) {
+        var parts = running;
+        if (parts == null || isStopped) {
+            return OptionalLong.empty();
+        }
+        var index = parts.core.renewLearner(learner);
+        if (index.isPresent()) {
+            parts.filter.forgetFloor(learner);
+            quiescence.wake();
+            step(new Input.Tick<>());
+        }
+        return index;
     }
 
     /** See {@code RaftService.transferLeadership}. */

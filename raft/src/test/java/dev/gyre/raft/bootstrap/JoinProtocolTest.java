@@ -19,6 +19,7 @@ import dev.gyre.raft.wire.RaftWire.RaftSeek;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,11 @@ class JoinProtocolTest {
 
         @Override
         public Promise<Membership> changeMembership(Membership target) {
+            throw new IllegalStateException();
+        }
+
+        @Override
+        public OptionalLong renewLearner(String learner) {
             throw new IllegalStateException();
         }
     }
