@@ -37,6 +37,11 @@ final class TypeRegistryBuilder {
         return new Types(byClass, byName, comparators);
     }
 
+    /** Returns the next free id. Zero is that of {@link Types#CHANGE}. */
+    private int nextId() {
+        return byName.size() + 1;
+    }
+
     private static IllegalArgumentException refused(String text) {
         return new IllegalArgumentException(text);
     }
@@ -47,7 +52,7 @@ final class TypeRegistryBuilder {
      * @param name the serialized name, or null for the simple name of the class
      */
     void add(Class<?> type, @Nullable String name) {
-        var known = byClass.get(type);
+        var known = type == Types.CHANGE.type() ? Types.CHANGE : byClass.get(type);
         if (known != null) {
             if (name != null && !known.name().equals(name)) {
                 throw refused(type.getName() + " cannot be registered as \"" + name
@@ -55,13 +60,13 @@ final class TypeRegistryBuilder {
                         + "\"; register it by name before any type that contains it");
             }
         } else if (type.isRecord()) {
-            var form = new RegisteredRecord(nameOf(type, name), type, byName.size());
+            var form = new RegisteredRecord(nameOf(type, name), type, nextId());
             put(form);
             for (var component : form.components()) {
                 follow(component.getGenericType(), "a component " + component.getName(), type);
             }
         } else if (type.isEnum()) {
-            put(new RegisteredType.Constants(nameOf(type, name), type, byName.size()));
+            put(new RegisteredType.Constants(nameOf(type, name), type, nextId()));
         } else if (type.isSealed() && Modifier.isAbstract(type.getModifiers()) && name == null) {
             for (var permitted : type.getPermittedSubclasses()) {
                 if (!isCoveredByCodec(permitted)) {
@@ -69,7 +74,7 @@ final class TypeRegistryBuilder {
                 }
             }
         } else if (RegisteredBean.obstacle(type).isEmpty() && BuiltIn.of(type) == BuiltIn.NONE) {
-            var form = new RegisteredBean(nameOf(type, name), type, byName.size());
+            var form = new RegisteredBean(nameOf(type, name), type, nextId());
             put(form);
             for (var field : form.fields()) {
                 follow(field.getGenericType(), "a field " + field.getName(), type);
@@ -91,7 +96,7 @@ final class TypeRegistryBuilder {
             throw refused(type.getTypeName() + " cannot have a codec, because arrays and primitives are built in;"
                     + " register a codec for the class of the elements, or for a class that wraps the value");
         }
-        put(new RegisteredType.Coded(nameOf(type, name), type, byName.size(), codec));
+        put(new RegisteredType.Coded(nameOf(type, name), type, nextId(), codec));
     }
 
     void add(String name, Comparator<?> comparator) {

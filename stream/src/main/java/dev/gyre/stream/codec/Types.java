@@ -1,6 +1,7 @@
 package dev.gyre.stream.codec;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.stream.api.Change;
 import java.lang.reflect.Modifier;
 import java.time.ZoneId;
 import java.util.Arrays;
@@ -48,7 +49,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code Optional} and its primitive forms, and {@code Map.Entry};
  *   <li>the lists, sets, maps and queues of {@code java.util} and {@code java.util.concurrent}, except for blocking
  *       queues, {@code IdentityHashMap}, {@code WeakHashMap} and {@code Properties};
- *   <li>Jackson's {@code JsonNode}.
+ *   <li>Jackson's {@code JsonNode};
+ *   <li>{@link Change}.
  * </ul>
  *
  * <p>A collection keeps its class, its order and its {@linkplain #withComparator comparator}, with two exceptions. A
@@ -75,6 +77,9 @@ import org.jspecify.annotations.Nullable;
  * value is read. See {@code docs/codecs.md}.
  */
 public final class Types {
+    /** Serialized like a registered record, under a name that leaves {@code Change} free for an application's class. */
+    static final RegisteredType CHANGE = new RegisteredRecord("gyre.Change", Change.class, 0);
+
     private static final Types BUILT_IN = new Types(new LinkedHashMap<>(), new TreeMap<>(), new TreeMap<>());
 
     private final Map<Class<?>, RegisteredType> byClass;
@@ -246,8 +251,9 @@ public final class Types {
     }
 
     /** Returns the registered form that applies to instances of exactly this class, or null if there is none. */
-    @Nullable RegisteredType form(Class<?> type) {
-        var form = byClass.get(type);
+    @Nullable
+    RegisteredType form(Class<?> type) {
+        var form = type == Change.class ? CHANGE : byClass.get(type);
         if (form != null || hierarchies.isEmpty()) {
             return form;
         }
@@ -287,7 +293,7 @@ public final class Types {
     }
 
     Optional<RegisteredType> named(String name) {
-        return Optional.ofNullable(byName.get(name));
+        return Optional.ofNullable(name.equals(CHANGE.name()) ? CHANGE : byName.get(name));
     }
 
     String names() {

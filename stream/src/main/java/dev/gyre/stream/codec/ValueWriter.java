@@ -43,7 +43,7 @@ public final class ValueWriter {
         this.types = types;
         this.out = out;
         this.where = where;
-        this.numbers = new int[types.registered()];
+        this.numbers = new int[types.registered() + 1];
     }
 
     /** Starts a new, independent sequence, which is appended to {@code next}. */
