@@ -43,6 +43,9 @@ public final class ObservedTypes {
     /** What has occurred at any position. */
     private final List<Occurrence> occurrences = new ArrayList<>();
 
+    /** By the name of a map state, the name of the position of its keys. */
+    private final Map<String, String> sortKeyPositions = new TreeMap<>();
+
     private int positions;
 
     /** Creates an empty collector for values. */
@@ -189,11 +192,21 @@ public final class ObservedTypes {
         }
 
         String name(Types types) {
-            return sample instanceof SubKey ? TypeTree.SUB_KEY : types.nameOf(sample);
+            return switch (sample) {
+                case SubKey<?, ?> key -> TypeTree.SUB_KEY;
+                case NamedState state -> TypeTree.STATES;
+                default -> types.nameOf(sample);
+            };
         }
 
         private void observeParts(Object value) {
             switch (value) {
+                case NamedState(var name, var sortKey, var content) -> {
+                    observePart(name, content);
+                    if (sortKey != null) {
+                        observePart(sortKeyPositions.computeIfAbsent(name, TypeTree::sortKeysOf), sortKey);
+                    }
+                }
                 case Record record -> {
                     for (var accessor : accessors) {
                         observePart(accessor.getName(), OpenComponents.read(accessor, record));

@@ -55,4 +55,9 @@ public interface StateBackend {
      * and are changed through it. The caller serializes such values itself.
      */
     SlotTable newResidentTable();
+
+    /** Creates an empty store for one key group of a process function. By default it is on the heap. */
+    default OrderedStore newStore(StoreLayout layout) {
+        return new HeapStore(layout);
+    }
 }

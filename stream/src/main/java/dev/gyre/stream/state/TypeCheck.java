@@ -56,7 +56,7 @@ public final class TypeCheck {
         NONE;
 
         Rule inside(String position) {
-            if (this == ALL || position.equals(TypeTree.MEMBER)) {
+            if (this == ALL || TypeTree.isLookedUp(position)) {
                 return ALL;
             }
             return this == NONE || position.equals(TypeTree.VALUE) ? NONE : NUMBERS;

@@ -27,6 +27,12 @@ final class TypeTree {
     /** The position of the values of a map. */
     static final String VALUE = "#value";
 
+    /** The type of a state that consists of {@link NamedState}s, each of which is a position. */
+    static final String STATES = "States";
+
+    /** Ends the name of the position of a map state's keys. */
+    private static final String SORT_KEYS = " #key";
+
     static final String SUB_KEY = "SubKey";
     static final String OUTER = "outer";
     static final String INNER = "inner";
@@ -41,6 +47,16 @@ final class TypeTree {
     /** Returns the name of a position in a list that is used as a key, and so is likely to be a tuple. */
     static String index(int index) {
         return "#" + index;
+    }
+
+    /** Returns the name of the position of the keys of a map state. */
+    static String sortKeysOf(String state) {
+        return state + SORT_KEYS;
+    }
+
+    /** Returns whether the values at a position are looked up by equality. */
+    static boolean isLookedUp(String position) {
+        return position.equals(MEMBER) || position.endsWith(SORT_KEYS);
     }
 
     /** Returns the names of the types at this position. */

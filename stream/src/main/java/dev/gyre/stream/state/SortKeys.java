@@ -1,0 +1,269 @@
+package dev.gyre.stream.state;
+
+import dev.gyre.stream.codec.BytesOut;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.time.temporal.TemporalAccessor;
+import java.util.Arrays;
+import java.util.Currency;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The order of the keys of map state, for all types that {@link dev.gyre.stream.exchange.KeyHash} allows.
+ *
+ * <p>The order is defined by a byte form: keys compare as their {@linkplain #encode encodings} do, byte by byte and
+ * unsigned. Only equal keys have equal encodings, and none is a prefix of another, so encodings can be concatenated. They
+ * cannot be decoded, and are never part of a snapshot. {@link #compare} gives the same order without encoding the common
+ * types.
+ */
+public final class SortKeys {
+    /** Ends a list or a string. It is lower than the first byte of any element or character. */
+    private static final int END = 0;
+
+    private static final int NULL = 1;
+    private static final int BOOLEAN = 2;
+    private static final int BYTE = 3;
+    private static final int SHORT = 4;
+    private static final int INTEGER = 5;
+    private static final int LONG = 6;
+    private static final int FLOAT = 7;
+    private static final int DOUBLE = 8;
+    private static final int BIG_INTEGER = 9;
+    private static final int BIG_DECIMAL = 10;
+    private static final int CHARACTER = 11;
+    private static final int STRING = 12;
+    private static final int LIST = 13;
+    private static final int OPTIONAL = 14;
+    private static final int ZONE = 15;
+    /** Any other class, which is followed by a hash of its name. */
+    private static final int OTHER = 16;
+
+    private static final ClassValue<Method[]> ACCESSORS = new ClassValue<>() {
+        @Override
+        protected Method[] computeValue(Class<?> type) {
+            return Arrays.stream(type.getRecordComponents())
+                    .map(SortKeys::accessor)
+                    .toArray(Method[]::new);
+        }
+    };
+
+    private SortKeys() {}
+
+    /**
+     * Compares two keys.
+     *
+     * @throws IllegalArgumentException if a part that decides the order has a type that is not allowed for keys
+     */
+    public static int compare(@Nullable Object a, @Nullable Object b) {
+        if (a instanceof Long x && b instanceof Long y) {
+            return Long.compare(x, y);
+        }
+        if (a instanceof String x && b instanceof String y) {
+            return x.compareTo(y);
+        }
+        return compareOther(a, b);
+    }
+
+    private static int compareOther(@Nullable Object a, @Nullable Object b) {
+        if (a instanceof Integer x && b instanceof Integer y) {
+            return Integer.compare(x, y);
+        }
+        if (a instanceof Record x && b instanceof Record y && x.getClass() == y.getClass()) {
+            for (var accessor : ACCESSORS.get(x.getClass())) {
+                int order = compare(OpenComponents.read(accessor, x), OpenComponents.read(accessor, y));
+                if (order != 0) {
+                    return order;
+                }
+            }
+            return 0;
+        }
+        if (a instanceof Double x && b instanceof Double y) {
+            return Double.compare(x, y);
+        }
+        if (a instanceof Instant x && b instanceof Instant y) {
+            return x.compareTo(y);
+        }
+        if (a instanceof List<?> x && b instanceof List<?> y) {
+            for (int i = 0; i < x.size() && i < y.size(); i++) {
+                int order = compare(x.get(i), y.get(i));
+                if (order != 0) {
+                    return order;
+                }
+            }
+            return Integer.compare(x.size(), y.size());
+        }
+        return Arrays.compareUnsigned(toBytes(a), toBytes(b));
+    }
+
+    /**
+     * Returns the byte form of a key.
+     *
+     * @throws IllegalArgumentException if the key, or a part of it, has a type that is not allowed for keys
+     */
+    public static byte[] toBytes(@Nullable Object key) {
+        var out = new BytesOut(32, BytesOut.MAX_BYTES);
+        encode(key, out);
+        return out.toBytes();
+    }
+
+    /**
+     * Appends the byte form of a key. Its first byte is neither 0 nor 255.
+     *
+     * @throws IllegalArgumentException if the key, or a part of it, has a type that is not allowed for keys
+     */
+    public static void encode(@Nullable Object key, BytesOut out) {
+        switch (key) {
+            case null -> out.writeByte(NULL);
+            case Long number -> number(LONG, number, out);
+            case String text -> {
+                out.writeByte(STRING);
+                text(text, out);
+            }
+            case Integer number -> number(INTEGER, number, out);
+            case Record record -> {
+                type(record.getClass(), out);
+                for (var accessor : ACCESSORS.get(record.getClass())) {
+                    encode(OpenComponents.read(accessor, record), out);
+                }
+            }
+            case List<?> list -> {
+                out.writeByte(LIST);
+                list.forEach(element -> encode(element, out));
+                out.writeByte(END);
+            }
+            case Boolean flag -> number(BOOLEAN, flag ? 1 : 0, out);
+            case Byte number -> number(BYTE, number, out);
+            case Short number -> number(SHORT, number, out);
+            case Character character -> number(CHARACTER, character, out);
+            case Float number -> number(FLOAT, sortable(number), out);
+            case Double number -> number(DOUBLE, sortable(number), out);
+            case BigInteger number -> decimal(BIG_INTEGER, new BigDecimal(number), out);
+            case BigDecimal number -> decimal(BIG_DECIMAL, number, out);
+            case Optional<?> optional -> {
+                out.writeByte(OPTIONAL);
+                encode(optional.orElse(null), out);
+            }
+            case ZoneId zone -> {
+                out.writeByte(ZONE);
+                text(zone.getId(), out);
+            }
+            default -> {
+                type(key instanceof Enum<?> constant ? constant.getDeclaringClass() : key.getClass(), out);
+                encode(partsOf(key), out);
+            }
+        }
+    }
+
+    /** Returns a simpler key that has the same order among the instances of a class. */
+    @SuppressWarnings("EnumOrdinal") // the natural order; it is not stored
+    private static @Nullable Object partsOf(Object key) {
+        return switch (key) {
+            case Enum<?> constant -> constant.ordinal();
+            case UUID id -> List.of(id.getMostSignificantBits(), id.getLeastSignificantBits());
+            case Instant instant -> List.of(instant.getEpochSecond(), instant.getNano());
+            case Duration duration -> List.of(duration.getSeconds(), duration.getNano());
+            case LocalDate date -> date.toEpochDay();
+            case LocalTime time -> time.toNanoOfDay();
+            case LocalDateTime time -> List.of(time.toLocalDate(), time.toLocalTime());
+            case OffsetDateTime time -> List.of(time.toInstant(), time.toLocalDateTime());
+            case ZonedDateTime time -> List.of(time.toInstant(), time.toLocalDateTime(), time.getZone());
+            case OffsetTime time -> time.atDate(LocalDate.EPOCH);
+            case Year year -> year.getValue();
+            case YearMonth month -> List.of(month.getYear(), month.getMonthValue());
+            case TemporalAccessor time when time.getClass().getPackageName().equals("java.time") -> time.toString();
+            case Period period -> List.of(period.getYears(), period.getMonths(), period.getDays());
+            case Currency currency -> currency.getCurrencyCode();
+            case Locale locale -> locale.toLanguageTag();
+            case OptionalInt number -> number.isPresent() ? number.getAsInt() : null;
+            case OptionalLong number -> number.isPresent() ? number.getAsLong() : null;
+            case OptionalDouble number -> number.isPresent() ? number.getAsDouble() : null;
+            default ->
+                throw new IllegalArgumentException(key.getClass().getName()
+                        + " cannot be used as a key of map state, because it has no defined order; use a number,"
+                        + " a string, an enum, a UUID, a date or time, or a record or list of these");
+        };
+    }
+
+    private static void type(Class<?> type, BytesOut out) {
+        out.writeByte(OTHER);
+        out.writeInt(type.getName().hashCode());
+    }
+
+    private static long sortable(double number) {
+        long bits = Double.doubleToLongBits(number);
+        return bits ^ ((bits >> 63) & Long.MAX_VALUE);
+    }
+
+    private static void number(int tag, long number, BytesOut out) {
+        out.writeByte(tag);
+        encodeLong(number, out);
+    }
+
+    /** Appends a number in one to nine bytes that sort like it: its sign and length, and then its significant bytes. */
+    public static void encodeLong(long number, BytesOut out) {
+        int length = (Long.SIZE + 7 - Long.numberOfLeadingZeros(number < 0 ? ~number : number)) / Byte.SIZE;
+        out.writeByte(number < 0 ? 0x7f - length : 0x80 + length);
+        for (int i = length - 1; i >= 0; i--) {
+            out.writeByte((int) (number >> (i * Byte.SIZE)));
+        }
+    }
+
+    /** Appends the characters in the order of {@link String#compareTo}: ASCII in one byte, and others in three. */
+    private static void text(String text, BytesOut out) {
+        for (int i = 0; i < text.length(); i++) {
+            char character = text.charAt(i);
+            if (character < 0x80) {
+                out.writeByte(character + 1);
+            } else {
+                out.writeByte(0x81);
+                out.writeByte(character >> Byte.SIZE);
+                out.writeByte(character);
+            }
+        }
+        out.writeByte(END);
+    }
+
+    /** Appends the sign, the magnitude's exponent and digits, inverted if negative, and the scale to break ties. */
+    private static void decimal(int tag, BigDecimal number, BytesOut out) {
+        int sign = number.signum();
+        number(tag, sign, out);
+        if (sign != 0) {
+            var magnitude = number.abs().stripTrailingZeros();
+            encodeLong(sign * ((long) magnitude.precision() - magnitude.scale()), out);
+            magnitude.unscaledValue().toString().chars().forEach(digit -> out.writeByte(sign < 0 ? ~digit : digit));
+            out.writeByte(sign < 0 ? ~END : END);
+        }
+        encodeLong(number.scale(), out);
+    }
+
+    private static Method accessor(RecordComponent component) {
+        var method = component.getAccessor();
+        if (!method.trySetAccessible()) {
+            throw new IllegalArgumentException("the components of the key "
+                    + component.getDeclaringRecord().getName()
+                    + " cannot be read; open its package to dev.gyre.stream in module-info.java");
+        }
+        return method;
+    }
+}
