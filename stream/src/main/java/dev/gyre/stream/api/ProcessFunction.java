@@ -1,5 +1,7 @@
 package dev.gyre.stream.api;
 
+import java.util.List;
+
 /**
  * A function that processes the records of a keyed stream with any number of states and event-time timers for each key,
  * like Flink's {@code KeyedProcessFunction}. See {@code docs/process.md} for a guide.
@@ -15,4 +17,16 @@ public interface ProcessFunction<K, T, O> extends KeyedProcess<K, O> {
      * @param record the record, which must not be modified
      */
     void onRecord(T record, ProcessContext<K, O> context);
+
+    /**
+     * Processes all records of the current key that have the same timestamp, if the input is in time order. Override this
+     * method to emit one net result for them. By default it passes each to {@link #onRecord}.
+     *
+     * @param records at least one record, in the order of the tie-break; the list is valid only during this call
+     */
+    default void onRecords(List<T> records, ProcessContext<K, O> context) {
+        for (int i = 0; i < records.size(); i++) {
+            onRecord(records.get(i), context);
+        }
+    }
 }

@@ -74,7 +74,8 @@ final class HeapStore implements OrderedStore {
         /** Whether the last snapshot has this map. Otherwise all of it is a change, and replaces any earlier map. */
         boolean isStored;
         /** The keys that have been put or removed since the map was stored, or null if there are none. */
-        @Nullable Set<Object> changedKeys;
+        @Nullable
+        Set<Object> changedKeys;
     }
 
     HeapStore(StoreLayout layout) {

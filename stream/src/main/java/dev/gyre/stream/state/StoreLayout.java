@@ -17,6 +17,9 @@ public record StoreLayout(String operator, List<Column> columns, List<String> dr
     /** The most columns. It lets a store keep a set of columns in a {@code long}. */
     public static final int MAX_COLUMNS = Long.SIZE;
 
+    /** The name under which the types of the payloads with negative tags are tracked. */
+    private static final String SECOND_INPUT = "(right input)";
+
     /** The structure of a column. */
     public enum Shape {
         /** At most one value per key. */
@@ -25,7 +28,7 @@ public record StoreLayout(String operator, List<Column> columns, List<String> dr
         MAP,
         /** A set of timers without payloads, which can be cancelled. */
         TIMERS,
-        /** Timers with payloads and unique tags, which are removed only in order. */
+        /** Timers with payloads and unique tags, which are removed only in order. Those of a second input have negative tags. */
         QUEUE
     }
 
@@ -75,7 +78,8 @@ public record StoreLayout(String operator, List<Column> columns, List<String> dr
             @Override
             public void addTimer(int column, long time, long tag, @Nullable Object value) {
                 if (value != null) {
-                    observe(column, null, value);
+                    var name = tag < 0 ? SECOND_INPUT : columns.get(column).name;
+                    states.observe(new NamedState(name, null, value));
                 }
             }
 
