@@ -8,6 +8,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.graph.FailedRecordPolicy;
 import dev.gyre.stream.graph.Graph;
+import dev.gyre.stream.graph.KeyOrder;
 import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.HandlerOperator;
@@ -472,7 +473,8 @@ public final class Stream<T> {
      * @see dev.gyre.stream.io.Sinks
      */
     public void sink(String name, Sink<? super T> sink) {
-        graph.sink(name, sink, errors.forSink(), errors.guardSink(graph, name, vertex));
+        var input = KeyOrder.before(graph, name, sink, vertex);
+        graph.sink(name, sink, errors.forSink(), errors.guardSink(graph, name, input));
     }
 
     /**

@@ -138,6 +138,19 @@ public interface Sink<T> {
     }
 
     /**
+     * Returns whether the destination must receive the records of each key in order even while a rescale moves the key,
+     * as one that keeps only the latest record does. The key is that of the last {@code keyBy} before the sink.
+     *
+     * <p>If so, the job holds back the records of a key that has moved until the snapshot after the rescale has been
+     * committed, and keeps them in that snapshot. The records must therefore have {@linkplain dev.gyre.stream.codec.Types
+     * types that the job can serialize}. The writer must keep the order of its own records, and implement
+     * {@link Writer#hasShown} if it writes in the background. The default implementation returns false.
+     */
+    default boolean needsOrderPerKey() {
+        return false;
+    }
+
+    /**
      * The information with which a writer is opened.
      *
      * @param worker the number of the worker; the numbers of a job's workers need not be consecutive

@@ -52,6 +52,10 @@ final class ControlEntryPlanner {
     private long failedSince;
     private Optional<Savepoint> initialSavepoint = Optional.empty();
     private boolean lacksSavepoint;
+    private boolean repeatsFinalSnapshot;
+    /** The first final snapshot that this leader has seen since the input ended, or 0. */
+    private long firstFinal;
+
     private EntryGate gate = EntryGate.OPEN;
     private Optional<String> clusterId = Optional.empty();
     /** For each snapshot that is being copied to a savepoint, the time until which it is retained. */
@@ -110,6 +114,10 @@ final class ControlEntryPlanner {
         lacksSavepoint = true;
     }
 
+    void repeatFinalSnapshot() {
+        repeatsFinalSnapshot = true;
+    }
+
     void nameCluster(String id) {
         clusterId = Optional.of(id);
     }
@@ -131,6 +139,7 @@ final class ControlEntryPlanner {
         generation.forget();
         minority.forget();
         retainsOnlyLast = false;
+        firstFinal = 0;
     }
 
     Optional<ControlEntry> next(long nowNanos) {
@@ -394,9 +403,14 @@ final class ControlEntryPlanner {
     private Optional<ControlEntry> requiredEntry() {
         if (state.areSourcesFinished() && heard.haveEnded()) {
             if (!state.isSnapshotLast()) {
+                firstFinal = 0;
                 return Optional.of(snapshot());
             }
             long last = state.lastCommitted().orElseThrow().snapshot();
+            firstFinal = firstFinal == 0 ? last : firstFinal;
+            if (repeatsFinalSnapshot && last == firstFinal && heard.haveShown(last)) {
+                return Optional.of(snapshot());
+            }
             return heard.haveShown(last)
                     ? Optional.of(new ControlEntry.Complete(state.generation(), last))
                     : Optional.empty();

@@ -82,6 +82,11 @@ public final class Coordinator {
         planner.passThrough(gate);
     }
 
+    /** Makes the job take its final snapshot twice, because the commit of the first may release more output. */
+    public void repeatFinalSnapshot() {
+        planner.repeatFinalSnapshot();
+    }
+
     /** Keeps this coordinator from starting a job that has never run, because it cannot read the job's savepoint. */
     public void lackSavepoint() {
         planner.lackSavepoint();

@@ -38,6 +38,7 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.Solicitation;
 import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.graph.KeyOrder;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.FrameTransport;
@@ -154,6 +155,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.startupMembership = new StartupMembership(node, settings);
         this.coordinator = new Coordinator(state, settings.control(), startupMembership.together());
         coordinator.nameCluster(node.random().nextLong());
+        if (KeyOrder.isKeptIn(settings.plan())) {
+            coordinator.repeatFinalSnapshot();
+        }
         this.jobLog = new JobLog(log, node.nodeId(), this::nodes, state, settings.startsTogether());
         this.initialSavepoint = new InitialSavepoint(node.nodeId(), state);
         var defaults = RaftSettings.defaults();

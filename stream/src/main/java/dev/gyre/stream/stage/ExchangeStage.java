@@ -293,6 +293,7 @@ public final class ExchangeStage extends Stage {
         for (int i = 0; i < chain.keyedOperators().size(); i++) {
             adopt(chain.keyedOperators().get(i), group, states.get(i));
         }
+        chain.movedIn(group);
         intake.arrived(group);
         silence.timersChanged();
     }
@@ -309,6 +310,7 @@ public final class ExchangeStage extends Stage {
     public void handedOver(int worker, long rescaleVersion, long watermark) {
         for (int group : intake.handedOver(worker, rescaleVersion, watermark)) {
             chain.keyedOperators().forEach(operator -> operator.open(group));
+            chain.movedIn(group);
         }
     }
 

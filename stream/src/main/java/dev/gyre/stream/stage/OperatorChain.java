@@ -20,6 +20,7 @@ import dev.gyre.stream.operator.FailedRecordSkipper;
 import dev.gyre.stream.operator.FanOut;
 import dev.gyre.stream.operator.IdleTimers;
 import dev.gyre.stream.operator.ItemTransport;
+import dev.gyre.stream.operator.KeyOrderGate;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.operator.Operator;
@@ -134,6 +135,15 @@ public record OperatorChain(
                 .filter(operator -> operator instanceof EventTimeOperator<?>)
                 .map(KeyedStateOperator::name)
                 .toList();
+    }
+
+    /** Notes that a rescale has moved a key group to this worker. */
+    void movedIn(int group) {
+        for (var operator : keyedOperators) {
+            if (operator instanceof KeyOrderGate gate) {
+                gate.movedIn(group);
+            }
+        }
     }
 
     /** Returns the operators with timers, from upstream to downstream. */
@@ -388,6 +398,11 @@ public record OperatorChain(
             if (operator instanceof KeyedStateOperator<?> grouped
                     && !chain.keyedOperators.contains(grouped)) { // an input port may be the next operator itself
                 chain.keyedOperators.add(grouped);
+            }
+            if (operator instanceof KeyOrderGate gate) {
+                chain.sinks.stream()
+                        .filter(sink -> sink.name().equals(gate.sink()))
+                        .forEach(sink -> sink.setGate(gate));
             }
             if (operator instanceof AbstractWatermarkGenerator generator) {
                 chain.watermarkGenerators.add(generator);

@@ -4,6 +4,7 @@ import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.operator.KeyOrderGate;
 import dev.gyre.stream.operator.Terminal;
 import java.util.Objects;
 
@@ -11,7 +12,7 @@ import java.util.Objects;
 public final class SinkOperator extends Terminal {
     private final String name;
     private final Sink.Writer<Object> writer;
-    private final NamedSinkWriter named;
+    private NamedSinkWriter named;
     private boolean waitsForSnapshots;
     private long written;
 
@@ -30,6 +31,11 @@ public final class SinkOperator extends Terminal {
 
     public String name() {
         return name;
+    }
+
+    /** Lets the gate before this sink follow its snapshots. Call this before the writer is used. */
+    void setGate(KeyOrderGate gate) {
+        named = new NamedSinkWriter(name, gate.watch(writer));
     }
 
     /** Returns the writer, wrapped so that its failures name the sink. */

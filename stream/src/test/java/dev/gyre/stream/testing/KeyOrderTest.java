@@ -1,0 +1,125 @@
+package dev.gyre.stream.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.core.simulation.FaultPlan;
+import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.Simulation;
+import dev.gyre.stream.Job;
+import dev.gyre.stream.JobException;
+import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.Keyed;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.control.Request;
+import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.node.JobMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a sink which needs the records of each key in order gets them so through rescales and recoveries. */
+class KeyOrderTest {
+    private static final int SEEDS = Integer.getInteger("keyOrder.seeds", 4);
+    private static final int KEYS = 32;
+
+    private record Ordered<T>(Sink<T> sink) implements Sink<T> {
+        @Override
+        public Writer<T> open(Context context) {
+            return sink.open(context);
+        }
+
+        @Override
+        public boolean needsOrderPerKey() {
+            return true;
+        }
+    }
+
+    private static Job counting(long records, Sink<Keyed<Long, Long>> sink) {
+        return Job.named(
+                "counts",
+                8,
+                flow -> flow.source("numbers", Sources.range(0, records, 2))
+                        .keyBy("key", number -> number % KEYS)
+                        .fold("count", 0L, (count, number) -> count + 1)
+                        .entries()
+                        .sink("counts", new Ordered<>(sink)));
+    }
+
+    private static List<List<Long>> byKey(List<Keyed<Long, Long>> committed) {
+        Map<Long, List<Long>> counts = new TreeMap<>();
+        committed.forEach(count ->
+                counts.computeIfAbsent(count.key(), key -> new ArrayList<>()).add(count.value()));
+        return List.copyOf(counts.values());
+    }
+
+    @Test
+    void recordsOfEachKeyAreCommittedOnceAndInOrder() {
+        var seeds = LongStream.rangeClosed(1, SEEDS).boxed().toList();
+        var counts = JobKit.<Keyed<Long, Long>>of(sink -> counting(50 * KEYS, sink))
+                .comparing(KeyOrderTest::byKey)
+                .assertExactlyOnce(Simulation.of(JobMessage.class, node -> (event, network) -> {})
+                        .seeds(seeds));
+
+        assertThat(counts)
+                .hasSize(KEYS)
+                .containsOnly(LongStream.rangeClosed(1, 50).boxed().toList());
+    }
+
+    /** The snapshot that follows the rescale is then a final one, and has output that is still held back. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 15, 30, 45, 60})
+    void jobCompletesWithAllOutputIfItsInputEndsDuringARescale(int delayMillis) {
+        long records = 25 * KEYS;
+        var sink = new MemorySink<Keyed<Long, Long>>();
+        var pace = new InputPace(new TreeMap<>(Map.of("numbers/0", records / 2, "numbers/1", records / 2)));
+        var job = new SimulatedJob(() -> counting(records, sink), pace);
+        var isAsked = new AtomicBoolean();
+
+        Simulation.of(JobMessage.class, job::startNode)
+                .faults(FaultPlan.NONE)
+                .latency(Latency.constant(Duration.ofMillis(30)))
+                .settle(Duration.ofSeconds(60))
+                .run(1, run -> {
+                    var rescale = new JobMessage.Asked(new Request.RescaleTo("near the end", 3));
+                    run.every(Duration.ofMillis(20), () -> {
+                        if (job.recordsRead() >= records - 64 && !isAsked.getAndSet(true)) {
+                            run.after(Duration.ofMillis(delayMillis), () -> {
+                                var unused = run.client().call("n0", rescale, Duration.ofSeconds(10));
+                            });
+                        }
+                    });
+                    job.awaitCompletion(run, "after a rescale");
+                });
+
+        assertThat(isAsked).isTrue();
+        assertThat(byKey(sink.committed()))
+                .hasSize(KEYS)
+                .containsOnly(LongStream.rangeClosed(1, 25).boxed().toList());
+    }
+
+    @Test
+    void recordThatCannotBeStoredFailsTheJobBeforeAnyRescale() throws InterruptedException {
+        record Unregistered(long number) {}
+        var job = Job.named(
+                "unregistered",
+                flow -> flow.source("numbers", Sources.range(0, 1))
+                        .keyBy("key", number -> number)
+                        .map(Unregistered::new)
+                        .sink("rows", new Ordered<>(context -> (value, time) -> {})));
+
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+            assertThatThrownBy(running::await)
+                    .isInstanceOf(JobException.class)
+                    .hasMessageContaining("\"rows\" has to store its records while a rescale moves their keys")
+                    .hasMessageContaining("flow.types(Unregistered.class)");
+        }
+    }
+}
