@@ -33,6 +33,11 @@ public final class EventTimeChecks {
         });
     }
 
+    /** Returns whether timestamps are assigned on every path from a source to {@code input}. */
+    public static boolean hasTimestamps(Vertex input) {
+        return sourceWithoutTimestamps(input).isEmpty();
+    }
+
     /**
      * Checks that {@code input} is in the stage of a source, where records can still be attributed to partitions.
      *

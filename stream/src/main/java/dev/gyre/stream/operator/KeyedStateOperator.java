@@ -117,6 +117,11 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         return name;
     }
 
+    /** Returns whether the operator depends on the watermark, which is then stored under its name. */
+    public boolean usesEventTime() {
+        return false;
+    }
+
     /** Creates the state of an empty key group. */
     protected abstract G create();
 
@@ -205,7 +210,8 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         }
     }
 
-    private @Nullable G owned(int group) {
+    /** Returns the state of a group for reading only, or null if this worker does not own the group. */
+    protected final @Nullable G owned(int group) {
         return groups[group] == null ? sealed[group] : groups[group];
     }
 

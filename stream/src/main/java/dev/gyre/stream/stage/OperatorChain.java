@@ -27,7 +27,6 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.state.DisplayText;
-import dev.gyre.stream.window.EventTimeOperator;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -132,7 +131,7 @@ public record OperatorChain(
     /** Returns the names of the windows, joins and timers, whose state includes a watermark. */
     public List<String> timedOperatorNames() {
         return keyedOperators.stream()
-                .filter(operator -> operator instanceof EventTimeOperator<?>)
+                .filter(KeyedStateOperator::usesEventTime)
                 .map(KeyedStateOperator::name)
                 .toList();
     }

@@ -175,6 +175,11 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
     abstract G create(long watermark);
 
     @Override
+    public final boolean usesEventTime() {
+        return true;
+    }
+
+    @Override
     protected final G create() {
         return create(watermark);
     }
