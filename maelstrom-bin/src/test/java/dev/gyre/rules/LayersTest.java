@@ -167,6 +167,7 @@ class LayersTest {
                 "stage",
                 "graph",
                 "manifest",
+                "process",
                 "window",
                 "operator",
                 "state",

@@ -1,9 +1,11 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.api.CoProcessFunction;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.KeyedFunction;
+import dev.gyre.stream.api.ProcessFunction;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Spans;
 import dev.gyre.stream.api.SubKey;
@@ -13,13 +15,18 @@ import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.FailedRecordPolicy;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Operators;
+import dev.gyre.stream.graph.ProcessVertexBuilder;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.operator.GuardedFunctions;
 import dev.gyre.stream.operator.InitialValues;
 import dev.gyre.stream.operator.Stateless;
+import dev.gyre.stream.process.Identity;
 import dev.gyre.stream.window.TtlFunction;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -384,6 +391,76 @@ public final class KeyedStream<K, T> {
                 stateful(name, new TtlFunction<>(EventTime.nanos(timeToLive), asKeyedFunction(function)));
         graph.declare(name, Declaration.of("keyed state with a time to live").free("time to live", timeToLive));
         return mapped;
+    }
+
+    /**
+     * Applies {@code function} to each record together with the states and timers of its key, and returns the stream of
+     * the values that it emits. This corresponds to Flink's {@code KeyedProcessFunction}. A function may keep values,
+     * sorted maps and lists, of which snapshots write only the changed entries, and may set any number of timers.
+     *
+     * <p>Records are passed to the function in the order of their arrival, including late ones; for the order of their
+     * timestamps, use {@link #byTime()}. They need timestamps only if the function uses timers or a time to live.
+     *
+     * @param name the name of the state; unique in the job
+     * @param <O> the type of the output
+     * @throws IllegalArgumentException if the function has two states of the same name
+     */
+    public <O> KeyedStream<K, O> process(String name, ProcessFunction<K, T, O> function) {
+        return TimeOrdered.add(new ProcessVertexBuilder(name, function), List.of(byTime()));
+    }
+
+    /**
+     * Applies {@code function} to the records of this stream, the left input, and of {@code right}, which share the states
+     * and timers of their key; otherwise like {@link #process(String, ProcessFunction)}. How the two inputs interleave may
+     * differ from run to run. For results that do not depend on it, use {@link #byTime()} on both.
+     *
+     * @param name the name of the state; unique in the job
+     * @param <R> the type of the right input's records
+     * @param <O> the type of the output
+     */
+    public <R, O> KeyedStream<K, O> process(
+            String name, KeyedStream<K, R> right, CoProcessFunction<K, T, R, O> function) {
+        return TimeOrdered.add(new ProcessVertexBuilder(name, function), List.of(byTime(), right.byTime()));
+    }
+
+    /** Returns the input for a process function. One with two inputs is an exchange itself. */
+    Vertex processInput(int inputs) {
+        if (errors.skips()) {
+            throw new IllegalArgumentException("onError(…) cannot be used before a process function, a table or time"
+                    + " order, because changes to their state cannot be undone: catch the exception in the function");
+        }
+        return inputs == 1 ? partitioned() : vertex;
+    }
+
+    /**
+     * Prepares to process the records of each key in the order of their timestamps. Call {@code process} on the result.
+     * Records with equal timestamps stay in the order of their arrival, which is repeatable only if they come from the
+     * same partition.
+     */
+    public TimeOrdered<K, T> byTime() {
+        return new TimeOrdered<>(this, Optional.empty());
+    }
+
+    /**
+     * Prepares to process the records of each key in the order of their timestamps, and those with equal timestamps in the
+     * order of {@code tieBreak}. Call {@code process} on the result.
+     */
+    public TimeOrdered<K, T> byTime(Comparator<? super T> tieBreak) {
+        return new TimeOrdered<>(this, Optional.of(tieBreak));
+    }
+
+    /**
+     * Returns the same records, sorted by timestamp within each key. Each record waits in the state until the watermark
+     * reaches its timestamp. Late records are dropped, and counted in the job's status. The order lasts until the next
+     * {@code keyBy}, so a fold or a stateful function that follows gives the same results however the input interleaves.
+     *
+     * @param name the name of the state; unique in the job
+     * @param tieBreak orders the records of one key that have equal timestamps
+     * @throws IllegalArgumentException if records of some source reach this operator without timestamps
+     */
+    public KeyedStream<K, T> inTimeOrder(String name, Comparator<? super T> tieBreak) {
+        var builder = new ProcessVertexBuilder(name, new Identity<>()).declaredAs(Declaration.of("time order"));
+        return TimeOrdered.add(builder.ordered(true), List.of(byTime(tieBreak)));
     }
 
     /**

@@ -33,8 +33,9 @@ public interface KeyedProcess<K, O> {
 
     /**
      * Handles the end of the input. This method is called once for each key that has state, after all records and
-     * timers. What it leaves in the state stays in the final snapshot, as do the timers that it sets. A durable job that
-     * later reads more input continues with them, and calls this method again at its next end.
+     * timers, and cannot set timers. What it leaves in the state stays in the final snapshot. A durable job that later reads
+     * more input continues with that state. At its next end, it calls this method for the keys that have had a record or a
+     * timer since.
      */
     default void onEnd(ProcessContext<K, O> context) {}
 

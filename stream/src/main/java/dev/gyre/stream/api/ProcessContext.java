@@ -46,7 +46,7 @@ public interface ProcessContext<K, O> extends Output<O> {
      * Sets a timer for the current key, unless it has one for that time already. A key may have any number of timers.
      * {@link KeyedProcess#onTimer} describes when they fire.
      *
-     * @throws IllegalStateException if the stream has no timestamps
+     * @throws IllegalStateException if the stream has no timestamps, or in {@link KeyedProcess#onEnd}
      * @throws IllegalArgumentException if a timer is firing, and {@code time} is not later than it
      */
     void setTimer(long time);

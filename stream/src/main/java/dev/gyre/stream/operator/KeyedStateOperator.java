@@ -386,18 +386,26 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     protected final void forEachOwned(int from, int to, Consumer<G> action) {
         checkFirstChange();
         for (int group = from; group < to; group++) {
-            if (sealed[group] != null && !awaitsKeyCheck) {
-                unseal(group);
-            }
-            var state = groups[group];
-            if (state != null) {
-                action.accept(state);
-            } else if (sealed[group] != null) { // stays sealed, so that the first key is still checked
-                preserve(group, sealed[group]);
-                unchanged.clear(group);
-                action.accept(sealed[group]);
+            if (owned(group) != null) {
+                action.accept(changeable(group));
             }
         }
+    }
+
+    /** Returns the state of an owned group, ready to be changed by something other than a record. */
+    protected final G changeable(int group) {
+        checkFirstChange();
+        var state = groups[group];
+        if (state != null) {
+            return state;
+        }
+        var kept = sealed[group];
+        if (kept == null || !awaitsKeyCheck) {
+            return unseal(group);
+        }
+        preserve(group, kept); // it stays sealed, so that the first key is still checked
+        unchanged.clear(group);
+        return kept;
     }
 
     @Override

@@ -1,0 +1,114 @@
+package dev.gyre.stream;
+
+import dev.gyre.stream.api.CoProcessFunction;
+import dev.gyre.stream.api.ProcessFunction;
+import dev.gyre.stream.graph.ProcessVertexBuilder;
+import dev.gyre.stream.graph.TimeOperators;
+import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.process.ProcessDefinition;
+import dev.gyre.stream.process.ProcessDefinition.Late;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A keyed stream whose records are to reach a function in the order of their timestamps, as returned by
+ * {@link KeyedStream#byTime()}. Each record waits in the operator's state until the watermark reaches its timestamp. The
+ * function is then called for the records and timers of each key in order of time, so its results do not depend on how
+ * partitions and inputs interleave, as long as no record is late.
+ *
+ * <p>A record is late if the watermark has already reached its timestamp. By default it is dropped, and counted in the
+ * job's status. The end of the input releases all records, but does not advance the watermark: if a durable job later
+ * reads more input, that may be earlier than records which the function has seen.
+ *
+ * <p>Instances are immutable: the methods that change a default return a new one.
+ *
+ * @param <K> the type of the keys
+ * @param <T> the type of the records
+ */
+public final class TimeOrdered<K, T> {
+    private final KeyedStream<K, T> stream;
+    private final ProcessDefinition.Input settings;
+    private final Optional<Consumer<KeyedStream<K, T>>> lateHandler;
+
+    TimeOrdered(KeyedStream<K, T> stream, Optional<Comparator<?>> tieBreak) {
+        this(stream, new ProcessDefinition.Input(tieBreak, Late.DROP), Optional.empty());
+    }
+
+    private TimeOrdered(
+            KeyedStream<K, T> stream,
+            ProcessDefinition.Input settings,
+            Optional<Consumer<KeyedStream<K, T>>> lateHandler) {
+        this.stream = stream;
+        this.settings = settings;
+        this.lateHandler = lateHandler;
+    }
+
+    /**
+     * Diverts late records to a separate stream, which has no watermarks before the end of the input.
+     *
+     * @param handler called by {@code process} with the stream of late records; it must use that stream, for example by
+     *     adding a sink
+     */
+    public TimeOrdered<K, T> lateTo(Consumer<KeyedStream<K, T>> handler) {
+        var diverting = new ProcessDefinition.Input(settings.tieBreak(), Late.DIVERT);
+        return new TimeOrdered<>(stream, diverting, Optional.of(handler));
+    }
+
+    /**
+     * Passes late records to the function as soon as they arrive. For them, {@code context.time() <=
+     * context.watermark()}. They are still counted as late.
+     *
+     * <p>If all inputs of a function do this, their waiting records are also released when they become
+     * {@linkplain Timestamps#idleAfter idle}. Earlier records that follow are then late.
+     */
+    public TimeOrdered<K, T> deliverLate() {
+        var delivering = new ProcessDefinition.Input(settings.tieBreak(), Late.DELIVER);
+        return new TimeOrdered<>(stream, delivering, Optional.empty());
+    }
+
+    /**
+     * Applies {@code function} to the records of each key in time order, and returns the stream of the values that it
+     * emits; otherwise like {@link KeyedStream#process(String, ProcessFunction)}.
+     *
+     * @param name the name of the state; unique in the job
+     * @throws IllegalArgumentException if records of some source reach this operator without timestamps
+     */
+    public <O> KeyedStream<K, O> process(String name, ProcessFunction<K, T, O> function) {
+        return add(new ProcessVertexBuilder(name, function).ordered(true), List.of(this));
+    }
+
+    /**
+     * Applies {@code function} to the records of this stream, the left input, and of {@code right}, merged in time order
+     * for each key, and returns the stream of the values that it emits. At equal times, right records come first.
+     *
+     * @param name the name of the state; unique in the job
+     * @throws IllegalArgumentException if records of some source reach this operator without timestamps
+     */
+    public <R, O> KeyedStream<K, O> process(
+            String name, TimeOrdered<K, R> right, CoProcessFunction<K, T, R, O> function) {
+        return add(new ProcessVertexBuilder(name, function).ordered(true), List.of(this, right));
+    }
+
+    /** Adds an operator with one or two inputs, and connects their handlers of late records. */
+    static <K, O> KeyedStream<K, O> add(ProcessVertexBuilder builder, List<TimeOrdered<K, ?>> inputs) {
+        for (var input : inputs) {
+            builder.input(input.stream.processInput(inputs.size()), input.settings);
+        }
+        var left = inputs.getFirst().stream;
+        var all = builder.addTo(left.graph());
+        if (inputs.stream().allMatch(input -> input.lateHandler.isEmpty())) {
+            return left.derive(all);
+        }
+        for (int side = 0; side < inputs.size(); side++) {
+            inputs.get(side).divertLate(all, side);
+        }
+        return left.derive(TimeOperators.onTime(left.graph(), all));
+    }
+
+    private void divertLate(Vertex all, int side) {
+        lateHandler.ifPresent(
+                handler -> handler.accept(stream.derive(TimeOperators.tooLate(stream.graph(), all, side))));
+    }
+}

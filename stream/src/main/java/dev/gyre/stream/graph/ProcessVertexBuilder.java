@@ -1,0 +1,110 @@
+package dev.gyre.stream.graph;
+
+import static dev.gyre.stream.graph.SpecialisedFactory.BACKEND;
+import static dev.gyre.stream.graph.SpecialisedFactory.GROUPS;
+
+import dev.gyre.stream.api.KeyedProcess;
+import dev.gyre.stream.manifest.Declaration;
+import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.operator.SpecialisedClass;
+import dev.gyre.stream.process.FunctionCalls;
+import dev.gyre.stream.process.ProcessDefinition;
+import dev.gyre.stream.process.ProcessOperator;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Adds the operator for a process function to a graph, and declares what its state depends on. */
+public final class ProcessVertexBuilder {
+    private final String name;
+    private final KeyedProcess<?, ?> function;
+    private final List<Vertex> inputs = new ArrayList<>();
+    private final List<ProcessDefinition.Input> settings = new ArrayList<>();
+    private boolean isOrdered;
+    private Declaration declaration = Declaration.of("process function");
+
+    /** Creates an operator for a function that only one worker uses. */
+    @FunctionalInterface
+    public interface PerWorkerFactory {
+        ProcessOperator create(KeyedProcess<?, ?> function, Vertex.Site site, Operator next);
+    }
+
+    /** Begins an operator without inputs, which gets its records in the order of their arrival. */
+    public ProcessVertexBuilder(String name, KeyedProcess<?, ?> function) {
+        this.name = name;
+        this.function = function;
+    }
+
+    /**
+     * Adds the left input, or after it the right one. An only input must have been partitioned by key already; two inputs
+     * are partitioned by the operator.
+     */
+    public ProcessVertexBuilder input(Vertex input, ProcessDefinition.Input inputSettings) {
+        inputs.add(input);
+        settings.add(inputSettings);
+        return this;
+    }
+
+    /** Sets whether the function gets its records in time order. */
+    public ProcessVertexBuilder ordered(boolean ordered) {
+        isOrdered = ordered;
+        return this;
+    }
+
+    /** Sets the kind and parameters of a built-in function. Those of its states are added to them. */
+    public ProcessVertexBuilder declaredAs(Declaration own) {
+        declaration = own;
+        return this;
+    }
+
+    /**
+     * Adds the operator, and returns its vertex. If an input diverts late records, they are among the output, and have to
+     * be separated with {@link TimeOperators#tooLate} and {@link TimeOperators#onTime}.
+     *
+     * @throws IllegalArgumentException if the operator needs timestamps and an input has none
+     */
+    public Vertex addTo(Graph graph) {
+        var factory = new SpecialisedFactory(
+                FunctionCalls.class, declare(graph), FunctionCopies.of(function), GROUPS, BACKEND);
+        if (inputs.size() == 1) {
+            return graph.stateful(name, factory, inputs.getFirst());
+        }
+        Vertex.PortsFactory ports = (site, next) -> {
+            var operator = (ProcessOperator) factory.create(site, next);
+            return List.of(operator, operator.rightInput());
+        };
+        return graph.join(name, ports, inputs.toArray(Vertex[]::new));
+    }
+
+    /**
+     * Declares the operator, but leaves it to the caller to add a vertex. The functions that the result is given must be of
+     * the class, and have the states, of this builder's function.
+     */
+    public PerWorkerFactory perWorker(Graph graph) {
+        var definition = declare(graph);
+        var copy = SpecialisedClass.of(FunctionCalls.class);
+        return (own, site, next) ->
+                (ProcessOperator) copy.create(definition, own, site.groups(), site.backend(), site.types(), next);
+    }
+
+    private ProcessDefinition declare(Graph graph) {
+        boolean hasTimestamps = inputs.stream().allMatch(EventTimeChecks::hasTimestamps);
+        var definition = ProcessDefinition.of(name, function, settings, isOrdered, hasTimestamps);
+        if (isOrdered || definition.hasExpiringState()) {
+            inputs.forEach(input -> EventTimeChecks.requireTimestamps(name, input));
+        }
+        var all = declaration
+                .fixed("inputs", inputs.size(), "its stored records would go to the wrong method")
+                .fixed(
+                        "order",
+                        isOrdered ? "event time" : "arrival",
+                        "its buffered records would be lost or overtaken");
+        for (var spec : definition.states()) {
+            all = all.fixed(spec.toString(), ProcessDefinition.kindOf(spec), "its stored contents would be misread");
+            if (spec.timeToLive().isPresent()) {
+                all = all.free("time to live of " + spec, spec.timeToLive().get());
+            }
+        }
+        graph.declare(name, all);
+        return definition;
+    }
+}

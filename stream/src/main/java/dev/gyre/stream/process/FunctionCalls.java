@@ -1,0 +1,87 @@
+package dev.gyre.stream.process;
+
+import dev.gyre.stream.api.CoProcessFunction;
+import dev.gyre.stream.api.KeyedProcess;
+import dev.gyre.stream.api.ProcessFunction;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.state.StateBackend;
+import java.util.List;
+
+/**
+ * The part of a {@link ProcessOperator} that calls the function and the next operator. Each vertex has a
+ * {@linkplain dev.gyre.stream.operator.SpecialisedClass copy} of this class, in which those calls have a single target.
+ */
+public final class FunctionCalls extends ProcessOperator {
+    private final KeyedProcess<Object, Object> function;
+    private final boolean hasTwoInputs;
+
+    public FunctionCalls(
+            ProcessDefinition definition,
+            KeyedProcess<Object, Object> function,
+            int groups,
+            StateBackend backend,
+            Types types,
+            Operator next) {
+        super(definition, function, groups, backend, types, next);
+        this.function = function;
+        this.hasTwoInputs = definition.inputs().size() == 2;
+    }
+
+    @SuppressWarnings("unchecked") // the typed streams guarantee that the records fit
+    private ProcessFunction<Object, Object, Object> ofOneInput() {
+        return (ProcessFunction<Object, Object, Object>) function;
+    }
+
+    @SuppressWarnings("unchecked") // the typed streams guarantee that the records fit
+    private CoProcessFunction<Object, Object, Object, Object> ofTwoInputs() {
+        return (CoProcessFunction<Object, Object, Object, Object>) function;
+    }
+
+    @Override
+    public void record(Object key, int hash, Object value, long time) {
+        if (admit(LEFT, key, hash, value, time)) {
+            callRecord(LEFT, value);
+        }
+    }
+
+    @Override
+    void callRecord(int side, Object record) {
+        if (!hasTwoInputs) {
+            ofOneInput().onRecord(record, this);
+        } else if (side == LEFT) {
+            ofTwoInputs().onLeft(record, this);
+        } else {
+            ofTwoInputs().onRight(record, this);
+        }
+    }
+
+    @Override
+    void callRecords(List<Object> lefts, List<Object> rights) {
+        if (hasTwoInputs) {
+            ofTwoInputs().onRecords(lefts, rights, this);
+        } else {
+            ofOneInput().onRecords(lefts, this);
+        }
+    }
+
+    @Override
+    void callTimer(long time) {
+        function.onTimer(time, this);
+    }
+
+    @Override
+    void callEnd() {
+        function.onEnd(this);
+    }
+
+    @Override
+    public void emit(Object value) {
+        emit(value, outputTime());
+    }
+
+    @Override
+    public void emit(Object value, long time) {
+        next.record(key(), countOutput(), value, time);
+    }
+}

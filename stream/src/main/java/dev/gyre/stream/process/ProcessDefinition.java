@@ -1,0 +1,151 @@
+package dev.gyre.stream.process;
+
+import dev.gyre.stream.api.KeyedProcess;
+import dev.gyre.stream.api.ProcessContext;
+import dev.gyre.stream.api.StateSpec;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.state.StoreLayout;
+import dev.gyre.stream.state.StoreLayout.Column;
+import dev.gyre.stream.state.StoreLayout.Shape;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/**
+ * Everything about a process operator that is the same at all workers, except for its function.
+ *
+ * @param name the name under which the state is stored
+ * @param states the states in use; the index of each is its column
+ * @param dropped the names of the states that are discarded on restore
+ * @param inputs one input, or the left and the right one
+ * @param hasTimestamps whether the records of all inputs have timestamps
+ * @param handlesEnd whether the function overrides {@link KeyedProcess#onEnd}, for which all keys have to be visited
+ */
+public record ProcessDefinition(
+        String name,
+        List<StateSpec<?>> states,
+        List<String> dropped,
+        List<Input> inputs,
+        boolean isOrdered,
+        boolean hasTimestamps,
+        boolean handlesEnd) {
+    /** The most states of a function. The other columns are the operator's own. */
+    private static final int MAX_STATES = StoreLayout.MAX_COLUMNS - 4;
+
+    /** The treatment of a late record, which is counted in any case. */
+    public enum Late {
+        DROP,
+        /** It is emitted as a {@link dev.gyre.stream.operator.LateRecord}. */
+        DIVERT,
+        /** It is passed to the function at once. */
+        DELIVER
+    }
+
+    /**
+     * The settings of one input.
+     *
+     * @param tieBreak orders the records of one key and timestamp; without it they stay in the order of their arrival
+     */
+    public record Input(Optional<Comparator<?>> tieBreak, Late late) {
+        /** An input without a tie-break, whose late records are dropped. */
+        public static final Input DEFAULT = new Input(Optional.empty(), Late.DROP);
+    }
+
+    /**
+     * Returns the definition for a function.
+     *
+     * @throws IllegalArgumentException if the function has too many states, or two of the same name
+     */
+    public static ProcessDefinition of(
+            String name, KeyedProcess<?, ?> function, List<Input> inputs, boolean isOrdered, boolean hasTimestamps) {
+        var states = new ArrayList<StateSpec<?>>();
+        var dropped = new ArrayList<String>();
+        var names = new TreeSet<String>();
+        for (var spec : function.states()) {
+            if (!names.add(spec.name())) {
+                throw new IllegalArgumentException("\"" + name + "\" has two states named \"" + spec.name()
+                        + "\": state is stored under these names, so rename one of them");
+            }
+            if (spec.kind() == StateSpec.Kind.DROPPED) {
+                dropped.add(spec.name());
+            } else {
+                states.add(spec);
+            }
+        }
+        if (states.size() > MAX_STATES) {
+            throw new IllegalArgumentException("\"" + name + "\" has " + states.size() + " states, but the limit is "
+                    + MAX_STATES + ": keep several of them in one map state");
+        }
+        return new ProcessDefinition(
+                name,
+                List.copyOf(states),
+                List.copyOf(dropped),
+                List.copyOf(inputs),
+                isOrdered,
+                hasTimestamps,
+                handlesEnd(function));
+    }
+
+    private static boolean handlesEnd(KeyedProcess<?, ?> function) {
+        try {
+            return function.getClass().getMethod("onEnd", ProcessContext.class).getDeclaringClass()
+                    != KeyedProcess.class;
+        } catch (NoSuchMethodException e) {
+            throw new IllegalStateException("every process function has an onEnd method", e);
+        }
+    }
+
+    /** Returns the stored name of a state's kind, which must never be reworded. */
+    public static String kindOf(StateSpec<?> spec) {
+        var kind = switch (spec.kind()) {
+            case VALUE -> "value";
+            case MAP -> "map";
+            case LIST -> "list";
+            case DROPPED -> throw new IllegalArgumentException(spec + " is dropped, and has no kind");
+        };
+        return spec.timeToLive().isPresent() ? kind + " with a time to live" : kind;
+    }
+
+    /** Returns whether the function has a state with a time to live. */
+    public boolean hasExpiringState() {
+        return states.stream().anyMatch(spec -> spec.timeToLive().isPresent());
+    }
+
+    /** Returns the column that marks the keys for which the end of the input was the function's last call. */
+    int endedColumn() {
+        return states.size();
+    }
+
+    /** Returns the column of the function's timers. */
+    int timerColumn() {
+        return states.size() + 1;
+    }
+
+    /** Returns the column of the timers that remove expired state. */
+    int sweepColumn() {
+        return states.size() + 2;
+    }
+
+    /** Returns the column of the records that wait for the watermark. It exists only if the input is ordered. */
+    int bufferColumn() {
+        return states.size() + 3;
+    }
+
+    StoreLayout layout(Types types) {
+        var columns = new ArrayList<Column>();
+        for (var spec : states) {
+            var shape = spec.kind() == StateSpec.Kind.VALUE ? Shape.VALUE : Shape.MAP;
+            columns.add(new Column(
+                    spec.name(), kindOf(spec), shape, spec.timeToLive().isPresent()));
+        }
+        columns.add(new Column("(ended)", "value", Shape.VALUE, false));
+        columns.add(new Column("(timers)", "set of timers", Shape.TIMERS, false));
+        columns.add(new Column("(expiry)", "set of timers", Shape.TIMERS, false));
+        if (isOrdered) {
+            columns.add(new Column("(input)", "queue", Shape.QUEUE, false));
+        }
+        return new StoreLayout(name, columns, dropped, types);
+    }
+}

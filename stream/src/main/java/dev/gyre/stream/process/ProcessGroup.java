@@ -1,0 +1,150 @@
+package dev.gyre.stream.process;
+
+import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.state.GroupState;
+import dev.gyre.stream.state.GroupStates;
+import dev.gyre.stream.state.IncrementalState;
+import dev.gyre.stream.state.ObservedTypes;
+import dev.gyre.stream.state.OrderedStore;
+import dev.gyre.stream.state.StoreSection;
+import java.util.Optional;
+
+/**
+ * The state of one key group of a {@link ProcessOperator}: a store and three numbers. The whole group and its changes are
+ * written alike, as the numbers followed by a {@link StoreSection}.
+ *
+ * <p>The numbers matter only together with the store's contents. A group whose store is empty or unchanged is therefore not
+ * written, and a restored operator receives the snapshot's watermark before any record.
+ */
+final class ProcessGroup implements GroupState, IncrementalState {
+    final OrderedStore store;
+
+    /** The store, or a frozen view of it. */
+    private final GroupState content;
+
+    /** The time up to which the group has been processed, if that is known to be later than the operator's watermark. */
+    long watermark = Operator.NO_TIME;
+
+    /** The highest timestamp of any record. */
+    long latest = Operator.NO_TIME;
+
+    /** The next number for a list element or a buffered record, which keeps them in the order of their addition. */
+    long sequence;
+
+    /** A time before which no timer or buffered record is due. It spares most groups any work for a watermark. */
+    long nextDue = Long.MIN_VALUE;
+
+    ProcessGroup(OrderedStore store) {
+        this(store, store);
+    }
+
+    private ProcessGroup(OrderedStore store, GroupState content) {
+        this.store = store;
+        this.content = content;
+    }
+
+    /** Adds a timer for the selected key. */
+    void addTimer(int column, long time, long tag) {
+        store.addTimer(column, time, tag, null);
+        nextDue = Math.min(nextDue, time);
+    }
+
+    /** Buffers a record of the selected key. The tags put the right input first, and each input in order of arrival. */
+    void buffer(int column, int side, Object record, long time) {
+        store.addTimer(column, time, side == ProcessOperator.RIGHT ? Long.MIN_VALUE + sequence++ : sequence++, record);
+        nextDue = Math.min(nextDue, time);
+    }
+
+    static int sideOf(OrderedStore.Timer buffered) {
+        return buffered.tag() < 0 ? ProcessOperator.RIGHT : ProcessOperator.LEFT;
+    }
+
+    /** Makes this group's numbers at least those of {@code other}, whose keys it may have received. */
+    void catchUp(ProcessGroup other) {
+        watermark = Math.max(watermark, other.watermark);
+        latest = Math.max(latest, other.latest);
+        sequence = Math.max(sequence, other.sequence);
+        nextDue = Long.MIN_VALUE;
+    }
+
+    /** Applies a section with the whole group or with changes. */
+    void read(ValueReader in) {
+        watermark = GroupStates.readLong(in);
+        latest = GroupStates.readLong(in);
+        sequence = GroupStates.readLong(in);
+        StoreSection.read(in, store.layout(), store);
+    }
+
+    private void writeNumbers(ValueWriter out) {
+        out.writeLong(watermark);
+        out.writeLong(latest);
+        out.writeLong(sequence);
+    }
+
+    @Override
+    public void write(ValueWriter out) {
+        writeNumbers(out);
+        content.write(out);
+    }
+
+    @Override
+    public void writeChanges(ValueWriter out) {
+        writeNumbers(out);
+        changes().writeChanges(out);
+    }
+
+    @Override
+    public Optional<ProcessGroup> freeze() {
+        return content.freeze().map(view -> {
+            var frozen = new ProcessGroup(store, view);
+            frozen.catchUp(this);
+            return frozen;
+        });
+    }
+
+    private IncrementalState changes() {
+        return (IncrementalState) content;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return content.isEmpty();
+    }
+
+    @Override
+    public long entryCount() {
+        return content.entryCount();
+    }
+
+    @Override
+    public void observeTypes(ObservedTypes keys, ObservedTypes states) {
+        content.observeTypes(keys, states);
+    }
+
+    @Override
+    public boolean hasFewChanges() {
+        return changes().hasFewChanges();
+    }
+
+    @Override
+    public boolean isAsWritten() {
+        return changes().isAsWritten();
+    }
+
+    @Override
+    public void observeChangedTypes(ObservedTypes keyTypes, ObservedTypes stateTypes) {
+        changes().observeChangedTypes(keyTypes, stateTypes);
+    }
+
+    @Override
+    public void recordFullSize(int bytes) {
+        changes().recordFullSize(bytes);
+    }
+
+    @Override
+    public void resetChanges() {
+        changes().resetChanges();
+    }
+}

@@ -1,0 +1,163 @@
+package dev.gyre.stream.process;
+
+import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.StateSpec;
+import dev.gyre.stream.codec.Types;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One state of the key at a {@link Cursor}. An operator has one view for each specification, so none is allocated per
+ * record.
+ *
+ * <p><b>Time to live.</b> A value that expires is stored together with its expiry time, and reads skip it from then on.
+ * Writing it also sets a timer at which the key's state is <em>swept</em>. These timers lie on a grid of half the time to
+ * live, so a write need not read anything, a key has only a few such timers, and sweeps visit an entry about three times.
+ */
+abstract sealed class StateView permits ValueView, MapView, ListView {
+    final StateSpec<?> spec;
+    final Cursor cursor;
+    final int column;
+
+    /** The time to live in nanoseconds, or 0 if there is none. */
+    private final long timeToLive;
+
+    private final int sweepColumn;
+
+    StateView(ProcessDefinition definition, int column, Cursor cursor) {
+        this.spec = definition.states().get(column);
+        this.cursor = cursor;
+        this.column = column;
+        this.timeToLive = spec.timeToLive().map(EventTime::nanos).orElse(0L);
+        this.sweepColumn = definition.sweepColumn();
+    }
+
+    static StateView of(ProcessDefinition definition, int column, Cursor cursor, Types types) {
+        return switch (definition.states().get(column).kind()) {
+            case VALUE -> new ValueView(definition, column, cursor, types);
+            case MAP -> new MapView(definition, column, cursor);
+            case LIST -> new ListView(definition, column, cursor);
+            case DROPPED -> throw new IllegalArgumentException("a dropped state has no column");
+        };
+    }
+
+    /** Returns a copy of the whole state as a value, a map or a list, or empty if there is nothing in it. */
+    abstract Optional<Object> contents();
+
+    /** Returns whether the key has nothing in this state, or only what has expired. */
+    abstract boolean isEmpty();
+
+    /** Returns the tag of the timers that sweep this state. Unlike the column, it is the same in every run. */
+    final long sweepTag() {
+        return spec.name().hashCode();
+    }
+
+    /** Removes what has expired. */
+    void sweep() {
+        var entry = seek(null, true, true);
+        while (timeToLive > 0 && entry != null) {
+            entry = seek(entry.getKey(), true, false);
+        }
+    }
+
+    /** Returns the stored form of a value that is being written, and arranges for its removal if it expires. */
+    final Object toStored(Object value) {
+        Objects.requireNonNull(value, "the state must not be null");
+        if (timeToLive == 0) {
+            return value;
+        }
+        long expiry = EventTime.plus(cursor.time, timeToLive);
+        long step = Math.max(1, timeToLive / 2);
+        long offset = (cursor.hash * 0x9e3779b97f4a7c15L) >>> 2; // so that keys are not all swept at once
+        long wait = Math.floorMod(offset % step - Math.floorMod(expiry, step), step);
+        cursor.group.addTimer(sweepColumn, EventTime.plus(expiry, wait), sweepTag());
+        return Map.entry(expiry, value);
+    }
+
+    /** Reverses {@link #toStored}, or returns null if there is no value or it has expired. */
+    final @Nullable Object fromStored(@Nullable Object stored) {
+        if (timeToLive == 0 || stored == null) {
+            return stored;
+        }
+        var expiring = (Map.Entry<?, ?>) stored;
+        return (Long) expiring.getKey() <= cursor.time ? null : expiring.getValue();
+    }
+
+    /** Finds the nearest entry that has not expired, and removes those on the way so that they are passed only once. */
+    final Map.@Nullable Entry<Object, Object> seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
+        var entry = cursor.store.seek(column, from, isAscending, isInclusive);
+        while (timeToLive > 0 && entry != null) {
+            var value = fromStored(entry.getValue());
+            if (value != null) {
+                return Map.entry(entry.getKey(), value);
+            }
+            if (!cursor.isEnding) {
+                cursor.store.remove(column, entry.getKey());
+            }
+            entry = cursor.store.seek(column, entry.getKey(), isAscending, false);
+        }
+        return entry;
+    }
+
+    /** Returns the number of entries that have not expired. */
+    final long count() {
+        if (timeToLive == 0) {
+            return cursor.store.size(column);
+        }
+        long count = 0;
+        for (var entry = seek(null, true, true); entry != null; entry = seek(entry.getKey(), true, false)) {
+            count++;
+        }
+        return count;
+    }
+
+    /** An iterator that looks for each entry only when it is asked for it, and so tolerates any change. */
+    final class Walk<E> implements Iterator<E> {
+        private final boolean isAscending;
+        private final Function<Map.Entry<Object, Object>, E> element;
+        /** The key of the last entry that was returned or, before the first, where to start. */
+        private @Nullable Object position;
+
+        private boolean hasStarted;
+        private Map.@Nullable Entry<Object, Object> found;
+
+        Walk(@Nullable Object from, boolean isAscending, Function<Map.Entry<Object, Object>, E> element) {
+            this.position = from;
+            this.isAscending = isAscending;
+            this.element = element;
+        }
+
+        @Override
+        public boolean hasNext() {
+            if (found == null) {
+                found = seek(position, isAscending, !hasStarted);
+            }
+            return found != null;
+        }
+
+        @Override
+        public E next() {
+            var entry = hasNext() ? found : null;
+            if (entry == null) {
+                throw new NoSuchElementException(spec + " has no more entries");
+            }
+            found = null;
+            position = entry.getKey();
+            hasStarted = true;
+            return element.apply(entry);
+        }
+
+        @Override
+        public void remove() {
+            if (!hasStarted) {
+                throw new IllegalStateException("next() has not been called");
+            }
+            cursor.store.remove(column, Objects.requireNonNull(position));
+        }
+    }
+}
