@@ -299,9 +299,14 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     /** Carries out a step at the group's leader. */
     private Promise<MembershipAdminMessage> change(ChangeGroup change) {
         change.address().ifPresent(at -> node.peers().introduce(change.node(), at));
+        if (!groups.names().contains(change.group())) {
+            return Promise.of(DONE);
+        }
         var members = status(change.group()).map(status -> status.core().membership());
         if (members.isEmpty()) {
-            return Promise.of(DONE);
+            return Promise.of(failed(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    node.nodeId() + " has restarted, and has not opened the group " + change.group() + " yet"));
         }
         // A change that seems to be made already is submitted too. The group refuses it for good only once it is
         // committed.

@@ -1,0 +1,39 @@
+package dev.gyre.stream.node;
+
+import static org.mockito.ArgumentMatchers.contains;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Event;
+import dev.gyre.core.Message;
+import dev.gyre.core.Network;
+import dev.gyre.core.NodeContext;
+import dev.gyre.raft.RaftGroups;
+import dev.gyre.stream.node.MembershipAdminMessage.ChangeGroup;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class MembershipAdminServiceTest {
+    private final NodeContext<MembershipAdminMessage, Runnable> node = mock(RETURNS_DEEP_STUBS);
+    private final Network<MembershipAdminMessage> network = mock();
+    private final RaftGroups<?> groups = mock();
+    private final Message<MembershipAdminMessage> request = mock();
+
+    /** The sender believes that this node leads the group, but it has restarted since. */
+    @Test
+    void nodeThatIsStillReadingItsLogDoesNotConfirmAChange() {
+        when(node.network()).thenReturn(network);
+        when(groups.names()).thenReturn(List.of("job"));
+        when(groups.status("job")).thenReturn(Optional.empty());
+        when(request.payload()).thenReturn(new ChangeGroup("job", "n2", true, Optional.empty()));
+
+        new MembershipAdminService(node, groups).step(new Event.Received<>(request), network);
+
+        verify(network).reply(eq(request), eq(ErrorCode.TEMPORARILY_UNAVAILABLE), contains("has not opened the group"));
+    }
+}
