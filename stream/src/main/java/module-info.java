@@ -3,6 +3,7 @@
  * opens no sockets, except in {@code dev.gyre.stream.http}, which serves a running job over HTTP.
  */
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // gyre-rocksdb is built after this module
 module dev.gyre.stream {
     requires transitive dev.gyre.raft;
     requires java.management;
@@ -23,7 +24,10 @@ module dev.gyre.stream {
     exports dev.gyre.stream.snapshot;
     exports dev.gyre.stream.testing;
     exports dev.gyre.stream.writeahead;
+    exports dev.gyre.stream.state to
+            dev.gyre.rocksdb;
 
+    uses dev.gyre.stream.state.DiskState.Provider;
     uses dev.gyre.stream.snapshot.Bucket.Provider;
 
     opens dev.gyre.stream.control to

@@ -416,7 +416,7 @@ public final class ClusterJob {
             Settings settings,
             LongSupplier records) {
         var groups = RaftGroups.embed(node);
-        var built = withLocationOfLaunch(job.apply(node));
+        var built = withLocationOfLaunch(job.apply(node)).withStateOfLaunch();
         var launch = new Launch(built, settings, JobFlags.in(node.arguments(), System.getenv()), "");
         return new JobConsole(node, launch.embedNode(node, groups, membership(node, groups)), graph(built), records);
     }

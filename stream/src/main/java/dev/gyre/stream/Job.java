@@ -157,6 +157,34 @@ public final class Job {
         return new Job(name, plan, types, initialValues, savepoint, whyMissing, Optional.of(location), autoscaler);
     }
 
+    /**
+     * Returns a copy of this job that keeps its keyed state in {@code storage} while it runs, as a {@link LocalJob} or
+     * as a {@link ClusterJob}. With RocksDB, the state may be larger than the heap; its snapshots must then go to a
+     * folder or a bucket.
+     *
+     * <p>The environment variable {@code GYRE_STATE} takes precedence in {@link LocalJob#start} and in
+     * {@link ClusterJob#run}. See {@code docs/connectors/rocksdb.md}.
+     *
+     * @throws IllegalStateException if the storage is RocksDB, and {@code gyre-rocksdb} is not on the class path or
+     *     does not support this platform
+     * @throws IllegalArgumentException if its cache would take more than half of the heap
+     */
+    public Job stateIn(StateStorage storage) {
+        var stored = plan.withDisk(storage.open(types));
+        return new Job(name, stored, types, initialValues, savepoint, whyMissing, snapshotLocation, autoscaler);
+    }
+
+    /** Returns this job with the storage of state that the environment names, or unchanged if it names none. */
+    Job withStateOfLaunch() {
+        var variable = "GYRE_STATE";
+        var text = System.getenv().getOrDefault(variable, "").strip();
+        try {
+            return text.isEmpty() ? this : stateIn(StateStorage.of(text));
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new IllegalArgumentException(variable + ": " + e.getMessage(), e);
+        }
+    }
+
     /** Returns the location given to {@link #snapshotsIn}, if any. */
     Optional<SnapshotLocation> snapshotLocation() {
         return snapshotLocation;
@@ -285,7 +313,7 @@ public final class Job {
      * }</pre>
      *
      * <p>The method compares the savepoint's manifest with this job, and decodes all stored state with this job's types,
-     * as a start does. It blocks meanwhile, and needs enough heap for the state of the largest operator. It cannot see
+     * as a start does. It blocks meanwhile, and needs room for the state of the largest operator in the job's {@linkplain #stateIn storage}. It cannot see
      * which types the job's functions return, so a changed key type may be refused only when records arrive.
      *
      * @param savepoint a folder that {@link LocalJob#savepoint} or a cluster's savepoint request has written

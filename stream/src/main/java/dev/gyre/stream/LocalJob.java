@@ -424,7 +424,7 @@ public final class LocalJob implements AutoCloseable {
                 throw refusal;
             });
         }
-        var started = new LocalJob(job, settings, isInBucket);
+        var started = new LocalJob(job.withStateOfLaunch(), settings, isInBucket);
         try {
             if (!started.lifecycle.awaitWorkers(TIMEOUT)) {
                 throw new IllegalStateException(

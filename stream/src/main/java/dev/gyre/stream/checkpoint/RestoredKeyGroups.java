@@ -17,7 +17,6 @@ import dev.gyre.stream.state.StateTypeSignature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -39,8 +38,8 @@ final class RestoredKeyGroups {
     private final Types types;
     private final RestoredLocations locations;
     private final Function<String, StateTypeSignature> signatures;
-    /** By operator and key group, the serialized sections: the whole state, followed by changes. */
-    private final TreeMap<String, NavigableMap<Integer, List<byte[]>>> sections = new TreeMap<>();
+    /** By operator, the groups that have yet to be loaded. */
+    private final TreeMap<String, StoredGroups> sections = new TreeMap<>();
 
     private final TreeMap<String, Mode> modes = new TreeMap<>();
     private final TreeMap<String, Long> movedKeys = new TreeMap<>();
@@ -50,6 +49,8 @@ final class RestoredKeyGroups {
 
     private boolean isFromEarlierRun;
     private boolean rekeysAll;
+    private boolean awaitsStore;
+    private Optional<RuntimeException> readFailure = Optional.empty();
 
     /** The treatment of an operator's stored groups. */
     private enum Mode {
@@ -91,13 +92,25 @@ final class RestoredKeyGroups {
     }
 
     void add(Section section, byte[] bytes) {
-        sectionsOf(section.operator())
-                .computeIfAbsent(section.group(), first -> new ArrayList<>())
-                .add(bytes);
+        sectionsOf(section.operator()).add(section.group(), bytes);
     }
 
-    private NavigableMap<Integer, List<byte[]>> sectionsOf(String operator) {
-        return sections.computeIfAbsent(operator, first -> new TreeMap<>());
+    /** Adds a group that is read when it is needed. The end of each such read has to be reported to {@link #fetched}. */
+    void addLater(Section section, long bytes, StoredGroups.Fetcher fetcher) {
+        sectionsOf(section.operator()).addLater(section.group(), bytes, fetcher);
+    }
+
+    void fetched(Optional<RuntimeException> failure) {
+        awaitsStore = false;
+        readFailure = readFailure.or(() -> failure);
+    }
+
+    boolean awaitsStore() {
+        return awaitsStore && readFailure.isEmpty();
+    }
+
+    private StoredGroups sectionsOf(String operator) {
+        return sections.computeIfAbsent(operator, first -> new StoredGroups());
     }
 
     void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
@@ -126,7 +139,10 @@ final class RestoredKeyGroups {
     }
 
     boolean openSome(long maxBytes) {
-        for (long bytes = 0; bytes < maxBytes && !loaders.isEmpty(); ) {
+        if (readFailure.isPresent()) {
+            throw readFailure.get();
+        }
+        for (long bytes = 0; bytes < maxBytes && !loaders.isEmpty() && !awaitsStore; ) {
             var loader = loaders.element();
             bytes += loader.step();
             if (loader.isDone) {
@@ -165,7 +181,7 @@ final class RestoredKeyGroups {
         private final String name;
         private final Assignment assignment;
         private final int worker;
-        private final NavigableMap<Integer, List<byte[]>> stored;
+        private final StoredGroups stored;
         private Mode mode;
         /** The lowest group that has not been scanned. */
         private int unscanned;
@@ -189,36 +205,49 @@ final class RestoredKeyGroups {
                 return scanNext();
             }
             if (unopened < assignment.groups()) {
-                return open(unopened++);
+                boolean isRead = mode == Mode.LOAD && stored.has(unopened) && assignment.owner(unopened) == worker;
+                return isRead && !isAvailable(unopened) ? 0 : open(unopened++);
             }
-            if (mode == Mode.REKEY && !stored.isEmpty()) {
-                return rekeyNext();
+            var left = stored.firstFrom(0);
+            if (left.isPresent() && mode == Mode.REKEY) {
+                return isAvailable(left.get()) ? rekey(left.get()) : 0;
             }
-            if (!stored.isEmpty()) {
-                throw cannotRekey("in key group " + stored.lastKey());
+            if (left.isPresent()) {
+                throw cannotRekey("in key group " + left.get());
             }
             operator.endRestore(mode == Mode.REKEY);
             isDone = true;
             return 0;
         }
 
+        private boolean isAvailable(int group) {
+            awaitsStore = !stored.fetch(group);
+            return !awaitsStore;
+        }
+
         private long scanNext() {
-            var next = stored.ceilingEntry(unscanned);
-            if (next == null) {
+            var next = stored.firstFrom(unscanned);
+            if (next.isEmpty()) {
                 mode = Mode.LOAD;
                 return 0;
             }
-            unscanned = next.getKey() + 1;
-            var state = decode(next.getKey(), next.getValue());
+            int group = next.get();
+            if (!isAvailable(group)) {
+                return 0;
+            }
+            unscanned = group + 1;
+            var chain = stored.peek(group);
+            var state = decode(group, chain);
             operator.observeStored(state);
-            if (misplacedKey(next.getKey(), state).isPresent()) {
+            if (misplacedKey(group, state).isPresent()) {
                 mode = Mode.REKEY;
             }
-            return size(next.getValue());
+            state.discard();
+            return size(chain);
         }
 
         private long open(int group) {
-            var chain = mode == Mode.LOAD ? stored.remove(group) : null;
+            var chain = mode == Mode.LOAD && stored.has(group) ? take(group) : null;
             if (assignment.owner(group) != worker) {
                 return 0;
             }
@@ -239,12 +268,19 @@ final class RestoredKeyGroups {
             return size(chain);
         }
 
-        private long rekeyNext() {
-            var next = stored.pollFirstEntry();
-            var state = decode(next.getKey(), next.getValue());
+        private long rekey(int group) {
+            var chain = take(group);
+            var state = decode(group, chain);
             operator.observeStored(state);
-            movedKeys.merge(name, operator.rekey(next.getKey(), state), Long::sum);
-            return size(next.getValue());
+            movedKeys.merge(name, operator.rekey(group, state), Long::sum);
+            state.discard();
+            return size(chain);
+        }
+
+        private List<byte[]> take(int group) {
+            var chain = stored.peek(group);
+            stored.remove(group);
+            return chain;
         }
 
         /** Returns a key that does not belong to the group in which it is stored. */

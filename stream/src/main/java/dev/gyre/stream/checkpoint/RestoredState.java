@@ -95,6 +95,15 @@ public final class RestoredState {
         }
     }
 
+    RestoredKeyGroups keyGroups() {
+        return keyGroups;
+    }
+
+    /** Returns whether {@link #openSome} cannot continue until the store has delivered a key group. */
+    public boolean awaitsStore() {
+        return keyGroups.awaitsStore();
+    }
+
     /**
      * Keeps the lowest watermark of a stage. A worker that joined at the end of the input has none, which format 1
      * stores as the final watermark; both are ignored.

@@ -33,6 +33,7 @@ public final class StateRestorer {
     private final RestoredState restored;
 
     private Optional<RuntimeException> incompatibility = Optional.empty();
+    private Optional<Runnable> onGroupRead = Optional.empty();
 
     /**
      * Creates a reader of the snapshot that {@code started} names.
@@ -55,6 +56,16 @@ public final class StateRestorer {
         if (isFromEarlierRun) {
             restored.markFromEarlierRun();
         }
+    }
+
+    /**
+     * Leaves the key groups in the store until {@link RestoredState#openSome} needs them, so that only a few are in memory
+     * at a time. That method then throws the failures of these reads.
+     *
+     * @param onRead is run whenever the state may have stopped {@linkplain RestoredState#awaitsStore waiting}
+     */
+    public void readGroupsOnDemand(Runnable onRead) {
+        onGroupRead = Optional.of(onRead);
     }
 
     /**
@@ -98,7 +109,14 @@ public final class StateRestorer {
             boolean isMine = workers.get(parts.size() % workers.size()) == workerId;
             var reads = new BoundedReads();
             for (var chain : IncrementalSnapshotIndex.chains(part.sections())) {
-                if (sections.test(chain.getFirst().section())) {
+                var section = chain.getFirst().section();
+                if (!sections.test(section)) {
+                    continue;
+                }
+                if (onGroupRead.isPresent() && section.group() != Section.NO_GROUP) {
+                    long bytes = chain.stream().mapToLong(SectionRef::length).sum();
+                    restored.keyGroups().addLater(section, bytes, onRead -> fetch(part, chain, onRead));
+                } else {
                     reads.add(() -> read(part, chain, isMine));
                 }
             }
@@ -111,6 +129,17 @@ public final class StateRestorer {
             } else {
                 onFailed.accept(failure(errors.getFirst()));
             }
+        });
+    }
+
+    private void fetch(SnapshotPart part, List<SectionRef> chain, Consumer<List<byte[]>> onRead) {
+        Promise.all(chain.stream().map(part::read).toList()).whenDone(all -> {
+            var errors = Outcomes.errors(all.orThrow());
+            if (errors.isEmpty()) {
+                onRead.accept(all.orThrow().stream().map(Outcome::orThrow).toList());
+            }
+            restored.keyGroups().fetched(errors.stream().findFirst().map(this::failure));
+            onGroupRead.orElseThrow().run();
         });
     }
 

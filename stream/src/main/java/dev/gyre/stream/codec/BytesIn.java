@@ -90,6 +90,11 @@ public final class BytesIn {
         }
     }
 
+    /** Skips all bytes that have not been read. */
+    public void skipRest() {
+        at = end;
+    }
+
     /** Restricts reading to the next {@code length} bytes, and returns the previous limit for {@link #restore}. */
     int limit(int length) {
         int before = end;

@@ -59,6 +59,15 @@ final class TypeTags {
     /** A result of {@code Collections.newSetFromMap}, as the map that backs it. */
     static final byte SET_FROM_MAP = 36;
 
+    /**
+     * The number, name and shape of a type for the {@link #DECLARED} values that follow. It is not a value itself, but
+     * precedes one.
+     */
+    static final byte DECLARE = 37;
+
+    /** A value of a registered type, preceded by the number from its {@link #DECLARE}. See {@link DetachedCodec}. */
+    static final byte DECLARED = 38;
+
     /** This constant and the next three are the shapes of registered types. */
     static final int RECORD = 0;
 

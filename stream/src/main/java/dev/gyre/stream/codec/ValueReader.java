@@ -10,7 +10,9 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.AbstractMap;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,13 +34,23 @@ public final class ValueReader {
 
     private static final int MAX_NANO = 999_999_999;
 
+    private static final Written[] NO_TYPES = {};
+
     private final Types types;
     private final BytesIn in;
     private final List<Written> defined = new ArrayList<>();
+    /** By id, the types of the {@link DetachedCodec} in this process that wrote the input; otherwise empty. */
+    private final @Nullable Written[] local;
+
+    /** By number, the types that the input has declared. Each is resolved when it is used, since it may never be. */
+    private Map<Long, Supplier<Written>> declared = Map.of();
+
     private int depth;
 
     /** A registered type in the form in which the input defines it. */
-    private sealed interface Written {
+    sealed interface Written {
+        RegisteredType form();
+
         /** A record that was written with the first {@code components} of its current components. */
         record OfRecord(RegisteredRecord form, int components) implements Written {}
 
@@ -54,8 +67,27 @@ public final class ValueReader {
 
     /** Creates a reader. {@code in} must be positioned at the first value that the writer wrote. */
     public ValueReader(Types types, BytesIn in) {
+        this(types, in, NO_TYPES);
+    }
+
+    ValueReader(Types types, BytesIn in, @Nullable Written[] local) {
         this.types = types;
         this.in = in;
+        this.local = local;
+    }
+
+    /** Returns a type in the form in which this process writes it. */
+    static Written current(RegisteredType form) {
+        return switch (form) {
+            case RegisteredRecord record ->
+                new Written.OfRecord(record, record.names().size());
+            case RegisteredBean bean ->
+                new Written.OfBean(
+                        bean, bean.names().stream().map(bean.names()::indexOf).toList());
+            case RegisteredType.Constants constants ->
+                constants(Arrays.stream(constants.all()).map(Enum::name).toList(), constants);
+            case RegisteredType.Coded coded -> new Written.OfCodec(coded);
+        };
     }
 
     /**
@@ -90,6 +122,7 @@ public final class ValueReader {
             case TypeTags.INSTANT, TypeTags.DURATION, TypeTags.LOCAL_DATE, TypeTags.CALENDAR_TIME -> time(tag, at);
             case TypeTags.EMPTY -> Optional.empty();
             case TypeTags.JDK_VALUE -> JdkValues.read(in);
+            case TypeTags.DECLARE -> readAfterDeclarations();
             default -> nested(tag, at);
         };
     }
@@ -160,6 +193,7 @@ public final class ValueReader {
             case TypeTags.JSON -> JsonTrees.read(this);
             case TypeTags.DEFINE -> registered(define(), at);
             case TypeTags.USE -> registered(used(at), at);
+            case TypeTags.DECLARED -> registered(declared(at), at);
             default -> throw in.malformed(at, "unknown type tag " + (tag & 0xff));
         };
         depth--;
@@ -261,26 +295,70 @@ public final class ValueReader {
         return defined.get((int) number);
     }
 
+    private @Nullable Object readAfterDeclarations() {
+        if (declared.isEmpty()) {
+            declared = new HashMap<>();
+        }
+        do {
+            declared.put(in.readVarint(), definition());
+        } while (in.skip(TypeTags.DECLARE));
+        return read();
+    }
+
+    private Written declared(int at) {
+        long number = in.readVarint();
+        var own = number >= 0 && number < local.length ? local[(int) number] : null;
+        if (own != null) {
+            return own;
+        }
+        var definition = declared.get(number);
+        if (definition == null) {
+            throw in.malformed(at, "type number " + Long.toUnsignedString(number) + " has not been declared");
+        }
+        return definition.get();
+    }
+
     private Written define() {
+        var written = definition().get();
+        defined.add(written);
+        return written;
+    }
+
+    /** Reads the name and the shape of a type. The result looks it up among the registered ones on its first call. */
+    private Supplier<Written> definition() {
         int at = in.offset();
         var name = in.readString();
         int shape = in.readByte();
+        boolean hasNames = shape == TypeTags.RECORD || shape == TypeTags.BEAN || shape == TypeTags.ENUM;
+        var names = hasNames ? names() : List.<String>of();
+        return new Supplier<>() {
+            private @Nullable Written resolved;
+
+            @Override
+            public Written get() {
+                if (resolved == null) {
+                    resolved = resolve(name, shape, names, at);
+                }
+                return resolved;
+            }
+        };
+    }
+
+    private Written resolve(String name, int shape, List<String> names, int at) {
         var form = types.named(name)
                 .orElseThrow(() -> in.malformed(
                         at,
                         "\"" + name + "\" is not among the types that this job has registered (" + types.names()
                                 + "); register it with flow.types(…), or if its class has been renamed,"
                                 + " with flow.types(\"" + name + "\", …)"));
-        var written = switch (shape) {
-            case TypeTags.RECORD -> record(names(), as(RegisteredRecord.class, "a record", form, at), at);
-            case TypeTags.BEAN -> bean(names(), as(RegisteredBean.class, "a JavaBean", form, at), at);
-            case TypeTags.ENUM -> constants(names(), as(RegisteredType.Constants.class, "an enum", form, at));
+        return switch (shape) {
+            case TypeTags.RECORD -> record(names, as(RegisteredRecord.class, "a record", form, at), at);
+            case TypeTags.BEAN -> bean(names, as(RegisteredBean.class, "a JavaBean", form, at), at);
+            case TypeTags.ENUM -> constants(names, as(RegisteredType.Constants.class, "an enum", form, at));
             case TypeTags.CODED ->
                 new Written.OfCodec(as(RegisteredType.Coded.class, "a class with a codec", form, at));
             default -> throw in.malformed(at, "unknown kind of type " + shape);
         };
-        defined.add(written);
-        return written;
     }
 
     private List<String> names() {

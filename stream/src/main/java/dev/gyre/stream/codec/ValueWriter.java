@@ -29,6 +29,13 @@ public final class ValueWriter {
     /** For each type id, the type's number in this sequence, counted from 1; or 0 if it has not occurred. */
     private final int[] numbers;
 
+    /** The codec that this writer belongs to, which refers to types by their ids; or null. */
+    private final @Nullable DetachedCodec detached;
+
+    /** Whether equal values must have equal bytes. */
+    private boolean isCanonical;
+
+    private boolean isForHeapEstimate;
     private int defined;
     private int depth;
     private @Nullable Class<?> lastClass;
@@ -40,10 +47,45 @@ public final class ValueWriter {
      * @param where describes the origin of the values in error messages, such as the name of an operator
      */
     public ValueWriter(Types types, BytesOut out, String where) {
+        this(types, out, where, null);
+    }
+
+    ValueWriter(Types types, BytesOut out, String where, @Nullable DetachedCodec detached) {
+        this.detached = detached;
         this.types = types;
         this.out = out;
         this.where = where;
         this.numbers = new int[types.registered() + 1];
+    }
+
+    /** Returns a writer whose output serves only to estimate how much of the heap some state takes. */
+    public static ValueWriter forHeapEstimate(Types types, BytesOut out) {
+        var writer = new ValueWriter(types, out, "an estimate of its size");
+        writer.isForHeapEstimate = true;
+        return writer;
+    }
+
+    /** Returns whether this is a writer {@link #forHeapEstimate}, to which state on disk writes nothing. */
+    public boolean isForHeapEstimate() {
+        return isForHeapEstimate;
+    }
+
+    void redirect(BytesOut next, boolean canonical) {
+        out = next;
+        isCanonical = canonical;
+        depth = 0;
+    }
+
+    /** Appends bytes that a {@link DetachedCodec} has written, after it has declared its types to this writer. */
+    public void append(byte[] bytes, int offset, int length) {
+        out.append(bytes, offset, length);
+    }
+
+    void declare(RegisteredType form) {
+        out.writeByte(TypeTags.DECLARE);
+        out.writeVarint(form.id());
+        out.writeString(form.name());
+        writeShape(form);
     }
 
     /** Starts a new, independent sequence, which is appended to {@code next}. */
@@ -103,7 +145,7 @@ public final class ValueWriter {
 
     void writeDouble(double number) {
         out.writeByte(TypeTags.DOUBLE);
-        out.writeDouble(number);
+        out.writeDouble(isCanonical && Double.isNaN(number) ? Double.NaN : number);
     }
 
     void writeText(@Nullable String text) {
@@ -126,7 +168,11 @@ public final class ValueWriter {
     @SuppressWarnings("EnumOrdinal") // the names are written too, in ordinal order
     private void writeRegistered(RegisteredType form, Object value) {
         int number = numbers[form.id()];
-        if (number == 0) {
+        if (detached != null) {
+            detached.used(form);
+            out.writeByte(TypeTags.DECLARED);
+            out.writeVarint(form.id());
+        } else if (number == 0) {
             numbers[form.id()] = ++defined;
             out.writeByte(TypeTags.DEFINE);
             out.writeString(form.name());
@@ -185,7 +231,7 @@ public final class ValueWriter {
             case Short number -> writeNumber(TypeTags.SHORT, number);
             case Float number -> {
                 out.writeByte(TypeTags.FLOAT);
-                out.writeInt(Float.floatToRawIntBits(number));
+                out.writeInt(isCanonical ? Float.floatToIntBits(number) : Float.floatToRawIntBits(number));
             }
             case Character character -> {
                 out.writeByte(TypeTags.CHARACTER);
@@ -198,6 +244,12 @@ public final class ValueWriter {
             case long[] numbers -> {
                 out.writeByte(TypeTags.LONGS);
                 PrimitiveArrays.writeLongs(numbers, out);
+            }
+            case List<?> list
+            when isCanonical -> {
+                enter(value.getClass());
+                writeAll(TypeTags.LIST, list);
+                depth--;
             }
             default -> {
                 enter(value.getClass());

@@ -8,9 +8,12 @@ import dev.gyre.stream.manifest.Program;
 import dev.gyre.stream.operator.BatchLoop;
 import dev.gyre.stream.operator.SourceOutput;
 import dev.gyre.stream.operator.SpecialisedClass;
+import dev.gyre.stream.state.DiskState;
 import dev.gyre.stream.state.HeapBackend;
+import dev.gyre.stream.state.StateBackend;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -30,6 +33,8 @@ public final class Plan {
     private final TreeMap<Integer, StagePlan> byRoot = new TreeMap<>();
     private final List<Vertex> vertices;
     private final Program program;
+    private final Optional<DiskState> disk;
+    private final StateBackend backend;
     private int edges;
 
     /**
@@ -51,6 +56,8 @@ public final class Plan {
      * @param program the description of the vertices for snapshots
      */
     public Plan(List<Vertex> vertices, Types types, Program program) {
+        this.disk = Optional.empty();
+        this.backend = HeapBackend.INSTANCE;
         this.types = types;
         this.program = program;
         this.groups = program.manifest().keyGroups();
@@ -65,6 +72,33 @@ public final class Plan {
         }
     }
 
+    private Plan(Plan other, Optional<DiskState> disk, StateBackend backend) {
+        this.disk = disk;
+        this.backend = backend;
+        this.types = other.types;
+        this.program = other.program;
+        this.groups = other.groups;
+        this.vertices = other.vertices;
+        this.edges = other.edges;
+        stages.addAll(other.stages);
+        byRoot.putAll(other.byRoot);
+    }
+
+    /** Returns the same plan for workers that keep their state in {@code storage}, or on the heap if it is empty. */
+    public Plan withDisk(Optional<DiskState> storage) {
+        return new Plan(this, storage, backend);
+    }
+
+    /** Returns the storage that each worker opens for {@link #withBackend}, or empty if state is on the heap. */
+    public Optional<DiskState> disk() {
+        return disk;
+    }
+
+    /** Returns the same plan with operators that obtain their tables from {@code other}, and not from the heap. */
+    public Plan withBackend(StateBackend other) {
+        return new Plan(this, disk, other);
+    }
+
     /** Returns the same plan with each source replaced by what {@code replacement} returns for its name and itself. */
     public Plan withSources(BiFunction<String, Source<?>, Source<?>> replacement) {
         var copies = new ArrayList<Vertex>();
@@ -75,12 +109,12 @@ public final class Plan {
             var inputs = vertex.inputs().stream().map(input -> copies.get(input.id()));
             copies.add(new Vertex(vertex.id(), vertex.name(), part, inputs.toList()));
         }
-        return new Plan(copies, types, program);
+        return new Plan(new Plan(copies, types, program), disk, backend);
     }
 
     /** Returns the context in which the operators of {@code worker} are created. */
     public Vertex.Site site(int worker) {
-        return new Vertex.Site(worker, groups, HeapBackend.INSTANCE, types);
+        return new Vertex.Site(worker, groups, backend, types);
     }
 
     private static List<SpecialisedClass> loops(Vertex root) {

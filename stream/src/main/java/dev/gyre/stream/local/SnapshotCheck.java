@@ -47,6 +47,9 @@ import java.util.function.Function;
  * thread, which stands in for a worker's: the store completes its promises there.
  */
 public final class SnapshotCheck {
+    /** Gives a dry run a store on disk that no running job shares. */
+    private static final long NO_GENERATION = -1;
+
     private final ConcurrentLinkedQueue<Runnable> completions = new ConcurrentLinkedQueue<>();
     private final Semaphore completed = new Semaphore(0);
     private final CommittedSnapshot snapshot;
@@ -139,6 +142,15 @@ public final class SnapshotCheck {
     }
 
     private CompatibilityReport dryRun(Plan plan, Types types, List<Finding> refusals) {
+        if (plan.disk().isEmpty()) {
+            return compare(plan, types, refusals);
+        }
+        try (var lease = plan.disk().get().open(NO_GENERATION)) {
+            return compare(plan.withBackend(lease.backend()), types, refusals);
+        }
+    }
+
+    private CompatibilityReport compare(Plan plan, Types types, List<Finding> refusals) {
         var outcome = open();
         Outcomes.error(outcome).ifPresent(error -> {
             throw new IllegalStateException("the snapshot cannot be read: " + error.text());
@@ -180,15 +192,19 @@ public final class SnapshotCheck {
         var everything = Assignment.of(0, plan.groups(), List.of(0));
         var started = new Decision.GenerationStarted(1, everything, List.of(), List.of(), Optional.of(snapshot));
         var read = new CompletableFuture<RestoredState>();
-        new StateRestorer(plan, types, store, 0, started, true)
-                .read(stored, name::equals, read::complete, read::completeExceptionally);
+        var restorer = new StateRestorer(plan, types, store, 0, started, true);
+        restorer.readGroupsOnDemand(() -> {});
+        restorer.read(stored, name::equals, read::complete, read::completeExceptionally);
         runUntil(read::isDone);
         try {
             if (read.isCompletedExceptionally()) {
                 throw (RuntimeException) read.exceptionNow();
             }
             var restored = read.resultNow();
-            restored.open(operator.stream().toList(), everything, 0);
+            restored.openLater(operator.stream().toList(), everything, 0);
+            while (!restored.openSome(Long.MAX_VALUE)) {
+                runUntil(() -> !restored.awaitsStore());
+            }
             var details = new ArrayList<String>();
             if (!finding.explanation().isEmpty()) {
                 details.add(finding.explanation());

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * The output of a worker in one generation, fenced off once the worker has {@linkplain ReportSender#hasFailed failed}.
@@ -24,6 +25,7 @@ import java.util.function.Predicate;
  * @param onRoom is run when the snapshot store can take more bytes
  * @param isMissing tests whether a partition has ended only because its file is missing, which the coordinator must
  *     confirm with the other workers
+ * @param outgoing prepares a frame for the transport
  */
 record FencedWorkerOutput(
         long generation,
@@ -33,12 +35,13 @@ record FencedWorkerOutput(
         LongFunction<String> objectNames,
         Runnable onReady,
         Runnable onRoom,
-        Predicate<PartitionId> isMissing)
+        Predicate<PartitionId> isMissing,
+        UnaryOperator<Frame> outgoing)
         implements WorkerOutput {
     @Override
     public void send(int to, Frame frame) {
         if (!reports.hasFailed()) {
-            transport.send(to, frame);
+            transport.send(to, outgoing.apply(frame));
         }
     }
 

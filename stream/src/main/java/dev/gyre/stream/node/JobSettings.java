@@ -11,6 +11,7 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.stage.OperatorNotice;
 import dev.gyre.stream.transport.TransportMode;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -58,6 +59,27 @@ public record JobSettings(
      * take many turns; with more, a large one would delay records.
      */
     public static final int PORTION_BYTES = 1 << 16;
+
+    /**
+     * The time that a snapshot or a rescale of state on disk is given. It has to suffice for all of a large state,
+     * because the snapshot after an aborted one is written in full.
+     */
+    private static final Duration DISK_TIMEOUT = Duration.ofHours(1);
+
+    /** Extends the timeouts of a job with state on disk. */
+    public JobSettings {
+        if (plan.disk().isPresent()) {
+            control = new ControlSettings(
+                    control.workersToBegin(),
+                    control.heartbeatTimeout(),
+                    control.solicitInterval(),
+                    control.snapshotInterval(),
+                    DISK_TIMEOUT,
+                    DISK_TIMEOUT,
+                    control.retryDelay(),
+                    control.maxSnapshots());
+        }
+    }
 
     /**
      * Creates settings for nodes that start and stop separately, on a host that passes messages by reference and loses

@@ -76,6 +76,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final SnapshotParts parts;
     private final FrameTransport transport;
     private final HeapWatch heap;
+    private final WorkerStorage storage;
 
     private @Nullable Worker worker;
     /** Whether the worker has restored its state, and has not been reported as ready yet. */
@@ -124,7 +125,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         this.program = ProgramFacts.of(settings.plan(), settings.stores().storeLocation(), version);
         this.incarnation = new WorkerIncarnation(state, this::id, program);
 
-        this.heap = new HeapWatch(settings.types());
+        this.heap = new HeapWatch(settings.types(), settings.plan().disk().isPresent());
+        this.storage = new WorkerStorage(settings);
         this.steps = new StepScheduler(node::nowNanos, stepTimer);
         this.transport = settings.transportMode()
                 .open(new FrameTransport.Context(node, new FrameSender(node), transportTimer, this));
@@ -216,7 +218,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     void stepWorker() {
         steps.began();
         var current = worker;
-        if (current == null) {
+        if (current == null || current.restored().awaitsStore()) {
             return;
         }
         guarded(() -> {
@@ -358,7 +360,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             earlyFrames.add(from, frame);
             return;
         }
-        guarded(() -> current.receive(from, frame));
+        guarded(() -> current.receive(from, storage.incoming(frame, current)));
         scheduleStep();
     }
 
@@ -367,9 +369,13 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         updateNotices();
         var current = worker;
         worker = null;
-        if (current != null) {
-            monitor.end(state.phase() == JobPhase.COMPLETE);
-            current.close();
+        try {
+            if (current != null) {
+                monitor.end(state.phase() == JobPhase.COMPLETE);
+                current.close();
+            }
+        } finally {
+            storage.close();
         }
     }
 
@@ -529,12 +535,15 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             boolean isFromEarlierRun =
                     started.snapshot().get().generation() < firstGeneration || LocationFact.hasChanged(state);
             var store = parts.storeToRestoreFrom(state, node);
-            new StateRestorer(settings.plan(), settings.types(), store, id(), started, isFromEarlierRun)
-                    .run(begin, failure -> {
-                        if (startCount == thisStart) {
-                            failures.thrown(failure);
-                        }
-                    });
+            var restorer = new StateRestorer(settings.plan(), settings.types(), store, id(), started, isFromEarlierRun);
+            if (settings.plan().disk().isPresent()) {
+                restorer.readGroupsOnDemand(this::scheduleStep);
+            }
+            restorer.run(begin, failure -> {
+                if (startCount == thisStart) {
+                    failures.thrown(failure);
+                }
+            });
         }
     }
 
@@ -655,8 +664,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 this::objectName,
                 this::restored,
                 this::scheduleStep,
-                discovery::isMissing);
-        worker = new Worker(settings.plan(), setup, output);
+                discovery::isMissing,
+                storage::outgoing);
+        worker = new Worker(storage.open(generation), setup, output);
         monitor.begin(worker.stages());
         return worker;
     }

@@ -305,7 +305,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     public final void endSnapshot() {
         for (int group = 0; group < frozen.length; group++) {
             if (frozen[group] != null) {
-                frozen[group] = null;
+                dropFrozen(group);
                 incremental.clear(group); // the tracked changes were handed to the frozen view
             }
         }
@@ -323,6 +323,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         boolean isStored = unchanged.get(group)
                 || (incremental.get(group) && state instanceof IncrementalState changing && changing.isAsWritten());
         if (state == null || (isStored && output.reuse(name, group))) {
+            dropFrozen(group);
             return;
         }
         if (state.isEmpty()) {
@@ -339,7 +340,15 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
             unchanged.set(group, copy == null);
         }
         incremental.set(group, !state.isEmpty());
+        dropFrozen(group);
+    }
+
+    private void dropFrozen(int group) {
+        var view = frozen[group];
         frozen[group] = null;
+        if (view != null) {
+            view.discard();
+        }
     }
 
     /**
@@ -428,7 +437,11 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         var state = writable == null ? unseal(group) : writable;
         groups[group] = null; // the new owner has it
         storedBytes[group] = 0;
-        return state.isEmpty() ? Optional.empty() : Optional.of(state);
+        if (state.isEmpty()) {
+            state.discard();
+            return Optional.empty();
+        }
+        return Optional.of(state);
     }
 
     /** Takes ownership of a key group, with the state from a full section of a snapshot. */

@@ -27,4 +27,7 @@ public interface GroupState {
     default Optional<? extends GroupState> freeze() {
         return Optional.empty();
     }
+
+    /** Releases what this state, or this frozen view, holds outside the heap. It is not used afterwards, but may be discarded again. */
+    default void discard() {}
 }

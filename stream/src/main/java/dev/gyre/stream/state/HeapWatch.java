@@ -30,6 +30,16 @@ public final class HeapWatch {
 
     private static final double MEGABYTE = 1 << 20;
 
+    private static final String ADVICE_ON_HEAP = "All state must fit the heap, where it takes several times that size:"
+            + " raise -Xmx, spread the job over more processes, let state expire with ttlMap, timers or windows, or keep"
+            + " it on disk with job.stateIn(StateStorage.rocksDb())";
+
+    private static final String ADVICE_ON_DISK =
+            "The job keeps its state on disk, but that of session and sliding windows,"
+                    + " interval joins, ttlMap and stateful with timers stays on the heap, where it takes several times that size:"
+                    + " raise -Xmx, spread the job over more processes, or write the operator with process, whose state and timers are on disk";
+
+    private final String advice;
     private final Types types;
     private final HeapGauge gauge;
     private final long heapBytes;
@@ -45,11 +55,12 @@ public final class HeapWatch {
     }
 
     /** Creates a guard for the heap of this process. */
-    public HeapWatch(Types types) {
-        this(types, HeapGauge.PROCESS, Runtime.getRuntime().maxMemory());
+    public HeapWatch(Types types, boolean isStateOnDisk) {
+        this(types, HeapGauge.PROCESS, Runtime.getRuntime().maxMemory(), isStateOnDisk);
     }
 
-    HeapWatch(Types types, HeapGauge gauge, long heapBytes) {
+    HeapWatch(Types types, HeapGauge gauge, long heapBytes, boolean isStateOnDisk) {
+        this.advice = isStateOnDisk ? ADVICE_ON_DISK : ADVICE_ON_HEAP;
         this.types = types;
         this.gauge = gauge;
         this.heapBytes = heapBytes;
@@ -106,8 +117,7 @@ public final class HeapWatch {
         var reason = "has the largest state of a worker that has run out of its heap of " + (heapBytes >> 20)
                 + " MB (estimated serialized sizes at this worker: "
                 + sizes.stream().map(Size::toString).collect(Collectors.joining(", "))
-                + "). All state must fit the heap, where it takes several times that size: raise -Xmx, spread the job"
-                + " over more processes, or let state expire with ttlMap, timers or windows";
+                + "). " + advice;
         return Optional.of(
                 cause == null ? new PermanentFailure(operator, reason) : new PermanentFailure(operator, reason, cause));
     }

@@ -314,7 +314,7 @@ public final class ObjectTable implements SlotTable, IncrementalState {
     @Override
     public void observeTypes(ObservedTypes keyTypes, ObservedTypes stateTypes) {
         observeKeyTypes(keyTypes);
-        forEach((key, value) -> stateTypes.observe(value));
+        forEach((key, value) -> stateTypes.observe(format.toObserved().apply(value)));
     }
 
     @Override

@@ -74,6 +74,12 @@ public final class ObservedTypes {
         root.observe(value);
     }
 
+    /** Records the classes that {@code other} has recorded. The listener is not called, since there are no values. */
+    public void addAll(ObservedTypes other) {
+        root.addAll(other.root);
+        beyondLimits.addAll(other.beyondLimits);
+    }
+
     /** Returns a number that rises whenever a class occurs at a position for the first time. */
     int version() {
         return occurrences.size();
@@ -137,6 +143,18 @@ public final class ObservedTypes {
             }
             if (occurrence.hasParts) {
                 occurrence.observeParts(value);
+            }
+        }
+
+        private void addAll(Position other) {
+            for (var each : other.seen) {
+                var own = occurrenceOf(each.sample);
+                each.parts.forEach((name, inner) -> {
+                    var position = own.position(name);
+                    if (position != null) {
+                        position.addAll(inner);
+                    }
+                });
             }
         }
 

@@ -16,10 +16,10 @@ public final class SizeEstimate {
 
     private SizeEstimate() {}
 
-    /** Returns roughly how many bytes a snapshot of {@code groups} would take, or less if single groups are huge. */
+    /** Returns roughly how many bytes a snapshot of {@code groups} would take, or less if single groups are huge. State on disk does not count. */
     public static long of(List<? extends GroupState> groups, Types types) {
         var buffer = new BytesOut(0, MAX_GROUP_BYTES);
-        var writer = new ValueWriter(types, buffer, "an estimate of its size");
+        var writer = ValueWriter.forHeapEstimate(types, buffer);
         long bytes = 0;
         int sampled = 0;
         while (sampled < groups.size() && bytes < SAMPLE_BYTES) {

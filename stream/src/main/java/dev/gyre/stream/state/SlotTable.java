@@ -1,6 +1,8 @@
 package dev.gyre.stream.state;
 
 import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.exchange.KeyHash;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,9 +72,25 @@ public interface SlotTable extends StateTable {
         return this;
     }
 
+    /** Also removes the keys whose value is null, which is how a table on disk writes a removal among its changes. */
     @Override
     default SlotTable readFrom(ValueReader in) {
-        StateTable.super.readFrom(in);
+        var fromStored = format().fromStored();
+        long count = GroupStates.readLong(in);
+        reserve(Math.clamp(count, 0, MAX_RESERVED));
+        for (long i = 0; i < count; i++) {
+            var key = Objects.requireNonNull(in.read());
+            int hash = KeyHash.of(key);
+            var stored = in.read();
+            if (stored != null) {
+                put(key, hash, fromStored.apply(stored));
+            } else {
+                int slot = find(key, hash);
+                if (slot >= 0) {
+                    remove(slot);
+                }
+            }
+        }
         return this;
     }
 }

@@ -1,5 +1,7 @@
 package dev.gyre.stream.state;
 
+import java.util.Optional;
+
 /**
  * The source of all tables that hold keyed state. A backend decides where entries live; operators see only the table
  * interfaces.
@@ -9,9 +11,22 @@ package dev.gyre.stream.state;
  * them itself, for example by a key prefix. It does not have to be durable, because recovery always starts from a
  * snapshot.
  *
- * <p>Implementations must be thread-safe, since all workers of a process may use the same backend.
+ * <p>Implementations must be thread-safe, since all workers of a process may use the same backend. A table, and a backend
+ * from {@link #forGroup}, is used by one thread at a time.
  */
 public interface StateBackend {
+    /** Returns the backend for a key group that consists of several tables, which may then share one cache. */
+    default StateBackend forGroup() {
+        return this;
+    }
+
+    /**
+     * Implements {@link GroupState#freeze} for a state whose tables all come from this result of {@link #forGroup}.
+     */
+    default Optional<GroupState> freeze(GroupState state) {
+        return Optional.empty();
+    }
+
     /**
      * Creates an empty table for keys and values of any type.
      *

@@ -43,7 +43,8 @@ public interface StateTable extends GroupState {
     }
 
     /** Returns the value of {@code key}, or null if it has none. */
-    @Nullable Object get(Object key, int hash);
+    @Nullable
+    Object get(Object key, int hash);
 
     /**
      * Sets the value of {@code key}.
@@ -61,9 +62,6 @@ public interface StateTable extends GroupState {
 
     /** Hints that {@code count} keys are about to be added to an empty table. */
     default void reserve(int count) {}
-
-    /** Releases what the table holds outside the heap. The table is not used afterwards. */
-    default void discard() {}
 
     /** Returns the conversion between this table's values and their stored form. */
     default ValueFormat format() {

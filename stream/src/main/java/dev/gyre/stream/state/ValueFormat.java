@@ -8,8 +8,15 @@ import java.util.function.UnaryOperator;
  *
  * @param toStored converts a value to one that the codec can write
  * @param fromStored reverses {@code toStored}
+ * @param toObserved converts a value to the object whose types a snapshot records
  */
-public record ValueFormat(UnaryOperator<Object> toStored, UnaryOperator<Object> fromStored) {
+public record ValueFormat(
+        UnaryOperator<Object> toStored, UnaryOperator<Object> fromStored, UnaryOperator<Object> toObserved) {
     /** Stores values as they are. */
     public static final ValueFormat IDENTITY = new ValueFormat(UnaryOperator.identity(), UnaryOperator.identity());
+
+    /** Creates a format whose values are observed as they are. */
+    public ValueFormat(UnaryOperator<Object> toStored, UnaryOperator<Object> fromStored) {
+        this(toStored, fromStored, UnaryOperator.identity());
+    }
 }

@@ -18,6 +18,7 @@ import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.state.GroupStates;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -237,7 +238,9 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
             var operator = writers.get(i);
             var state = handOver.states().get(i);
             out.writeByte(state.isPresent() ? 1 : 0);
-            if (state.isPresent()) {
+            if (state.orElse(null) instanceof EncodedState encoded) {
+                encoded.writeTo(out);
+            } else if (state.isPresent()) {
                 var where = "\"" + operator.name() + "\", key group " + handOver.group();
                 GroupStates.write(state.get(), new ValueWriter(types, out, where));
             }
@@ -255,7 +258,7 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
     Frame decode(byte[] bytes) {
         var in = new BytesIn(bytes, "a frame of a worker");
         try {
-            var frame = read(in);
+            var frame = read(in, bytes);
             in.end();
             return frame;
         } catch (CodecException e) {
@@ -263,7 +266,7 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
         }
     }
 
-    private Frame read(BytesIn in) {
+    private Frame read(BytesIn in, byte[] bytes) {
         int kind = in.readByte();
         long generation = in.readZigzag();
         return switch (kind) {
@@ -274,7 +277,7 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
             case CREDIT ->
                 new Frame.Credit(generation, edge(in), (int)
                         in.readZigzag(Integer.MIN_VALUE, Integer.MAX_VALUE, "a number of records"));
-            case HAND_OVER -> states(generation, in);
+            case HAND_OVER -> states(generation, in, bytes);
             case HAND_OVER_DONE -> new Frame.HandOverDone(generation, stage(in), in.readZigzag(), in.readZigzag());
             case PARTITION -> new Frame.Partition(generation, stage(in), in.readZigzag(), in.readString(), value(in));
             case MIGRATE -> {
@@ -322,14 +325,26 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
         return prepared;
     }
 
-    private Frame.HandOver states(long generation, BytesIn in) {
+    private Frame.HandOver states(long generation, BytesIn in, byte[] bytes) {
         int stage = stage(in);
         long version = in.readZigzag();
         int group = in.readVarint(0, plan.groups() - 1, "a key group");
         var states = new ArrayList<Optional<Object>>();
         for (var operator : operators.get(stage)) {
             boolean isPresent = in.readVarint(0, 1, "the presence flag of a state") == 1;
-            states.add(isPresent ? Optional.of(state(operator, in)) : Optional.empty());
+            if (!isPresent) {
+                states.add(Optional.empty());
+            } else if (plan.disk().isEmpty()) {
+                states.add(Optional.of(state(operator, in)));
+            } else {
+                int from = in.offset();
+                if (states.size() == operators.get(stage).size() - 1) {
+                    in.skipRest();
+                } else {
+                    state(operator, in); // only reading it shows where it ends
+                }
+                states.add(Optional.of(new EncodedState(Arrays.copyOfRange(bytes, from, in.offset()))));
+            }
         }
         return new Frame.HandOver(generation, stage, version, group, states);
     }

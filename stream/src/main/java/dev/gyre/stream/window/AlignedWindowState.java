@@ -6,6 +6,7 @@ import dev.gyre.stream.api.Spans;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.GroupStates;
 import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
@@ -15,6 +16,7 @@ import dev.gyre.stream.state.ValueFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +46,8 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
      * The table of the selected window if there is just one and it has not fired. This saves two loads in the common
      * case.
      */
-    @Nullable SlotTable onlyTable;
+    @Nullable
+    SlotTable onlyTable;
 
     /** The consecutive windows that were selected last, among which records that are out of order alternate. */
     private final List<Pane> recent = new ArrayList<>(0);
@@ -105,7 +108,7 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
 
     AlignedWindowState(StateBackend backend, long watermark, long lateness, boolean isOfJoin) {
         super(watermark, lateness);
-        this.backend = backend;
+        this.backend = backend.forGroup();
         this.isOfJoin = isOfJoin;
     }
 
@@ -351,14 +354,17 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
 
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
-        forEachPane(pane -> {
-            if (isOfJoin) {
-                pane.table.observeKeyTypes(keys);
-                pane.table.forEachEntry((key, hash, buffer) -> states.observe(((WindowJoinBuffer) buffer).inputs()));
-            } else {
-                pane.table.observeTypes(keys, states);
-            }
-        });
+        forEachPane(pane -> pane.table.observeTypes(keys, states));
+    }
+
+    @Override
+    public final Optional<? extends GroupState> freeze() {
+        return backend.freeze(this);
+    }
+
+    @Override
+    public final void discard() {
+        forEachPane(pane -> pane.table.discard());
     }
 
     @Override

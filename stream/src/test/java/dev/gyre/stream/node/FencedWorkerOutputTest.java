@@ -33,7 +33,8 @@ class FencedWorkerOutputTest {
                 snapshot -> "part " + snapshot,
                 () -> {},
                 () -> {},
-                id -> false);
+                id -> false,
+                frame -> frame);
     }
 
     @Test

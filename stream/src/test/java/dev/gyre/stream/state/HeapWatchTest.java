@@ -55,7 +55,7 @@ class HeapWatchTest {
     private final HeapGauge gauge = new HeapGauge(heap);
 
     private HeapWatch watch() {
-        return new HeapWatch(Types.builtIn(), gauge, 64 * MEGABYTE);
+        return new HeapWatch(Types.builtIn(), gauge, 64 * MEGABYTE, false);
     }
 
     private long examine(double used, long nowMillis, long collections, long collectingMillis) {

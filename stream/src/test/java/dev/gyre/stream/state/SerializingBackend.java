@@ -118,7 +118,8 @@ public final class SerializingBackend implements StateBackend {
         @Override
         public void observeTypes(ObservedTypes keyTypes, ObservedTypes stateTypes) {
             observeKeyTypes(keyTypes);
-            forEachEntry((key, hash, value) -> stateTypes.observe(value));
+            forEachEntry(
+                    (key, hash, value) -> stateTypes.observe(format.toObserved().apply(value)));
         }
 
         @Override

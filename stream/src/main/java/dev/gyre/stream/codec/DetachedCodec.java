@@ -1,0 +1,64 @@
+package dev.gyre.stream.codec;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Internal. A codec for values that are stored one by one, and are later copied into a sequence without being decoded.
+ *
+ * <p>A {@link ValueWriter} describes a type with its first value, so its bytes depend on what it wrote before. This
+ * codec refers to a type by its number in this process instead. Its bytes can be {@linkplain ValueWriter#append
+ * appended} to any sequence in which those numbers have been {@linkplain #declareTypes declared}. This class is not
+ * thread-safe.
+ */
+public final class DetachedCodec {
+    private final Types types;
+    private final String where;
+    private final ValueWriter writer;
+
+    /** By id, the types that have been written. */
+    private final ValueReader.@Nullable Written[] forms;
+
+    /**
+     * Creates a codec that has written no type yet.
+     *
+     * @param where describes the origin of the values in error messages
+     */
+    public DetachedCodec(Types types, String where) {
+        this.types = types;
+        this.where = where;
+        this.forms = new ValueReader.Written[types.registered() + 1];
+        this.writer = new ValueWriter(types, new BytesOut(0, 0), where, this);
+    }
+
+    /** Returns a writer that appends to {@code out}. It is valid until the next call of this method or of {@link #writeKey}. */
+    public ValueWriter writer(BytesOut out) {
+        writer.redirect(out, false);
+        return writer;
+    }
+
+    /** Appends a key in a form in which equal keys have equal bytes, whatever the classes of their lists. */
+    public void writeKey(Object key, BytesOut out) {
+        writer.redirect(out, true);
+        writer.write(key);
+    }
+
+    /** Returns a reader of what this codec has written, from offset {@code from} to the end of {@code bytes}. */
+    public ValueReader reader(byte[] bytes, int from) {
+        return new ValueReader(types, new BytesIn(bytes, from, bytes.length, where), forms);
+    }
+
+    /** Declares to a sequence the types that this codec has written. A value must follow in that sequence. */
+    public void declareTypes(ValueWriter sequence) {
+        for (var written : forms) {
+            if (written != null) {
+                sequence.declare(written.form());
+            }
+        }
+    }
+
+    void used(RegisteredType form) {
+        if (forms[form.id()] == null) {
+            forms[form.id()] = ValueReader.current(form);
+        }
+    }
+}
