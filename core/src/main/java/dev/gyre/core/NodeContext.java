@@ -159,6 +159,28 @@ public interface NodeContext<M, S> {
     long nowNanos();
 
     /**
+     * Returns the node's time of day, in nanoseconds since 1970-01-01T00:00:00Z. Unlike {@link #nowNanos}, it can jump in
+     * either direction, and it agrees with that of other nodes only as well as their clocks are synchronized. A
+     * simulation begins at 2025-01-01T00:00:00Z, and its clock faults apply to this clock too.
+     */
+    default long wallClockNanos() {
+        return nowNanos();
+    }
+
+    /**
+     * Returns a trigger that any thread may run, and that has {@code task} run on the node's thread as a separate
+     * event. Use it to wake the node from the callback of an asynchronous client. The trigger never blocks: all its runs
+     * before the task begins lead to one run of the task. It has no effect once the node has stopped.
+     *
+     * <p>A simulation has only one thread, on which the trigger must be run.
+     *
+     * @throws UnsupportedOperationException if this context does not belong to one of Gyre's hosts
+     */
+    default Runnable crossThreadTrigger(Runnable task) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot be woken by other threads");
+    }
+
+    /**
      * Returns the node's random generator. In a simulation its values are determined by the seed. It is not
      * cryptographically secure.
      */

@@ -49,6 +49,7 @@ class DeterminismTest {
             "dev.gyre.stream.testing.Patience", // waits for the threads of a source under test
             "dev.gyre.stream.io.FileStat", // compares a file's modification time with the machine's clock
             "dev.gyre.stream.state.HeapGauge$Jvm", // measures garbage collection, to fail a job that is out of memory
+            "dev.gyre.stream.testing.SimulatedCalls", // returns futures, which the calling worker completes
             "dev.gyre.stream.testing.SinkKit", // waits for writers that commit in the background
             "dev.gyre.core.simulation.ExitGuard", // finds the thread of a node that has called System.exit
             "dev.gyre.examples.kv.Kv", // a command line client, which waits for replies

@@ -1,5 +1,6 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.api.BroadcastFunction;
 import dev.gyre.stream.api.CoProcessFunction;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.FailedRecord;
@@ -14,6 +15,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.FailedRecordPolicy;
 import dev.gyre.stream.graph.Graph;
+import dev.gyre.stream.graph.Lookups;
 import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.ProcessVertexBuilder;
 import dev.gyre.stream.graph.Vertex;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -195,6 +198,21 @@ public final class KeyedStream<K, T> {
      */
     public <U> KeyedStream<K, U> mapWith(Supplier<? extends Function<? super T, ? extends U>> functions) {
         return derive(addStateless("map", Operators.mapWith(functions)));
+    }
+
+    /**
+     * Calls an asynchronous function for each record, and returns a stream of the results with the same keys. The results
+     * of a key are in the order of its records, also through restarts and rescales. The calls for one key may overlap. In
+     * all other respects this is like {@link Stream#mapAsync}.
+     *
+     * @param name the name under which the waiting records are stored; unique in the job
+     * @param maxCalls the most calls of each worker that may be outstanding
+     * @param timeout the time allowed for each call, by the node's clock
+     * @throws IllegalArgumentException if {@code maxCalls} or {@code timeout} is not positive, or the name is blank or taken
+     */
+    public <U> KeyedStream<K, U> mapAsync(
+            String name, int maxCalls, Duration timeout, Function<? super T, ? extends CompletionStage<U>> function) {
+        return derive(new Lookups(name, maxCalls, timeout, function, errors).addKeyed(graph, vertex));
     }
 
     /**
@@ -421,6 +439,21 @@ public final class KeyedStream<K, T> {
     public <R, O> KeyedStream<K, O> process(
             String name, KeyedStream<K, R> right, CoProcessFunction<K, T, R, O> function) {
         return TimeOrdered.add(new ProcessVertexBuilder(name, function), List.of(byTime(), right.byTime()));
+    }
+
+    /**
+     * Applies {@code function} to each record together with the map of {@code broadcast}, and returns the stream of the
+     * values that it emits. If both streams have timestamps, each record sees the map of its own time; {@link Broadcast}
+     * has the details and an example. Records then arrive in time order and late ones are dropped, which
+     * {@link #byTime()} lets you change. State and timers are as in {@link #process(String, ProcessFunction)}.
+     *
+     * @param name the name of the keyed state; unique in the job
+     * @throws IllegalArgumentException if the name is blank or taken, if {@code onError} was called just before, or if the
+     *     broadcast is read {@linkplain Broadcast#whenComplete when complete} and this stream has no timestamps
+     */
+    public <B, V, O> KeyedStream<K, O> process(
+            String name, Broadcast<B, V> broadcast, BroadcastFunction<K, T, B, V, O> function) {
+        return byTime().process(name, broadcast, function, false);
     }
 
     /** Returns the input for a process function. One with two inputs is an exchange itself. */

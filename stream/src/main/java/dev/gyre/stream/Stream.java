@@ -6,18 +6,22 @@ import dev.gyre.stream.api.Handler;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment.OnError;
+import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.graph.FailedRecordPolicy;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.KeyOrder;
+import dev.gyre.stream.graph.Lookups;
 import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.HandlerOperator;
 import dev.gyre.stream.operator.Stateless;
 import dev.gyre.stream.operator.TimeUnitCheck;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -64,6 +68,12 @@ import java.util.stream.IntStream;
  * @param <T> the type of the records
  */
 public final class Stream<T> {
+    /** The default interval between the watermarks of {@link #assignArrivalTime()}. */
+    private static final Duration CLOCK_INTERVAL = Duration.ofMillis(50);
+
+    private static final Duration MIN_CLOCK_INTERVAL = Duration.ofMillis(1);
+    private static final Duration MAX_CLOCK_INTERVAL = Duration.ofDays(1);
+
     private final Graph graph;
     private final Vertex vertex;
     private final FailedRecordPolicy errors;
@@ -179,6 +189,42 @@ public final class Stream<T> {
      */
     public <U> Stream<U> mapWith(Supplier<? extends Function<? super T, ? extends U>> functions) {
         return derive(addStateless("map", Operators.mapWith(functions)));
+    }
+
+    /**
+     * Calls an asynchronous function for each record, such as a request to a database or a service, and returns a stream
+     * of the results in the order of the records.
+     *
+     * <pre>{@code
+     * Stream<Invoice> invoices = orders.mapAsync(
+     *         "invoices", 100, Duration.ofSeconds(5), order -> billing.invoice(order));
+     * }</pre>
+     *
+     * <p><b>Order.</b> The records of one source partition keep their order, also through restarts and rescales, and so do
+     * those that had the same key before {@link KeyedStream#values}. After a union, the order of each worker's records is
+     * kept until the next restart or rescale. The calls for such a sequence are made by one worker, which need not be the
+     * one that has read it; call {@link #distribute} first to spread them evenly instead. A result has the timestamp of its
+     * record, and no watermark overtakes it.
+     *
+     * <p><b>Snapshots.</b> Records whose results have not been emitted are included in snapshots, so their type must be
+     * {@linkplain Job.Flow#types(Class[]) registered}. After a restart or a rescale, the function is called for them again.
+     * Each record thus has exactly one result, but may cause several calls. The end of the input waits for all results.
+     *
+     * <p><b>Failures.</b> A call fails if the function throws, if its stage completes with an exception or with null, or
+     * with a {@link java.util.concurrent.TimeoutException} if it does not complete in time. The job then restarts, unless
+     * {@link #onError()} was called just before. A call that has timed out is not cancelled, and no longer counts
+     * towards {@code maxCalls}.
+     *
+     * @param name the name under which the waiting records are stored; unique in the job
+     * @param maxCalls the most calls of each worker that may be outstanding. Further records cause backpressure
+     * @param timeout the time allowed for each call, by the node's clock
+     * @param function starts a call on the worker's thread, and must neither block nor modify the record. Its stage may
+     *     complete on any thread. In a simulation, use {@link dev.gyre.stream.testing.SimulatedCalls}
+     * @throws IllegalArgumentException if {@code maxCalls} or {@code timeout} is not positive, or the name is blank or taken
+     */
+    public <U> Stream<U> mapAsync(
+            String name, int maxCalls, Duration timeout, Function<? super T, ? extends CompletionStage<U>> function) {
+        return derive(new Lookups(name, maxCalls, timeout, function, errors).addUnkeyed(graph, vertex));
     }
 
     /**
@@ -388,6 +434,48 @@ public final class Stream<T> {
     }
 
     /**
+     * Stamps each record with the time of day at which its worker reads it, and advances the watermark by the same clock,
+     * with or without input. Windows and timers then work in what Flink calls processing time. Earlier timestamps and
+     * watermarks are replaced.
+     *
+     * <pre>{@code
+     * KeyedStream<String, WindowResult<Long>> rates = orders.assignArrivalTime()
+     *         .keyBy("customer", Order::customer)
+     *         .window(Windows.tumbling(Duration.ofSeconds(10)))
+     *         .count("orders per 10 s");
+     * }</pre>
+     *
+     * <p>The clock is the {@linkplain dev.gyre.core.NodeContext#wallClockNanos node's}, which a simulation controls. No
+     * record is ever late, and the timestamps of a partition increase strictly, also through restarts and rescales and if
+     * a clock is set back. A worker whose clock is behind the time that the job has reached continues from that time, at
+     * half speed until its clock has caught up. The watermark follows the slowest worker.
+     *
+     * <p>A record that is read again after a failure gets a new timestamp. It still counts exactly once, but may fall into
+     * a later window.
+     *
+     * @throws IllegalArgumentException if the stream has already passed a union or an exchange
+     */
+    public Stream<T> assignArrivalTime() {
+        return assignArrivalTime(CLOCK_INTERVAL);
+    }
+
+    /**
+     * Stamps each record like {@link #assignArrivalTime()}, with another interval between watermarks than 50 ms. Watermarks
+     * are emitted at the multiples of the interval, and a window or a timer fires with the next one.
+     *
+     * @param interval from one millisecond to one day
+     * @throws IllegalArgumentException if {@code interval} is out of range, or if the stream has already passed a union
+     *     or an exchange
+     */
+    public Stream<T> assignArrivalTime(Duration interval) {
+        if (interval.compareTo(MIN_CLOCK_INTERVAL) < 0 || interval.compareTo(MAX_CLOCK_INTERVAL) > 0) {
+            throw new IllegalArgumentException(
+                    "assignArrivalTime: the interval must be from one millisecond to one day, but was " + interval);
+        }
+        return derive(graph.stampArrivals(interval.toNanos(), unguarded("assignArrivalTime")));
+    }
+
+    /**
      * Returns a stream of the records of both this stream and {@code other}. Records stay on their worker, and
      * duplicates are kept.
      *
@@ -426,6 +514,21 @@ public final class Stream<T> {
     public <K> KeyedStream<K, T> keyBy(String name, Function<? super T, ? extends K> key) {
         return new KeyedStream<>(
                 graph, addStateless("keyBy " + name, Operators.of(Stateless.Key.class, key)), false, name);
+    }
+
+    /**
+     * Turns this stream into a map that every worker holds, and that functions on other streams can read; see
+     * {@link Broadcast}. Each record replaces the value of its key.
+     *
+     * <pre>{@code
+     * Broadcast<String, Limit> limits = limitChanges.broadcast("limits", Limit::name).removeIf(Limit::isRevoked);
+     * }</pre>
+     *
+     * @param name a part of the name under which the map is stored
+     * @param key returns the key of a record in the map, of a type that {@link #keyBy} allows
+     */
+    public <B> Broadcast<B, T> broadcast(String name, Function<? super T, ? extends B> key) {
+        return new Broadcast<>(new Broadcasts(name, keyBy(name, key).processInput(1)));
     }
 
     /**

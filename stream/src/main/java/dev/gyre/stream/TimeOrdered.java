@@ -1,5 +1,6 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.api.BroadcastFunction;
 import dev.gyre.stream.api.CoProcessFunction;
 import dev.gyre.stream.api.ProcessFunction;
 import dev.gyre.stream.graph.ProcessVertexBuilder;
@@ -89,6 +90,26 @@ public final class TimeOrdered<K, T> {
     public <R, O> KeyedStream<K, O> process(
             String name, TimeOrdered<K, R> right, CoProcessFunction<K, T, R, O> function) {
         return add(new ProcessVertexBuilder(name, function).ordered(true), List.of(this, right));
+    }
+
+    /**
+     * Applies {@code function} to the records of each key in time order, together with the map of {@code broadcast} as of
+     * their timestamps, and returns the stream of the values that it emits.
+     *
+     * @param name the name of the keyed state; unique in the job
+     * @throws IllegalArgumentException if this stream lacks timestamps, or if the broadcast does and is not read
+     *     {@linkplain Broadcast#whenComplete when complete}
+     */
+    public <B, V, O> KeyedStream<K, O> process(
+            String name, Broadcast<B, V> broadcast, BroadcastFunction<K, T, B, V, O> function) {
+        return process(name, broadcast, function, true);
+    }
+
+    <O> KeyedStream<K, O> process(String name, Broadcast<?, ?> broadcast, Object function, boolean needsOrder) {
+        var input = stream.processInput(2);
+        var all = broadcast.definition().addReader(stream.graph(), name, function, input, settings, needsOrder);
+        divertLate(all, 0);
+        return stream.derive(lateHandler.isEmpty() ? all : TimeOperators.onTime(stream.graph(), all));
     }
 
     /** Adds an operator with one or two inputs, and connects their handlers of late records. */

@@ -34,7 +34,7 @@ import java.util.function.ToLongFunction;
  *
  * <p>Watermarks are generated after each batch of records, typically up to 1,024, rather than after each record. A
  * record that is further out of order than allowed may therefore still be on time, depending on where the batches end.
- * Use {@link #strict} if that must not vary. Watermarks advance only with records, never with the clock. The event time
+ * Use {@link #strict} if that must not vary. Watermarks advance only with records, unless you choose {@link #advanceWhenIdle}. The event time
  * of each partition is stored with its position, so it survives restarts, rescales and the end of the input.
  *
  * <p>Instances are immutable: each option returns a new one.
@@ -51,6 +51,7 @@ public final class Timestamps<T> {
     private long idleAfterNanos = Long.MAX_VALUE;
     private long maxDrift = Long.MAX_VALUE;
     private boolean isStrict;
+    private boolean advancesWhenIdle;
     private long maxJump = FutureLimits.DEFAULT.maxJump();
     private Optional<LongSupplier> latestAllowed = Optional.empty();
     private Optional<Consumer<Stream<T>>> lateHandler = Optional.empty();
@@ -72,6 +73,7 @@ public final class Timestamps<T> {
         copy.idleAfterNanos = idleAfterNanos;
         copy.maxDrift = maxDrift;
         copy.isStrict = isStrict;
+        copy.advancesWhenIdle = advancesWhenIdle;
         copy.maxJump = maxJump;
         copy.latestAllowed = latestAllowed;
         copy.lateHandler = lateHandler;
@@ -112,6 +114,36 @@ public final class Timestamps<T> {
             throw new IllegalArgumentException("idleAfter: the timeout must be positive, but was " + timeout);
         }
         return with(copy -> copy.idleAfterNanos = EventTime.nanos(timeout));
+    }
+
+    /**
+     * Lets event time go on at the pace of the node's clock while all input is idle, so that windows close and timers fire
+     * without further records. This option includes {@link #idleAfter idleAfter(timeout)}.
+     *
+     * <pre>{@code
+     * Stream<Order> timed = orders.assignInstants(Order::placedAt)
+     *         .advanceWhenIdle(Duration.ofSeconds(10))
+     *         .maxOutOfOrderness(Duration.ofSeconds(5));
+     * }</pre>
+     *
+     * <p>The watermark goes on from where it stood when the last partition became idle, in steps of 50 ms. It does not
+     * depend on the time of day, and does not advance before the first record, while a source cannot be read, or while the
+     * job is stopped. It never goes back, so the records that end the silence are late if their timestamps have fallen
+     * behind the clock by more than {@code timeout} plus the allowed out-of-orderness.
+     *
+     * <p>Every other source whose records go to the same {@code keyBy} or join must have timestamps too, or
+     * {@link Job#named} fails.
+     *
+     * @param timeout a duration by the worker's clock
+     * @throws IllegalArgumentException if {@code timeout} is not positive, or if the stream has already passed a union or
+     *     an exchange
+     */
+    public Timestamps<T> advanceWhenIdle(Duration timeout) {
+        if (!timeout.isPositive()) {
+            throw new IllegalArgumentException("advanceWhenIdle: the timeout must be positive, but was " + timeout);
+        }
+        EventTimeChecks.requirePartitions("advanceWhenIdle watches the partitions of a source", vertex);
+        return idleAfter(timeout).with(copy -> copy.advancesWhenIdle = true);
     }
 
     /**
@@ -284,7 +316,14 @@ public final class Timestamps<T> {
         var future = new FutureLimits(
                 maxJump, latestAllowed.orElse(FutureLimits.DEFAULT.latestAllowed()), futureHandler.isPresent());
         var bounds = new WatermarkGenerator.Bounds(
-                EventTime.nanos(bound), idleAfterNanos, maxDrift, lateHandler.isPresent(), isStrict, future, unit);
+                EventTime.nanos(bound),
+                idleAfterNanos,
+                maxDrift,
+                lateHandler.isPresent(),
+                isStrict,
+                advancesWhenIdle,
+                future,
+                unit);
         var timed = graph.stateless("assignTimestamps", TimeOperators.watermarks(timestamp, bounds), vertex);
         graph.declareTimestamps(timed, (isStrict ? "strict, " : "") + "out of order by " + bound);
         if (lateHandler.isEmpty() && futureHandler.isEmpty()) {
@@ -298,10 +337,10 @@ public final class Timestamps<T> {
 
     private void checkOptions() {
         if (isStrict && idleAfterNanos < Long.MAX_VALUE) {
-            throw new IllegalArgumentException(
-                    "the timestamps after " + vertex + " are strict and have idleAfter, which"
-                            + " makes lateness depend on the clock: remove one of the two, and have silent partitions send"
-                            + " heartbeat records if they must not hold back the watermark");
+            throw new IllegalArgumentException("the timestamps after " + vertex + " are strict and have "
+                    + (advancesWhenIdle ? "advanceWhenIdle" : "idleAfter") + ", which"
+                    + " makes lateness depend on the clock: remove one of the two, and have silent partitions send"
+                    + " heartbeat records if they must not hold back the watermark");
         }
         if (futureHandler.isPresent() && latestAllowed.isEmpty()) {
             throw new IllegalArgumentException("the timestamps after " + vertex

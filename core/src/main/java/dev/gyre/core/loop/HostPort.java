@@ -21,6 +21,15 @@ public interface HostPort {
     /** Returns monotonic time in nanoseconds, from an arbitrary origin. */
     long nowNanos();
 
+    /** See {@link dev.gyre.core.NodeContext#wallClockNanos}. */
+    long wallClockNanos();
+
+    /**
+     * Has {@link NodeLoop#perform} called with {@code action} later, unless the node stops first. In a real host, any
+     * thread may call this.
+     */
+    void performLater(Runnable action);
+
     /** Returns the node's random generator. */
     RandomGenerator random();
 

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -98,6 +99,25 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
     @Override
     public long nowNanos() {
         return node.port.nowNanos();
+    }
+
+    @Override
+    public long wallClockNanos() {
+        return node.port.wallClockNanos();
+    }
+
+    @Override
+    public Runnable crossThreadTrigger(Runnable task) {
+        var isQueued = new AtomicBoolean();
+        Runnable run = () -> {
+            isQueued.set(false);
+            task.run();
+        };
+        return () -> {
+            if (!isQueued.getAndSet(true)) {
+                node.port.performLater(run);
+            }
+        };
     }
 
     @Override

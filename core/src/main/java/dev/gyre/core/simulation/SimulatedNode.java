@@ -492,6 +492,20 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         }
 
         @Override
+        public long wallClockNanos() {
+            return SkewedClock.START_OF_RUN_NANOS + clock.nowNanos();
+        }
+
+        @Override
+        public void performLater(Runnable action) {
+            timeline.after(0, () -> {
+                if (!isOver) {
+                    run(action);
+                }
+            });
+        }
+
+        @Override
         public long firstMessageId() {
             return firstMessageId;
         }

@@ -7,6 +7,9 @@ import java.time.Duration;
  * that continues from the current reading, so the node's time never goes backwards.
  */
 final class SkewedClock {
+    /** The time of day at which every simulation begins, 2025-01-01T00:00:00Z, in nanoseconds since 1970. */
+    static final long START_OF_RUN_NANOS = 1_735_689_600_000_000_000L;
+
     private final Timeline timeline;
     private final long sinceNanos;
     private final long shownNanos;

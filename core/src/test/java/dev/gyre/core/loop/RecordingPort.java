@@ -20,6 +20,7 @@ final class RecordingPort implements HostPort {
     record Sent(String dest, OptionalLong msgId, OptionalLong inReplyTo, Object payload) {}
 
     final List<Sent> sent = new ArrayList<>();
+    final List<Runnable> later = new ArrayList<>();
     private final RandomGenerator random = new SplittableRandom(1);
     private final Storage storage = new MemoryStorage();
     private long nowNanos;
@@ -50,6 +51,16 @@ final class RecordingPort implements HostPort {
     @Override
     public long nowNanos() {
         return nowNanos;
+    }
+
+    @Override
+    public long wallClockNanos() {
+        return nowNanos;
+    }
+
+    @Override
+    public void performLater(Runnable action) {
+        later.add(action);
     }
 
     @Override

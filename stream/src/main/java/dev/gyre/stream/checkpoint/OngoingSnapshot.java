@@ -4,6 +4,7 @@ import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SnapshotPartWriter;
 import dev.gyre.stream.stage.OperatorChain;
@@ -68,6 +69,13 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
     /** Records the watermark of a stage under the names of its event-time operators, which outlast a changed graph. */
     public void addWatermark(OperatorChain chain, long watermark) {
         chain.timedOperatorNames().forEach(name -> watermarks.put(name, watermark));
+    }
+
+    /** Records the time of the worker's arrival clock, if that has been used. */
+    public void addArrivalTime(long time) {
+        if (time != Operator.NO_TIME) {
+            watermarks.put(RestoredState.ARRIVAL_TIME, time);
+        }
     }
 
     /** Writes the positions of a source's partitions. */

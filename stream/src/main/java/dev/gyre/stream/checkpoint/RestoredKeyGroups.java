@@ -76,6 +76,11 @@ final class RestoredKeyGroups {
         rekeysAll = true;
     }
 
+    /** Has every worker read all groups of an operator, and pass them to it as in re-keying. */
+    void readEverywhere(String operator) {
+        modes.put(operator, Mode.REKEY);
+    }
+
     /** Returns whether a worker has to read a key group. The caller must then {@link #add} every such group. */
     boolean needs(Section section, Assignment assignment, int worker) {
         return modes.computeIfAbsent(section.operator(), this::chooseMode) != Mode.LOAD

@@ -40,6 +40,9 @@ public final class RestoredState {
     /** The section that holds the watermarks of the stages. No operator has the empty name. */
     static final Section WATERMARKS = new Section("", Section.NO_GROUP);
 
+    /** The entry of that section which holds the time of the worker's arrival clock. */
+    static final String ARRIVAL_TIME = "";
+
     private static final TreeMap<String, Object> NOTHING = new TreeMap<>();
 
     private final Types types;
@@ -110,8 +113,13 @@ public final class RestoredState {
      */
     private void addWatermark(String stage, long watermark) {
         if (watermark != Operator.NO_TIME && watermark != Long.MAX_VALUE) {
-            watermarks.merge(stage, watermark, Math::min);
+            watermarks.merge(stage, watermark, stage.equals(ARRIVAL_TIME) ? Math::max : Math::min);
         }
+    }
+
+    /** Returns the highest time that the arrival clock of any worker had reached, or {@link Operator#NO_TIME}. */
+    public long arrivalTime() {
+        return watermarks.getOrDefault(ARRIVAL_TIME, Operator.NO_TIME);
     }
 
     /** Returns the stored types of an operator's keys and state. All sections without a key must have been added. */

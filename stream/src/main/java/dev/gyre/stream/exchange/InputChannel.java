@@ -15,6 +15,9 @@ final class InputChannel {
     /** Whether the sender has been idle at any time since the last marker. */
     boolean wasIdle;
 
+    /** Whether the sender counts as having sent the final watermark from the start. */
+    boolean isUntimed;
+
     boolean isEnded;
     boolean isSuspended;
     /** Whether the sender joins in the current rescale. It is ignored until the other senders' markers have arrived. */
@@ -39,7 +42,7 @@ final class InputChannel {
      * rescale may give the sender a partition.
      */
     boolean isAtEnd() {
-        return isEnded || watermark == Long.MAX_VALUE;
+        return isEnded || isUntimed || watermark == Long.MAX_VALUE;
     }
 
     /** Returns whether alignment treats this input as if it had delivered every barrier. */

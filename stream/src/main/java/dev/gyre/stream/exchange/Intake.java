@@ -3,6 +3,7 @@ package dev.gyre.stream.exchange;
 import dev.gyre.core.InvariantViolation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +34,7 @@ public final class Intake {
     private final Grants grants;
     private final List<InputChannel> inputs = new ArrayList<>();
     private final WatermarkMerger watermarks = new WatermarkMerger(inputs);
+    private final BitSet untimedEdges = new BitSet();
     private final ArrayDeque<Item> output = new ArrayDeque<>();
     private @Nullable RescaleBuffer hold;
     private final BarrierAlignment barriers = new BarrierAlignment(inputs);
@@ -80,6 +82,15 @@ public final class Intake {
      */
     public void goTogether(int edge) {
         watermarks.goTogether(edge);
+    }
+
+    /**
+     * Declares that the senders on {@code edge} never hold back the watermark. They must send none but the final one, and
+     * some other edge must have watermarks.
+     */
+    public void ignoreTime(int edge) {
+        untimedEdges.set(edge);
+        inputs.forEach(input -> input.isUntimed = untimedEdges.get(input.edge));
     }
 
     /**
@@ -312,6 +323,7 @@ public final class Intake {
                 if (!has(edge, worker) && !rescale.from().workers().contains(worker)) {
                     var joiner = new InputChannel(edge, worker);
                     joiner.isJoining = true;
+                    joiner.isUntimed = untimedEdges.get(edge);
                     inputs.add(joiner);
                 }
             }

@@ -108,9 +108,12 @@ final class WatermarkMerger {
         return least == Long.MAX_VALUE ? highest : least;
     }
 
+    /** Returns whether a worker can have advanced past an input. Only another edge can take it past a shared one. */
     private boolean mayBeSkipped(InputChannel input) {
         return sharedEdges.get(input.edge)
-                ? inputs.stream().allMatch(other -> other.edge != input.edge || other.wasIdle || other.isAtEnd())
+                ? inputs.stream().anyMatch(other -> other.edge != input.edge)
+                        && inputs.stream()
+                                .allMatch(other -> other.edge != input.edge || other.wasIdle || other.isAtEnd())
                 : input.wasIdle;
     }
 

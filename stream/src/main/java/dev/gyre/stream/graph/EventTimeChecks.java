@@ -1,5 +1,7 @@
 package dev.gyre.stream.graph;
 
+import dev.gyre.stream.operator.ArrivalStamper;
+import dev.gyre.stream.operator.BroadcastMode;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.WatermarkGenerator;
 import java.util.LinkedHashSet;
@@ -17,6 +19,14 @@ public final class EventTimeChecks {
         @Override
         public Operator create(Vertex.Site site, Operator next) {
             return generators.create(site, next);
+        }
+    }
+
+    /** The factory of an {@link ArrivalStamper}, which counts as a watermark generator. */
+    record ArrivalFactory(long intervalNanos) implements Vertex.OperatorFactory {
+        @Override
+        public Operator create(Vertex.Site site, Operator next) {
+            return new ArrivalStamper(intervalNanos, next);
         }
     }
 
@@ -45,10 +55,7 @@ public final class EventTimeChecks {
      * @throws IllegalArgumentException if it is downstream of an exchange or a union
      */
     public static void requirePartitions(String reason, Vertex input) {
-        var root = input;
-        while (!root.part().isRoot()) {
-            root = root.inputs().getFirst();
-        }
+        var root = input.root();
         if (!(root.part() instanceof Vertex.Part.Reads)) {
             throw new IllegalArgumentException(reason + ", so it cannot be used after " + root
                     + ": call assignTimestamps(…) directly after the source");
@@ -56,29 +63,32 @@ public final class EventTimeChecks {
     }
 
     /**
-     * Checks, if {@code vertex} limits drift, that the next exchanges have watermarks on all their inputs. Paused
+     * Checks, if {@code vertex} limits drift or advances when idle, that the next exchanges have watermarks on all their inputs. Paused
      * partitions wait for the watermark of those exchanges, which an input without timestamps would hold back forever.
      *
      * @throws IllegalArgumentException if an input has none
      */
     static void checkDrift(Vertex vertex) {
-        if (vertex.part() instanceof Vertex.Part.Applies(WatermarkFactory factory)
-                && factory.bounds.maxDrift() < Long.MAX_VALUE) {
-            checkNextExchanges(vertex);
+        if (vertex.part() instanceof Vertex.Part.Applies(WatermarkFactory factory)) {
+            if (factory.bounds.maxDrift() < Long.MAX_VALUE) {
+                checkNextExchanges("maxDrift", vertex);
+            } else if (factory.bounds.advancesWhenIdle()) {
+                checkNextExchanges("advanceWhenIdle", vertex);
+            }
         }
     }
 
-    private static void checkNextExchanges(Vertex vertex) {
+    private static void checkNextExchanges(String option, Vertex vertex) {
         for (var consumer : vertex.consumers()) {
             var next = consumer.vertex();
             if (next.part() instanceof Vertex.Part.Exchanges) {
                 sourceWithoutTimestamps(next).ifPresent(source -> {
-                    throw new IllegalArgumentException("maxDrift waits for the watermark of " + next
+                    throw new IllegalArgumentException(option + " waits for the watermark of " + next
                             + ", but the records of " + source
                             + " reach it without timestamps: call assignTimestamps(…) after that source as well");
                 });
             } else {
-                checkNextExchanges(next);
+                checkNextExchanges(option, next);
             }
         }
     }
@@ -99,7 +109,8 @@ public final class EventTimeChecks {
     }
 
     private static boolean isGenerator(Vertex vertex) {
-        return vertex.part() instanceof Vertex.Part.Applies(var factory) && factory instanceof WatermarkFactory;
+        return vertex.part() instanceof Vertex.Part.Applies(var factory)
+                && (factory instanceof WatermarkFactory || factory instanceof ArrivalFactory);
     }
 
     /** Returns whether the records of {@code vertex} get new timestamps on some path to the next exchanges. */
@@ -115,7 +126,9 @@ public final class EventTimeChecks {
         if (vertex.part() instanceof Vertex.Part.Applies(WatermarkFactory factory)) {
             return factory.bounds.idleAfterNanos() < Long.MAX_VALUE;
         }
-        return !vertex.inputs().isEmpty() && vertex.inputs().stream().allMatch(EventTimeChecks::hasIdleTimeouts);
+        return !isGenerator(vertex)
+                && !vertex.inputs().isEmpty()
+                && timeInputs(vertex).stream().allMatch(EventTimeChecks::hasIdleTimeouts);
     }
 
     /** Returns a source whose records reach {@code vertex} without passing a watermark generator, if there is one. */
@@ -126,9 +139,16 @@ public final class EventTimeChecks {
         if (vertex.inputs().isEmpty()) {
             return Optional.of(vertex);
         }
-        return vertex.inputs().stream()
+        return timeInputs(vertex).stream()
                 .map(EventTimeChecks::sourceWithoutTimestamps)
                 .flatMap(Optional::stream)
                 .findFirst();
+    }
+
+    /** Returns the inputs whose timestamps matter to {@code vertex}. */
+    private static List<Vertex> timeInputs(Vertex vertex) {
+        return Broadcasts.modeOf(vertex).orElse(BroadcastMode.BY_TIME) == BroadcastMode.BY_TIME
+                ? vertex.inputs()
+                : vertex.inputs().subList(0, Broadcasts.UPDATES);
     }
 }

@@ -118,6 +118,21 @@ public final class Graph {
         return add(name, new Vertex.Part.Applies(factory), input);
     }
 
+    /**
+     * Adds an operator that stamps the records of a source with the time of their arrival.
+     *
+     * @throws IllegalArgumentException if {@code input} is downstream of an exchange or a union
+     */
+    public Vertex stampArrivals(long intervalNanos, Vertex input) {
+        if (!(input.root().part() instanceof Vertex.Part.Reads)) {
+            throw new IllegalArgumentException("assignArrivalTime stamps records when they are read, so it cannot be"
+                    + " used after " + input.root() + ": call it directly after each source");
+        }
+        var stamped = stateless("assignArrivalTime", new EventTimeChecks.ArrivalFactory(intervalNanos), input);
+        declareTimestamps(stamped, "arrival time");
+        return stamped;
+    }
+
     /** Adds an exchange, which sends each record to the worker that owns its key group. */
     public Vertex exchange(String name, Vertex input) {
         return add(name, new Vertex.Part.Exchanges((site, next) -> List.of(next)), input);

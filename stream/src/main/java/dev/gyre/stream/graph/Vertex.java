@@ -144,6 +144,11 @@ public final class Vertex {
         return inputs;
     }
 
+    /** Returns the source, exchange or union at which the stage of this vertex begins. */
+    Vertex root() {
+        return part.isRoot() ? this : inputs.getFirst().root();
+    }
+
     /** Returns the vertices that read from this one. */
     public List<Consumer> consumers() {
         return consumers;

@@ -60,6 +60,16 @@ abstract class ForwardingContext<M, S> implements NodeContext<M, S> {
     }
 
     @Override
+    public long wallClockNanos() {
+        return node.wallClockNanos();
+    }
+
+    @Override
+    public Runnable crossThreadTrigger(Runnable task) {
+        return node.crossThreadTrigger(task);
+    }
+
+    @Override
     public RandomGenerator random() {
         return node.random();
     }

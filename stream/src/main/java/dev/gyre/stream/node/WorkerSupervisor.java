@@ -30,6 +30,7 @@ import dev.gyre.stream.worker.OperatorNotices;
 import dev.gyre.stream.worker.RescaleInstruction;
 import dev.gyre.stream.worker.SnapshotKind;
 import dev.gyre.stream.worker.Worker;
+import dev.gyre.stream.worker.WorkerHost;
 import dev.gyre.stream.worker.WorkerSetup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -666,7 +667,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 this::scheduleStep,
                 discovery::isMissing,
                 storage::outgoing);
-        worker = new Worker(storage.open(generation), setup, output);
+        var host = new WorkerHost(node::wallClockNanos, () -> node.crossThreadTrigger(this::scheduleStep));
+        worker = new Worker(storage.open(generation), setup, output, host);
         monitor.begin(worker.stages());
         return worker;
     }

@@ -70,7 +70,8 @@ public final class ExchangeOutlet extends Terminal {
         final FanOutEstimate fanOut = new FanOutEstimate();
         long sent;
 
-        @Nullable Batch open;
+        @Nullable
+        Batch open;
 
         Numbers openNumbers = Numbers.NONE;
 
@@ -153,6 +154,16 @@ public final class ExchangeOutlet extends Terminal {
         }
         if (isFull) {
             send(peer);
+        }
+    }
+
+    /** Sends a record to every receiver. */
+    void recordToAll(Object key, int hash, Object value, long time) {
+        for (var peer : peers) {
+            var batch = peer.open == null ? open(peer, false, time) : peer.open;
+            if (batch.add(key, hash, value, time)) {
+                send(peer);
+            }
         }
     }
 

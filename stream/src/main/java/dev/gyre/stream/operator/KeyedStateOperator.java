@@ -157,6 +157,14 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     /** Completes an owned group, even an empty one, after the last call of {@link #moveKeys}. */
     protected void keysMoved(G group) {}
 
+    /** Is called when this worker has become the owner of a group. It must not change the state. */
+    protected void opened(int group, G state) {}
+
+    /** Returns whether this worker owns the group of {@code hash}. */
+    protected final boolean owns(int hash) {
+        return owned(hash >>> shift) != null;
+    }
+
     /** Returns a sample of the state that a new key starts with, if that is known before the first record. */
     protected Optional<Object> initialValue() {
         return Optional.empty();
@@ -429,6 +437,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         }
         sealed[group] = state;
         incremental.clear(group);
+        opened(group, state);
     }
 
     @Override
@@ -442,6 +451,15 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
             return Optional.empty();
         }
         return Optional.of(state);
+    }
+
+    /**
+     * {@linkplain #release Releases} a key group in a rescale, and returns what its new owner has to adopt.
+     *
+     * @param isFirstForJoiner whether this is the first group that this worker sends to one that is joining
+     */
+    public Optional<Object> handOver(int group, boolean isFirstForJoiner) {
+        return release(group);
     }
 
     /** Takes ownership of a key group, with the state from a full section of a snapshot. */

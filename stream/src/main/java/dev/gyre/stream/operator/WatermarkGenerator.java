@@ -24,6 +24,10 @@ import java.util.function.ToLongFunction;
  * not waiting to be polled, or if its {@link ReadStatus} says so outright. The time for which it was unreachable does
  * not count as silence.
  *
+ * <p><b>Advancing while idle.</b> If the settings ask for it, an idle operator keeps raising its watermark at the pace of the
+ * clock, and declares itself idle again each time. It waits whenever the next exchanges have not followed, because some
+ * other input is then active. So it is never more than one step ahead when that input falls silent too.
+ *
  * <p><b>Late records.</b> Normally a record is late if the watermark has passed it when its batch begins. In strict
  * mode it is compared with the watermark of its own partition after the previous record, which depends on nothing but
  * the partition's contents. No emitted watermark is ahead of that, so the other records are on time downstream too.
@@ -32,6 +36,9 @@ import java.util.function.ToLongFunction;
  * stored, since it is measured by the worker's clock.
  */
 public final class WatermarkGenerator extends AbstractWatermarkGenerator implements NoticeSource {
+    /** The interval at which an idle operator advances. Each watermark makes the windows visit all their key groups. */
+    private static final long IDLE_STEP_NANOS = 50_000_000;
+
     private final ToLongFunction<Object> function;
     private final Bounds bounds;
     private final boolean findsLate;
@@ -48,6 +55,9 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     private boolean isIdleSent;
     private long lastWatermark = NO_TIME;
     private long nowNanos;
+
+    /** The time by the worker's clock up to which the current idleness has been accounted for. */
+    private long steppedAtNanos;
     /** The result of the {@link TimeUnitCheck}, which is made on the first record. */
     private Optional<String> unitWarning = Optional.empty();
 
@@ -67,6 +77,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
      * @param keepsLate whether late records are marked as {@link LateRecord}s rather than passed on unchanged or, in
      *     strict mode, dropped
      * @param isStrict whether each record is judged by the watermark of its own partition
+     * @param advancesWhenIdle whether the watermark follows the clock while all partitions are idle
      */
     public record Bounds(
             long outOfOrderness,
@@ -74,11 +85,20 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             long maxDrift,
             boolean keepsLate,
             boolean isStrict,
+            boolean advancesWhenIdle,
             FutureLimits future,
             TimeUnitCheck unit) {
         /** Creates settings that are not strict, with the default limits, for timestamps in nanoseconds. */
         public Bounds(long outOfOrderness, long idleAfterNanos, long maxDrift, boolean keepsLate) {
-            this(outOfOrderness, idleAfterNanos, maxDrift, keepsLate, false, FutureLimits.DEFAULT, TimeUnitCheck.NANOS);
+            this(
+                    outOfOrderness,
+                    idleAfterNanos,
+                    maxDrift,
+                    keepsLate,
+                    false,
+                    false,
+                    FutureLimits.DEFAULT,
+                    TimeUnitCheck.NANOS);
         }
     }
 
@@ -274,9 +294,13 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             case PartitionEvent.Quiet(var now) -> {
                 nowNanos = now;
                 advance();
+                if (now >= nextIdleStep()) {
+                    stepWhileIdle();
+                }
             }
             case PartitionEvent.Resumed(var now) -> {
                 nowNanos = now;
+                steppedAtNanos = now;
                 partitions.values().forEach(partition -> partition.isQuiet = false);
             }
             case PartitionEvent.Restart() -> restart();
@@ -351,6 +375,42 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         } else if (!isIdleSent && !partitions.isEmpty()) { // without partitions, the stage itself signals idleness
             emit(latest);
             isIdleSent = true;
+            steppedAtNanos = nowNanos;
+            next.idle();
+        }
+    }
+
+    /** Returns when, by the worker's clock, the watermark advances without a record, or {@link Long#MAX_VALUE}. */
+    private long nextIdleStep() {
+        if (!bounds.advancesWhenIdle() || !isIdleSent || isAwaitingPartitions || lastWatermark == Long.MAX_VALUE) {
+            return Long.MAX_VALUE;
+        }
+        for (var partition : partitions.values()) {
+            if (!partition.isIdle) {
+                return Long.MAX_VALUE;
+            }
+        }
+        return partitions.isEmpty() ? Long.MAX_VALUE : steppedAtNanos + IDLE_STEP_NANOS;
+    }
+
+    private void stepWhileIdle() {
+        long elapsed = nowNanos - steppedAtNanos;
+        steppedAtNanos = nowNanos;
+        long downstream = followsDownstream ? next.downstreamWatermark() : Long.MAX_VALUE;
+        if (downstream < lastWatermark) {
+            return;
+        }
+        long own = lastWatermark;
+        for (var partition : partitions.values()) {
+            own = Math.max(own, partition.lateThrough); // it includes the steps before a restart or a rescale
+        }
+        // Nothing is added to the watermark downstream, or time would pass once for each worker.
+        long watermark = Math.max(
+                own == NO_TIME ? NO_TIME : Math.min(EventTime.plus(own, elapsed), Long.MAX_VALUE - 1),
+                downstream == Long.MAX_VALUE ? NO_TIME : downstream);
+        if (watermark > lastWatermark) {
+            lastWatermark = watermark;
+            next.watermark(watermark);
             next.idle();
         }
     }
@@ -480,7 +540,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
 
     @Override
     public long wakeAt() {
-        long earliest = Long.MAX_VALUE;
+        long earliest = nextIdleStep();
         for (var partition : partitions.values()) {
             if (mayTimeOut(partition) && !partition.isIdle) {
                 earliest = Math.min(earliest, EventTime.plus(partition.quietSinceNanos, bounds.idleAfterNanos()));

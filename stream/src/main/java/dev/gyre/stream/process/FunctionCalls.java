@@ -39,6 +39,11 @@ public final class FunctionCalls extends ProcessOperator {
     }
 
     @Override
+    public KeyedProcess<?, ?> function() {
+        return function;
+    }
+
+    @Override
     public void record(Object key, int hash, Object value, long time) {
         if (admit(LEFT, key, hash, value, time)) {
             callRecord(LEFT, value);

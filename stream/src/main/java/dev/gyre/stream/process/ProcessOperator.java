@@ -120,6 +120,9 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         }
     }
 
+    /** Returns the function that this operator calls. */
+    public abstract KeyedProcess<?, ?> function();
+
     /** Passes a record to the function. */
     abstract void callRecord(int side, Object record);
 

@@ -23,6 +23,16 @@ public final class BufferDebloater {
     private long lastEnd;
     private boolean isIdle = true;
 
+    /** The window regardless of throughput, or 0 if there is none. */
+    private long fixedWindow;
+
+    /** Returns an instance that measures nothing, for a stage that knows how many records it needs in flight. */
+    static BufferDebloater fixed(long window) {
+        var debloater = new BufferDebloater();
+        debloater.fixedWindow = window;
+        return debloater;
+    }
+
     /** Records that the stage has no input waiting. */
     void idle() {
         isIdle = true;
@@ -47,6 +57,9 @@ public final class BufferDebloater {
      * @param maxWindow the largest window
      */
     public int window(int senders, int maxWindow) {
+        if (fixedWindow > 0) {
+            return Math.clamp(fixedWindow, MIN_WINDOW, maxWindow);
+        }
         long nanosPerRecord = nanos / Math.max(1, records) * senders;
         return nanosPerRecord == 0 ? maxWindow : Math.clamp(TARGET_NANOS / nanosPerRecord, MIN_WINDOW, maxWindow);
     }

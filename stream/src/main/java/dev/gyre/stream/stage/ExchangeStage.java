@@ -7,9 +7,11 @@ import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.exchange.Rescale;
+import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.BatchLoop;
+import dev.gyre.stream.operator.BroadcastMode;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.NonInlinedCall;
 import dev.gyre.stream.operator.PartitionEvent;
@@ -17,6 +19,7 @@ import dev.gyre.stream.state.CollisionWarning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If all sources upstream have an idle timeout and are idle, a {@link SilenceClock} fires the stage's timers.
  */
-public final class ExchangeStage extends Stage {
+public sealed class ExchangeStage extends Stage permits LookupStage {
     /** The time after which the processing of a watermark is continued in a later call. */
     private static final long WATERMARK_NANOS = 5_000_000;
 
@@ -77,6 +80,9 @@ public final class ExchangeStage extends Stage {
             if (Plan.isBehindExchanges(inputs.get(i))) {
                 intake.goTogether(i);
             }
+        }
+        if (Broadcasts.modeOf(plan.root()).equals(Optional.of(BroadcastMode.ON_ARRIVAL))) {
+            intake.ignoreTime(Broadcasts.UPDATES);
         }
     }
 
@@ -197,7 +203,7 @@ public final class ExchangeStage extends Stage {
         }
         debloater.record(count, before, after);
         maxRecords = chain.maxRecordsAfter(count);
-        listener.recordsProcessed(plan.firstEdge() + intake.edge(), intake.sender(), count, debloater);
+        recordsProcessed(count);
         if (count < left) {
             currentBatch = records;
             offset += count;
@@ -217,30 +223,49 @@ public final class ExchangeStage extends Stage {
                 silence.start(clock.getAsLong());
                 head.idle();
             }
-            case Item.Barrier barrier -> {
-                listener.barrierAligned(barrier.snapshot(), plan, intake.frontierBeforeEnd(), chain);
-                broadcast(barrier);
-            }
+            case Item.Barrier barrier -> passBarrier(barrier);
             case Item.Marker marker -> {
                 if (marker.rescale().version() > version) {
-                    if (plan.kind() == IntakeKind.LOCAL) {
-                        chain.flush();
-                        head.partitionEvent(new PartitionEvent.Restart());
-                    }
-                    broadcast(marker);
-                    long before = clock.getAsLong();
-                    handOver(marker.rescale());
-                    handOverNanos += clock.getAsLong() - before;
+                    passMarker(marker, clock);
                 }
             }
             case Item.Suspend suspend -> broadcast(suspend);
-            case Item.End() -> {
-                head.end();
-                isEnded = true;
-            }
+            case Item.End() -> endInput();
             case Item.Goodbye() -> throw new IllegalStateException("a goodbye must not leave the intake");
         }
     }
+
+    /** Grants credit for records of the current batch. */
+    void recordsProcessed(int count) {
+        listener.recordsProcessed(plan.firstEdge() + intake.edge(), intake.sender(), count, debloater);
+    }
+
+    void passBarrier(Item.Barrier barrier) {
+        listener.barrierAligned(barrier.snapshot(), plan, intake.frontierBeforeEnd(), chain);
+        broadcast(barrier);
+    }
+
+    void passMarker(Item.Marker marker, LongSupplier clock) {
+        if (plan.kind() == IntakeKind.LOCAL) {
+            chain.flush();
+            head.partitionEvent(new PartitionEvent.Restart());
+        }
+        broadcast(marker);
+        long before = clock.getAsLong();
+        handOver(marker.rescale());
+        handOverNanos += clock.getAsLong() - before;
+    }
+
+    void endInput() {
+        head.end();
+        isEnded = true;
+    }
+
+    /**
+     * Stops the output that needs no input once the barrier of {@code snapshot} has passed, because that snapshot suspends
+     * the job. {@link Long#MAX_VALUE} resumes it.
+     */
+    public void pauseAfter(long snapshot) {}
 
     /**
      * Processes a watermark or a part of it. A window may fire for millions of keys, and the node must not miss its
@@ -268,9 +293,11 @@ public final class ExchangeStage extends Stage {
         if (plan.kind() == IntakeKind.LOCAL || !rescale.from().workers().contains(workerId)) {
             return;
         }
+        var joiners = new TreeSet<>(rescale.to().workers());
+        rescale.from().workers().forEach(joiners::remove);
         for (int group = 0; group < rescale.to().groups(); group++) {
             if (rescale.moves(group) && rescale.from().owner(group) == workerId) {
-                release(group, rescale);
+                release(group, rescale, joiners.remove(rescale.to().owner(group)));
             }
         }
         for (int worker : rescale.to().workers()) {
@@ -280,9 +307,9 @@ public final class ExchangeStage extends Stage {
         }
     }
 
-    private void release(int group, Rescale rescale) {
+    private void release(int group, Rescale rescale, boolean isFirstForJoiner) {
         var states = new ArrayList<Optional<Object>>();
-        chain.keyedOperators().forEach(operator -> states.add(operator.release(group)));
+        chain.keyedOperators().forEach(operator -> states.add(operator.handOver(group, isFirstForJoiner)));
         if (states.stream().anyMatch(Optional::isPresent)) {
             listener.keyGroupReleased(rescale.to().owner(group), plan.index(), version, group, states);
         }

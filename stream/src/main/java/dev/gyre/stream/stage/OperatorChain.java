@@ -10,11 +10,14 @@ import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Rescale;
+import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
+import dev.gyre.stream.operator.ArrivalStamper;
+import dev.gyre.stream.operator.BroadcastOutlet;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.FailedRecordSkipper;
 import dev.gyre.stream.operator.FanOut;
@@ -143,6 +146,14 @@ public record OperatorChain(
                 gate.movedIn(group);
             }
         }
+    }
+
+    /** Returns the operators that stamp records with the time of their arrival. */
+    public List<ArrivalStamper> stampers() {
+        return byVertex.values().stream()
+                .filter(ArrivalStamper.class::isInstance)
+                .map(ArrivalStamper.class::cast)
+                .toList();
     }
 
     /** Returns the operators with timers, from upstream to downstream. */
@@ -374,6 +385,10 @@ public record OperatorChain(
 
         private Operator exchange(Vertex.Consumer consumer, OperatorChain chain) {
             var outlet = outlet(ExchangeOutlet.to(assignment, plan.edge(consumer), transport), chain);
+            var broadcast = Broadcasts.modeOf(consumer.vertex());
+            if (broadcast.isPresent() && consumer.input() == Broadcasts.UPDATES) {
+                return new BroadcastOutlet(broadcast.get(), outlet);
+            }
             var before = consumer.vertex().createCombiner(site, outlet);
             before.ifPresent(outlet::setCombiner);
             before.ifPresent(combiner -> chain.names.put(

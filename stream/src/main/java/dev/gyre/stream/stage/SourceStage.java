@@ -6,11 +6,13 @@ import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.AbstractSourceOutput;
+import dev.gyre.stream.operator.ArrivalStamper;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.NonInlinedCall;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.state.CollisionWarning;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -26,6 +28,7 @@ public final class SourceStage extends Stage {
     private final PartitionReaders partitions;
     private final AbstractSourceOutput output;
     private final StageListener listener;
+    private final List<ArrivalStamper> stampers;
     /** The most records to read at a time, given how many the chain emits for each. */
     private int maxRecords = ExchangeOutlet.INITIAL_CREDIT;
 
@@ -56,6 +59,7 @@ public final class SourceStage extends Stage {
         super(plan, workerId, chain);
         var name = plan.root().name();
         this.listener = listener;
+        this.stampers = chain.stampers();
         this.output = chain.sourceOutput(plan);
         this.partitions = new PartitionReaders(
                 name, source, output, finished -> listener.partitionFinished(name, finished), chain, times);
@@ -103,10 +107,21 @@ public final class SourceStage extends Stage {
      */
     public boolean step(long nowNanos, LongSupplier clock) {
         try {
-            return read(nowNanos, clock);
+            boolean hasMore = read(nowNanos, clock);
+            if (isClockRunning()) {
+                for (var stamper : stampers) {
+                    hasUnflushed |= stamper.tick(nowNanos);
+                }
+            }
+            return hasMore;
         } catch (Exception | Error e) {
             throw chain.sourceFailure(name(), e);
         }
+    }
+
+    /** Returns whether the stage emits watermarks by the clock, which it does with or without partitions. */
+    private boolean isClockRunning() {
+        return !stampers.isEmpty() && !isPaused && !sentFinalWatermark && !isEnded && !hasLeft && chain.isReady();
     }
 
     private boolean read(long nowNanos, LongSupplier clock) {
@@ -134,7 +149,7 @@ public final class SourceStage extends Stage {
         backpressured.set(!chain.isReady(), clock);
         boolean isQuiet =
                 !backpressured.holds() && (!hasRead || (!partitions.isEmpty() && partitions.isNoneDue(nowNanos)));
-        if (isQuiet) {
+        if (isQuiet && !isPaused) {
             head.partitionEvent(new PartitionEvent.Quiet(nowNanos));
         }
         hasUnflushed |= hasRead || !chain.watermarkGenerators().isEmpty();
@@ -178,7 +193,13 @@ public final class SourceStage extends Stage {
      * no room.
      */
     public long wakeAt() {
-        return !chain.isReady() || isPaused ? Long.MAX_VALUE : Math.min(partitions.wakeAt(), chain.wakeAt());
+        long earliest = !chain.isReady() || isPaused ? Long.MAX_VALUE : Math.min(partitions.wakeAt(), chain.wakeAt());
+        if (isClockRunning()) {
+            for (var stamper : stampers) {
+                earliest = Math.min(earliest, stamper.wakeAt());
+            }
+        }
+        return earliest;
     }
 
     /** Pauses or resumes reading. Sources pause after the barrier of a snapshot that suspends the job. */

@@ -59,6 +59,12 @@ public sealed interface Frame {
     record Migrated(long generation, long version, long workNanos) implements Frame {}
 
     /**
+     * The time that the sender's arrival clock has reached, at the end of a rescale. Only jobs that stamp records on
+     * arrival send it.
+     */
+    record Clock(long generation, long version, long time) implements Frame {}
+
+    /**
      * The last frame of a leaving worker, sent to the first worker of the new assignment.
      *
      * @param version the version of the rescale

@@ -50,6 +50,7 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
     private static final byte PIECE = 7;
     private static final byte MIGRATE = 8;
     private static final byte MIGRATED = 9;
+    private static final byte CLOCK = 10;
 
     /** The largest header of a piece: its kind, generation, data flag and three lengths. */
     static final int PIECE_BYTES = 1 + 10 + 1 + 3 * 5;
@@ -138,6 +139,7 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
             case Frame.HandOverDone done -> done.toString();
             case Frame.Migrate migrate -> migrate.toString();
             case Frame.Migrated migrated -> migrated.toString();
+            case Frame.Clock clock -> clock.toString();
             case Frame.Carried part -> "a piece of a frame";
         };
     }
@@ -176,6 +178,12 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
                 out.writeZigzag(generation);
                 out.writeZigzag(version);
                 out.writeZigzag(workNanos);
+            }
+            case Frame.Clock(var generation, var version, var time) -> {
+                out.writeByte(CLOCK);
+                out.writeZigzag(generation);
+                out.writeZigzag(version);
+                out.writeZigzag(time);
             }
             case Frame.Left(var generation, var version, var prepared) -> {
                 out.writeByte(LEFT);
@@ -285,6 +293,7 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
                 yield new Frame.Migrate(generation, in.readZigzag(), until);
             }
             case MIGRATED -> new Frame.Migrated(generation, in.readZigzag(), in.readZigzag());
+            case CLOCK -> new Frame.Clock(generation, in.readZigzag(), in.readZigzag());
             case LEFT -> new Frame.Left(generation, in.readZigzag(), prepared(in));
             case PIECE -> piece(generation, in);
             default -> throw in.malformed("unknown frame kind " + kind);

@@ -9,6 +9,7 @@ import dev.gyre.stream.checkpoint.SerializabilityCheck;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.operator.ArrivalClock;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.Stages;
@@ -29,6 +30,7 @@ final class SnapshotParticipant {
     private final SnapshotSettings settings;
     private final Stages stages;
     private final InheritedCommittables inherited;
+    private final ArrivalClock arrivals;
     private final WorkerOutput output;
     /** By snapshot and source, the partitions' positions, until the snapshot is committed or aborted. */
     private final TreeMap<Long, Map<String, Map<String, Object>>> positions = new TreeMap<>();
@@ -49,11 +51,13 @@ final class SnapshotParticipant {
             SnapshotSettings settings,
             Stages stages,
             InheritedCommittables inherited,
+            ArrivalClock arrivals,
             WorkerOutput output) {
         this.generation = generation;
         this.settings = settings;
         this.stages = stages;
         this.inherited = inherited;
+        this.arrivals = arrivals;
         this.output = output;
         this.serializabilityCheck =
                 new SerializabilityCheck(stages.keyedOperators(), settings.types(), settings.arePeriodic());
@@ -66,6 +70,9 @@ final class SnapshotParticipant {
 
     void begin(long snapshot, SnapshotKind kind) {
         lastRegular = kind == SnapshotKind.REGULAR ? snapshot : lastRegular;
+        ongoing(snapshot).ifPresent(part -> part.addArrivalTime(arrivals.time()));
+        long pausing = kind == SnapshotKind.SUSPENSION ? snapshot : Long.MAX_VALUE;
+        stages.exchanges().forEach(stage -> stage.pauseAfter(pausing));
         var read = new TreeMap<String, Map<String, Object>>();
         for (var source : stages.sources()) {
             var name = source.name();
@@ -179,6 +186,7 @@ final class SnapshotParticipant {
         index.forgetUsable();
         positions.remove(snapshot);
         stages.sources().forEach(source -> source.setPaused(false));
+        stages.exchanges().forEach(stage -> stage.pauseAfter(Long.MAX_VALUE));
         if (ongoing != null && ongoing.snapshot() == snapshot) {
             unfreezeState();
             ongoing.abort();

@@ -5,7 +5,9 @@ import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.operator.ArrivalClock;
 import dev.gyre.stream.stage.ExchangeStage;
+import dev.gyre.stream.stage.LookupStage;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.PartitionTimes;
 import dev.gyre.stream.stage.SinkOperator;
@@ -17,7 +19,8 @@ import java.util.ArrayList;
 import java.util.OptionalLong;
 
 /** Builds the stages of a new worker from the job's plan, and connects them to their edges. */
-record StageBuilder(WorkerSetup setup, ExchangeChannels channels, StageListener listener) {
+record StageBuilder(
+        WorkerSetup setup, ExchangeChannels channels, StageListener listener, WorkerHost host, ArrivalClock arrivals) {
     /** Returns the stages of {@code plan}, which route records by {@code assignment}. */
     Stages build(Plan plan, Assignment assignment) {
         var sources = new ArrayList<SourceStage>();
@@ -27,6 +30,7 @@ record StageBuilder(WorkerSetup setup, ExchangeChannels channels, StageListener 
         for (var stage : plan.stages()) {
             var chain = chains.create(stage.root());
             chain.outlets().forEach(channels::add);
+            chain.stampers().forEach(stamper -> stamper.setClock(arrivals));
             if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
                 sources.add(
                         new SourceStage(stage, setup.id(), chain, source, PartitionTimes.of(plan, chain), listener));
@@ -39,7 +43,15 @@ record StageBuilder(WorkerSetup setup, ExchangeChannels channels, StageListener 
 
     private ExchangeStage exchangeStage(Plan.StagePlan plan, OperatorChain chain, OptionalLong watermark) {
         var before = setup.joining().map(joining -> joining.rescale().from()).orElse(setup.assignment());
-        var stage = new ExchangeStage(plan, setup.id(), before.workers(), chain, listener);
+        var stage = LookupStage.isLookup(chain)
+                ? new LookupStage(
+                        plan,
+                        setup.id(),
+                        before.workers(),
+                        chain,
+                        listener,
+                        host.wakeUps().get())
+                : new ExchangeStage(plan, setup.id(), before.workers(), chain, listener);
         if (setup.joining().isEmpty()) {
             setup.restored().openLater(chain.keyedOperators(), setup.assignment(), setup.id());
         }

@@ -7,6 +7,7 @@ import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.operator.ArrivalClock;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.NonInlinedCall;
 import dev.gyre.stream.stage.BufferDebloater;
@@ -58,6 +59,10 @@ public final class Worker {
     private final long restoreBytesPerStep;
     private final SnapshotParticipant snapshots;
     private final SinkBackpressure backpressure;
+
+    /** Present if the job stamps records on arrival. */
+    private final Optional<ClockParticipant> clocks;
+
     private final WorkerOutput output;
     private final Stages stages;
     private final ExchangeChannels channels;
@@ -76,7 +81,7 @@ public final class Worker {
     private long steps;
 
     /** Creates the stages and opens the sinks. Restored state beyond a first portion is loaded by the first steps. */
-    public Worker(Plan plan, WorkerSetup setup, WorkerOutput output) {
+    public Worker(Plan plan, WorkerSetup setup, WorkerOutput output, WorkerHost host) {
         this.workerId = setup.id();
         this.version = setup.assignment().version();
         this.reportedVersion = setup.joining().isPresent() ? 0 : version;
@@ -88,13 +93,23 @@ public final class Worker {
         // A joining worker routes by the assignment of the rescale's first portion.
         var schedule = setup.joining().map(this::schedule);
         var assignment = schedule.map(first -> first.portion().to()).orElse(setup.assignment());
-        this.stages = new StageBuilder(setup, channels, new Listener()).build(plan, assignment);
-        snapshots = new SnapshotParticipant(generation, setup.snapshots(), stages, inherited, output);
+        var arrivals = new ArrivalClock(host.wallClock());
+        arrivals.raiseTo(restored.arrivalTime());
+        this.stages = new StageBuilder(setup, channels, new Listener(), host, arrivals).build(plan, assignment);
+        boolean stamps = stages.sources().stream()
+                .anyMatch(source -> !source.chain().stampers().isEmpty());
+        clocks = stamps ? Optional.of(new ClockParticipant(workerId, generation, arrivals, output)) : Optional.empty();
+        snapshots = new SnapshotParticipant(generation, setup.snapshots(), stages, inherited, arrivals, output);
         backpressure = new SinkBackpressure(stages);
         restoreBytesPerStep = (long) ROUNDS_PER_STEP * setup.snapshots().portionBytes();
         restored.openSome(restoreBytesPerStep);
         isReady = setup.joining().isPresent();
         schedule.ifPresent(first -> begin(setup.joining().orElseThrow(), first).joined());
+    }
+
+    /** Creates a worker that has no wall clock, and that nothing wakes. */
+    public Worker(Plan plan, WorkerSetup setup, WorkerOutput output) {
+        this(plan, setup, output, WorkerHost.POLLING);
     }
 
     private MigrationSchedule schedule(RescaleInstruction instruction) {
@@ -127,6 +142,7 @@ public final class Worker {
             case Frame.Migrated migrated -> currentRescale().migrated(from, migrated.workNanos());
             case Frame.Partition partition ->
                 stages.source(partition.stage()).receive(partition.name(), partition.version(), partition.position());
+            case Frame.Clock clock -> clocks.ifPresent(participant -> participant.receive(from, clock));
             case Frame.Left(var g, var of, var kept) -> snapshots.inherit(of, from, kept);
             case Frame.Carried part ->
                 throw new InvariantViolation("worker " + from + " sent an invalid frame: " + part);
@@ -252,7 +268,10 @@ public final class Worker {
         boolean hasInherited = instruction.heir() != workerId || inherited.hasAll(version, instruction.leavers());
         boolean mayLeave = !isLeaving
                 || (areSinksDrained && stages.haveSinksCommitted()); // no other worker could commit this output
-        return hasInherited && currentRescale().isDone() && mayLeave && !restored.awaitsTypes();
+        boolean isDone = currentRescale().isDone()
+                && clocks.map(participant -> participant.exchange(instruction.rescale()))
+                        .orElse(true);
+        return hasInherited && isDone && mayLeave && !restored.awaitsTypes();
     }
 
     /**

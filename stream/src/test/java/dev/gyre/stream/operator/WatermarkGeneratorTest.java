@@ -71,7 +71,8 @@ class WatermarkGeneratorTest {
     private WatermarkGenerator withLimits(long disorder, FutureLimits limits, TimeUnitCheck unit) {
         return new WatermarkGenerator(
                 value -> (Long) value,
-                new WatermarkGenerator.Bounds(disorder, Long.MAX_VALUE, Long.MAX_VALUE, false, true, limits, unit),
+                new WatermarkGenerator.Bounds(
+                        disorder, Long.MAX_VALUE, Long.MAX_VALUE, false, true, false, limits, unit),
                 recorder);
     }
 

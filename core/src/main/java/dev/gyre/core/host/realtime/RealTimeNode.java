@@ -12,6 +12,8 @@ import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.loop.HostPort;
 import dev.gyre.core.loop.NodeLoop;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
@@ -297,6 +299,16 @@ public final class RealTimeNode implements AutoCloseable {
         @Override
         public long nowNanos() {
             return RealTimeNode.nowNanos();
+        }
+
+        @Override
+        public long wallClockNanos() {
+            return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
+        }
+
+        @Override
+        public void performLater(Runnable action) {
+            inbox.perform(action);
         }
 
         @Override

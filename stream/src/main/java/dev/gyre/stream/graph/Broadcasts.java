@@ -1,0 +1,107 @@
+package dev.gyre.stream.graph;
+
+import dev.gyre.stream.api.BroadcastFunction;
+import dev.gyre.stream.manifest.Declaration;
+import dev.gyre.stream.operator.BroadcastMode;
+import dev.gyre.stream.operator.BroadcastReader;
+import dev.gyre.stream.operator.BroadcastReplica;
+import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.process.ProcessDefinition;
+import dev.gyre.stream.process.ProcessOperator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * A broadcast in a graph, which adds two vertices for each function that reads it: an exchange of the keyed records and the
+ * updates, which holds the map, and after it the process function.
+ *
+ * @param updates the updates, partitioned by their keys in the map
+ * @param awaitsEnd whether the keyed records wait for the end of the updates
+ */
+public record Broadcasts(String name, Vertex updates, Predicate<?> isRemoval, boolean awaitsEnd) {
+    /** The index of the updates among the inputs of the exchange. */
+    public static final int UPDATES = 1;
+
+    private static final BroadcastFunction<?, ?, ?, ?, ?> NO_FUNCTION = (record, map, context) -> {};
+
+    /** The factory of a {@link BroadcastReplica}, whose next operator runs a {@link BroadcastReader}. */
+    record Ports(String name, BroadcastMode mode, FunctionCopies isRemoval) implements Vertex.PortsFactory {
+        @Override
+        @SuppressWarnings("unchecked") // the typed streams guarantee that the records fit
+        public List<Operator> create(Vertex.Site site, Operator next) {
+            var removes = (Predicate<Object>) isRemoval.forWorker(site.worker());
+            var reader = next instanceof ProcessOperator process
+                    ? (BroadcastReader) process.function()
+                    : new BroadcastReader(NO_FUNCTION, mode); // a diagram creates each operator on its own
+            var replica = new BroadcastReplica(name, site.groups(), reader, removes, next);
+            return List.of(replica, replica.updateInput());
+        }
+    }
+
+    /** Creates a broadcast without options. */
+    public Broadcasts(String name, Vertex updates) {
+        this(name, updates, update -> false, false);
+    }
+
+    /** Returns a copy in which the updates that match {@code predicate} remove their keys. */
+    public Broadcasts removingIf(Predicate<?> predicate) {
+        return new Broadcasts(name, updates, predicate, awaitsEnd);
+    }
+
+    /** Returns a copy whose end the keyed records wait for. */
+    public Broadcasts awaitingEnd() {
+        return new Broadcasts(name, updates, isRemoval, true);
+    }
+
+    /** Returns the mode of {@code vertex} if it is the exchange of a broadcast. */
+    public static Optional<BroadcastMode> modeOf(Vertex vertex) {
+        return vertex.part() instanceof Vertex.Part.Exchanges(Ports ports) ? Optional.of(ports.mode) : Optional.empty();
+    }
+
+    /** Returns the names under which the maps of {@code plan} are stored. */
+    public static List<String> stateNames(Plan plan) {
+        return plan.vertices().stream()
+                .filter(vertex -> modeOf(vertex).isPresent())
+                .map(Vertex::name)
+                .toList();
+    }
+
+    /**
+     * Adds a function that reads this broadcast, and returns its vertex.
+     *
+     * @param records the keyed input, which need not have been exchanged
+     * @param needsOrder whether the application has asked for time order
+     * @throws IllegalArgumentException if the function gets its records in time order, and an input lacks timestamps
+     */
+    public Vertex addReader(
+            Graph graph,
+            String reader,
+            Object function,
+            Vertex records,
+            ProcessDefinition.Input settings,
+            boolean needsOrder) {
+        var mode = modeFor(records, needsOrder);
+        var stateName = name + " for " + reader;
+        graph.declare(stateName, Declaration.of("broadcast state").free("mode", mode));
+        var ports = new Ports(stateName, mode, FunctionCopies.of(isRemoval));
+        var replica = graph.join(stateName, ports, records, updates);
+        var operators = new ProcessVertexBuilder(reader, new BroadcastReader(function, mode))
+                .input(replica, settings)
+                .ordered(mode != BroadcastMode.ON_ARRIVAL)
+                .perWorker(graph);
+        var functions = FunctionCopies.of(function);
+        Vertex.OperatorFactory factory = (site, next) ->
+                operators.create(new BroadcastReader(functions.forWorker(site.worker()), mode), site, next);
+        return graph.stateful(reader, factory, replica);
+    }
+
+    private BroadcastMode modeFor(Vertex records, boolean needsOrder) {
+        if (awaitsEnd) {
+            return BroadcastMode.WHEN_COMPLETE;
+        }
+        return needsOrder || (EventTimeChecks.hasTimestamps(records) && EventTimeChecks.hasTimestamps(updates))
+                ? BroadcastMode.BY_TIME
+                : BroadcastMode.ON_ARRIVAL;
+    }
+}

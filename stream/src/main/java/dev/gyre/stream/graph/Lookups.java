@@ -1,0 +1,72 @@
+package dev.gyre.stream.graph;
+
+import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.manifest.Declaration;
+import dev.gyre.stream.operator.AsyncLookup;
+import dev.gyre.stream.operator.Lane;
+import dev.gyre.stream.operator.Operator;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The vertices of one {@code mapAsync}: an exchange, the lookup, and another exchange.
+ *
+ * @param maxCalls the most calls of one worker that may await their answers
+ * @param errors what happens to records whose calls fail or time out
+ */
+public record Lookups(String name, int maxCalls, Duration timeout, Function<?, ?> function, FailedRecordPolicy errors) {
+    /** The factory of an {@link AsyncLookup}. */
+    record Factory(AsyncLookup.Settings settings, FunctionCopies functions) implements Vertex.OperatorFactory {
+        @Override
+        @SuppressWarnings("unchecked") // the signature of mapAsync guarantees the types
+        public Operator create(Vertex.Site site, Operator next) {
+            var function = (Function<Object, CompletionStage<?>>) functions.forWorker(site.worker());
+            return new AsyncLookup(settings, site.groups(), function, next);
+        }
+    }
+
+    /**
+     * Checks the settings.
+     *
+     * @throws IllegalArgumentException if {@code maxCalls} or {@code timeout} is not positive
+     */
+    public Lookups {
+        if (maxCalls < 1) {
+            throw new IllegalArgumentException(
+                    "mapAsync \"" + name + "\": the number of calls must be at least 1, but was " + maxCalls);
+        }
+        if (!timeout.isPositive()) {
+            throw new IllegalArgumentException(
+                    "mapAsync \"" + name + "\": the timeout must be positive, but was " + timeout);
+        }
+    }
+
+    /** Adds the lookup for records with keys, which need not have been exchanged, and returns its results. */
+    public Vertex addKeyed(Graph graph, Vertex input) {
+        return add(graph, input, "by key");
+    }
+
+    /** Adds the lookup for records without keys, and returns its results. */
+    public Vertex addUnkeyed(Graph graph, Vertex input) {
+        boolean keepsHash = input.root().part() instanceof Vertex.Part.Exchanges;
+        Vertex.OperatorFactory lanes = (site, next) -> new Lane(site.worker(), keepsHash, next);
+        return add(graph, graph.stateless("lane of " + name, lanes, input), "by origin");
+    }
+
+    private Vertex add(Graph graph, Vertex input, String order) {
+        graph.declare(
+                name,
+                Declaration.of("asynchronous lookup")
+                        .fixed(
+                                "order",
+                                order,
+                                "the stored records would lack their keys, or be in the wrong key groups")
+                        .free("calls", maxCalls)
+                        .free("timeout", timeout));
+        var settings = new AsyncLookup.Settings(name, maxCalls, EventTime.nanos(timeout), errors.skips());
+        var factory = new Factory(settings, FunctionCopies.of(function));
+        var lookup = graph.stateful(name, factory, graph.exchange("calls of " + name, input));
+        return errors.guardJoin(graph, name, graph.exchange("results of " + name, lookup));
+    }
+}
