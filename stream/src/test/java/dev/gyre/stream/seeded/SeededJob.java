@@ -1,0 +1,116 @@
+package dev.gyre.stream.seeded;
+
+import dev.gyre.stream.Job;
+import dev.gyre.stream.KeyedStream;
+import dev.gyre.stream.Stream;
+import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.ProcessContext;
+import dev.gyre.stream.api.ProcessFunction;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.StateSpec;
+import dev.gyre.stream.graph.Plan;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
+
+/**
+ * A job that is run many times, on real workers but without threads, under random interleavings, snapshots, kills and
+ * rescales. Keep it in a constant, so that all seeds share its compiled code. Its definition reads from {@link #source} and
+ * writes to {@link #collect}, which connect it to the current {@link SeededRun}.
+ */
+public final class SeededJob {
+    /** How far the records of a partition may be out of order. */
+    public static final Duration DISORDER = Duration.ofSeconds(5);
+
+    /** Few groups make a seed cheap, and put several keys into one group. */
+    private static final int GROUPS = 8;
+
+    final Job job;
+    final Plan plan;
+
+    /** Builds a job. */
+    public SeededJob(Consumer<Job.Flow> definition) {
+        this(Job.named("seeded", GROUPS, definition::accept));
+    }
+
+    /** Wraps a job that uses the sources and sinks of this class. */
+    public SeededJob(Job job) {
+        this(job, job.plan());
+    }
+
+    private SeededJob(Job job, Plan plan) {
+        this.job = job;
+        this.plan = plan;
+    }
+
+    /** Returns the same job with another plan, for example one with another state backend. */
+    public SeededJob withPlan(UnaryOperator<Plan> change) {
+        return new SeededJob(job, change.apply(plan));
+    }
+
+    /** Prepares a run without input. */
+    public SeededRun newRun(Random random) {
+        return new SeededRun(this, random);
+    }
+
+    /** Adds a source whose records have timestamps, in nanoseconds, and may be out of order by {@link #DISORDER}. */
+    public static <T> Stream<T> source(Job.Flow flow, String name, ToLongFunction<? super T> time) {
+        return SeededJob.<T>source(flow, name).assignTimestamps(time).maxOutOfOrderness(DISORDER);
+    }
+
+    /** Adds a source whose records have no timestamps. */
+    public static <T> Stream<T> source(Job.Flow flow, String name) {
+        return flow.source(name, new SeededSource<T>(name));
+    }
+
+    /** Returns a transactional sink for {@link SeededRun#output}. */
+    public static <T> Sink<T> sink(String name) {
+        return context -> SeededRun.current().output.writer(name);
+    }
+
+    /** Collects a stream with its keys, for {@link SeededRun#outputByKey}, and fails the run if a record is late. */
+    public static <K, T> void collect(String name, KeyedStream<K, T> stream) {
+        stream.process("check of " + name, new NotLate<K, T>()).entries().sink(name, sink(name));
+    }
+
+    private static final class NotLate<K, T> implements ProcessFunction<K, T, T> {
+        @Override
+        public List<StateSpec<?>> states() {
+            return List.of();
+        }
+
+        @Override
+        public void onRecord(T record, ProcessContext<K, T> context) {
+            if (context.watermark() != Long.MIN_VALUE && context.time() <= context.watermark()) {
+                throw new AssertionError(record + " has the time " + EventTime.instant(context.time())
+                        + ", and so is late at the watermark " + EventTime.instant(context.watermark()));
+            }
+            context.emit(record);
+        }
+    }
+
+    /**
+     * Runs a test for {@code -Doperators.seeds} seeds, 200 by default, or only for {@code -Doperators.seed}.
+     *
+     * @throws AssertionError if a seed fails, with the command that replays it
+     */
+    public static void forEachSeed(Class<?> test, Consumer<Random> check) {
+        var only = Long.getLong("operators.seed");
+        long first = only == null ? 1 : only;
+        long last = only == null ? Long.getLong("operators.seeds", 200) : only;
+        for (long seed = first; seed <= last; seed++) {
+            try {
+                check.accept(new Random(seed * 0x9e3779b97f4a7c15L)); // close seeds would begin alike
+            } catch (RuntimeException | AssertionError failure) {
+                throw new AssertionError(
+                        "mvn test -pl stream -am -Dtest=" + test.getSimpleName()
+                                + " -Dsurefire.failIfNoSpecifiedTests=false -Doperators.seed=" + seed + "\n"
+                                + failure.getMessage(),
+                        failure);
+            }
+        }
+    }
+}

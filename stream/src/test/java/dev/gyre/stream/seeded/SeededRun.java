@@ -1,0 +1,166 @@
+package dev.gyre.stream.seeded;
+
+import dev.gyre.stream.api.Keyed;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+
+/**
+ * One run of a {@link SeededJob}: give it input, {@link #finish} it, and compare its output. The job runs on one to three
+ * workers, takes and aborts snapshots, is rescaled, and is killed and restored from its last snapshot. The output is what a
+ * transactional sink would have committed.
+ */
+public final class SeededRun {
+    private static final ThreadLocal<SeededRun> CURRENT = new ThreadLocal<>();
+
+    /** The steps without progress after which the job counts as hanging. */
+    private static final int MAX_QUIET_STEPS = 5_000;
+
+    private static final int MAX_PARTITIONS = 3;
+
+    final Random random;
+    final OutputLog output = new OutputLog();
+
+    private final StoredState stored = new StoredState();
+    /** By source and partition, the records. */
+    private final TreeMap<String, Map<String, List<Object>>> inputs = new TreeMap<>();
+
+    private SeededJob job;
+    private long generations;
+
+    /** An output record with its timestamp. */
+    public record Timed<T>(T value, long time) {}
+
+    SeededRun(SeededJob job, Random random) {
+        this.job = job;
+        this.random = random;
+    }
+
+    static SeededRun current() {
+        return Objects.requireNonNull(CURRENT.get(), "no seeded run is in progress");
+    }
+
+    Map<String, List<Object>> input(String source) {
+        return inputs.computeIfAbsent(source, first -> new TreeMap<>());
+    }
+
+    /**
+     * Adds records to a source, spread over random partitions and shuffled as far as is possible without making one late.
+     * Records with equal timestamps arrive in any order.
+     *
+     * @param records in any order
+     */
+    public <T> SeededRun input(String source, List<T> records, ToLongFunction<? super T> time) {
+        int partitions = 1 + random.nextInt(MAX_PARTITIONS);
+        var delayed = new ArrayList<Timed<T>>();
+        for (var record : records) {
+            delayed.add(new Timed<>(record, time.applyAsLong(record) + random.nextLong(SeededJob.DISORDER.toNanos())));
+        }
+        delayed.sort(Comparator.comparingLong(Timed::time));
+        partition(source, 0, List.of());
+        delayed.forEach(record -> partition(source, random.nextInt(partitions), List.of(record.value())));
+        return this;
+    }
+
+    /** Appends records to one partition of a source, in the given order. */
+    public SeededRun partition(String source, int partition, List<?> records) {
+        input(source).computeIfAbsent("p" + partition, first -> new ArrayList<>()).addAll(records);
+        return this;
+    }
+
+    /**
+     * Continues a finished run from its final snapshot, as a durable job that is started again. Add more input, and finish
+     * it once more. The output accumulates.
+     *
+     * @param next the same job, or another version of it
+     */
+    public SeededRun resumeAs(SeededJob next) {
+        job = next;
+        stored.isFromEarlierRun = true;
+        return this;
+    }
+
+    /** Runs the job to the end of its input, and commits a final snapshot. */
+    public SeededRun finish() {
+        CURRENT.set(this);
+        try {
+            for (int kills = random.nextInt(4); kills >= 0; kills--) {
+                runGeneration(kills > 0);
+            }
+            return this;
+        } finally {
+            CURRENT.remove();
+        }
+    }
+
+    private void runGeneration(boolean isKilled) {
+        var partitions = new TreeMap<String, Collection<String>>();
+        inputs.forEach((source, own) -> partitions.put(source, own.keySet()));
+        var generation = new Generation(job, ++generations, stored, partitions, random);
+        try {
+            disturb(generation, isKilled ? 1 + random.nextInt(120) : Integer.MAX_VALUE);
+            if (!isKilled) {
+                generation.snapshot();
+                for (int quiet = 0; !generation.isCalm(); ) {
+                    quiet = step(generation, quiet);
+                }
+            }
+        } finally {
+            generation.close();
+        }
+        output.rollBackTo(stored.committed);
+    }
+
+    /** Runs a generation until it has ended or has taken {@code maxSteps}. */
+    private void disturb(Generation generation, int maxSteps) {
+        int pace = 1 + random.nextInt(12);
+        int rescales = random.nextInt(3);
+        for (int steps = 0, quiet = 0; steps < maxSteps && !generation.hasEnded(); steps++) {
+            if (generation.isCalm() && random.nextInt(pace) == 0) {
+                if (rescales > 0 && random.nextInt(3) == 0) {
+                    rescales--;
+                    generation.rescale();
+                } else if (random.nextBoolean()) {
+                    generation.snapshot();
+                }
+            } else if (random.nextInt(100) == 0) {
+                generation.abortSnapshot();
+            }
+            quiet = step(generation, quiet);
+        }
+    }
+
+    private static int step(Generation generation, int quiet) {
+        if (quiet > MAX_QUIET_STEPS) {
+            throw new AssertionError("the job hangs: " + generation);
+        }
+        return generation.step() ? 0 : quiet + 1;
+    }
+
+    /** Returns what was written to a {@link SeededJob#sink}, with timestamps. The records of each key are in order. */
+    @SuppressWarnings("unchecked") // the test knows what its job emits
+    public <T> List<Timed<T>> timedOutput(String sink) {
+        return (List<Timed<T>>) (List<?>) output.of(sink);
+    }
+
+    /** Returns what was written to a {@link SeededJob#sink}. The records of each key are in order. */
+    public <T> List<T> output(String sink) {
+        return this.<T>timedOutput(sink).stream().map(Timed::value).toList();
+    }
+
+    /** Returns what was {@linkplain SeededJob#collect collected} for each key, in order. */
+    public <K, T> Map<K, List<T>> outputByKey(String sink) {
+        var byKey = new LinkedHashMap<K, List<T>>();
+        for (var entry : this.<Keyed<K, T>>output(sink)) {
+            byKey.computeIfAbsent(entry.key(), first -> new ArrayList<>()).add(entry.value());
+        }
+        return byKey;
+    }
+}

@@ -1,0 +1,40 @@
+package dev.gyre.stream.seeded;
+
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.Source;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** A source of the current run's input. It emits a few records at a time, so that there are many watermarks. */
+record SeededSource<T>(String name) implements Source<T> {
+    @Override
+    public List<String> partitions() {
+        return List.copyOf(SeededRun.current().input(name).keySet());
+    }
+
+    @Override
+    public Partition<T> open(String partition, Optional<Object> position) {
+        var run = SeededRun.current();
+        var records = run.input(name).getOrDefault(partition, List.of());
+        int burst = 1 + run.random.nextInt(6);
+        return new Partition<>() {
+            private int next = (Integer) position.orElse(0);
+
+            @Override
+            @SuppressWarnings("unchecked") // the test gives each source records of its type
+            public Polled poll(Output<T> out, int max) {
+                for (int i = 0; i < Math.min(max, burst) && next < records.size(); i++) {
+                    out.emit((T) records.get(next++));
+                }
+                return next < records.size() ? Polled.later(Duration.ofMillis(1)) : Polled.FINISHED;
+            }
+
+            @Override
+            public Object position() {
+                return next;
+            }
+        };
+    }
+}

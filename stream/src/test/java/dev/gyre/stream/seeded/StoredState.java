@@ -1,0 +1,85 @@
+package dev.gyre.stream.seeded;
+
+import dev.gyre.core.Promise;
+import dev.gyre.stream.checkpoint.RestoredState;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.snapshot.MemorySnapshots;
+import dev.gyre.stream.snapshot.Section;
+import dev.gyre.stream.snapshot.SnapshotPart;
+import dev.gyre.stream.snapshot.SnapshotStore;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+
+/** The snapshots of a run. Objects that the committed one does not declare as needed are deleted. */
+final class StoredState {
+    private final SnapshotStore store = new MemorySnapshots().store(Runnable::run);
+    private final List<SnapshotStore.Stored> written = new ArrayList<>();
+    private final TreeSet<String> needed = new TreeSet<>();
+    private List<SnapshotStore.Stored> committedParts = List.of();
+    private int groups;
+
+    /** The last committed snapshot, or 0. */
+    long committed;
+
+    /** The last snapshot that has begun. */
+    long latest;
+
+    /** Whether the committed snapshot is from before the current run. */
+    boolean isFromEarlierRun;
+
+    private static <T> T now(Promise<T> promise) {
+        return Objects.requireNonNull(promise.outcome()).orThrow();
+    }
+
+    long begin() {
+        written.clear();
+        needed.clear();
+        return ++latest;
+    }
+
+    /** Stores a part of the latest snapshot, and returns how many there are. */
+    int add(String object, List<String> older, List<ByteBuffer> bytes) {
+        written.add(now(store.put(object, bytes)));
+        needed.add(object);
+        needed.addAll(older);
+        return written.size();
+    }
+
+    void commit(int keyGroups) {
+        committed = latest;
+        committedParts = List.copyOf(written);
+        groups = keyGroups;
+        isFromEarlierRun = false;
+        now(store.list()).stream().filter(name -> !needed.contains(name)).forEach(name -> now(store.delete(name)));
+    }
+
+    RestoredState restore(Types types, Assignment assignment, int worker) {
+        var restored = new RestoredState(types);
+        if (isFromEarlierRun) {
+            restored.markFromEarlierRun();
+        }
+        if (committed > 0 && groups != assignment.groups()) {
+            restored.rekeyAll();
+        }
+        var parts = committedParts.stream()
+                .map(stored -> now(SnapshotPart.open(store, stored)))
+                .toList();
+        for (var part : parts) {
+            restored.found(part.sections());
+            part.sections().stream()
+                    .filter(ref -> ref.section().group() == Section.NO_GROUP)
+                    .forEach(ref -> restored.add(ref.section(), now(part.read(ref)), false));
+        }
+        for (var part : parts) {
+            part.sections().stream()
+                    .filter(ref -> ref.section().group() != Section.NO_GROUP)
+                    .filter(ref -> restored.needs(ref.section(), assignment, worker))
+                    .forEach(ref -> restored.add(ref.section(), now(part.read(ref)), false));
+        }
+        return restored;
+    }
+}
