@@ -20,6 +20,7 @@ public final class ProcessVertexBuilder {
     private final List<Vertex> inputs = new ArrayList<>();
     private final List<ProcessDefinition.Input> settings = new ArrayList<>();
     private boolean isOrdered;
+    private boolean allowsIdleTimers = true;
     private Declaration declaration = Declaration.of("process function");
 
     /** Creates an operator for a function that only one worker uses. */
@@ -47,6 +48,12 @@ public final class ProcessVertexBuilder {
     /** Sets whether the function gets its records in time order. */
     public ProcessVertexBuilder ordered(boolean ordered) {
         isOrdered = ordered;
+        return this;
+    }
+
+    /** Keeps timers from firing by the clock while all input is idle. They then fire by the watermark only. */
+    public ProcessVertexBuilder withoutIdleTimers() {
+        allowsIdleTimers = false;
         return this;
     }
 
@@ -88,7 +95,7 @@ public final class ProcessVertexBuilder {
 
     private ProcessDefinition declare(Graph graph) {
         boolean hasTimestamps = inputs.stream().allMatch(EventTimeChecks::hasTimestamps);
-        var definition = ProcessDefinition.of(name, function, settings, isOrdered, hasTimestamps);
+        var definition = ProcessDefinition.of(name, function, settings, isOrdered, hasTimestamps, allowsIdleTimers);
         if (isOrdered || definition.hasExpiringState()) {
             inputs.forEach(input -> EventTimeChecks.requireTimestamps(name, input));
         }

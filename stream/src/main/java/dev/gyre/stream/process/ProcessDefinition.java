@@ -22,6 +22,7 @@ import java.util.TreeSet;
  * @param inputs one input, or the left and the right one
  * @param hasTimestamps whether the records of all inputs have timestamps
  * @param handlesEnd whether the function overrides {@link KeyedProcess#onEnd}, for which all keys have to be visited
+ * @param firesWhenIdle whether timers fire by the clock while all input is idle
  */
 public record ProcessDefinition(
         String name,
@@ -30,7 +31,8 @@ public record ProcessDefinition(
         List<Input> inputs,
         boolean isOrdered,
         boolean hasTimestamps,
-        boolean handlesEnd) {
+        boolean handlesEnd,
+        boolean firesWhenIdle) {
     /** The most states of a function. The other columns are the operator's own. */
     private static final int MAX_STATES = StoreLayout.MAX_COLUMNS - 4;
 
@@ -59,7 +61,12 @@ public record ProcessDefinition(
      * @throws IllegalArgumentException if the function has too many states, or two of the same name
      */
     public static ProcessDefinition of(
-            String name, KeyedProcess<?, ?> function, List<Input> inputs, boolean isOrdered, boolean hasTimestamps) {
+            String name,
+            KeyedProcess<?, ?> function,
+            List<Input> inputs,
+            boolean isOrdered,
+            boolean hasTimestamps,
+            boolean allowsIdleTimers) {
         var states = new ArrayList<StateSpec<?>>();
         var dropped = new ArrayList<String>();
         var names = new TreeSet<String>();
@@ -85,7 +92,8 @@ public record ProcessDefinition(
                 List.copyOf(inputs),
                 isOrdered,
                 hasTimestamps,
-                handlesEnd(function));
+                handlesEnd(function),
+                allowsIdleTimers && !isOrdered && function.firesTimersAtEnd());
     }
 
     private static boolean handlesEnd(KeyedProcess<?, ?> function) {

@@ -390,7 +390,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     @Override
     public final long fireAfter(long silenceNanos) {
         long nextSilence = Long.MAX_VALUE;
-        for (int index = 0; index < groupCount() && !isOrdered && firesTimersAtEnd && watermark != NO_TIME; index++) {
+        for (int index = 0; index < groupCount() && definition.firesWhenIdle() && watermark != NO_TIME; index++) {
             var group = owned(index);
             if (group != null) {
                 long through = Math.min(EventTime.plus(watermark, silenceNanos), Long.MAX_VALUE - 1);

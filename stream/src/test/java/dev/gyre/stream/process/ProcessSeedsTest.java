@@ -54,7 +54,8 @@ class ProcessSeedsTest {
         flow.types(Event.class);
         var right = SeededJob.<Event>source(flow, "right").keyBy("key", Event::key);
         var left = keyed(flow, "left");
-        SeededJob.collect("sums", left.keyLocal("parity", event -> event.id() % 2).process("sum", new WindowSums()));
+        SeededJob.collect(
+                "sums", left.keyLocal("parity", event -> event.id() % 2).process("sum", new WindowSums()));
         SeededJob.collect("difference", left.process("compare", right, new Difference()));
     });
 
@@ -126,9 +127,8 @@ class ProcessSeedsTest {
                     event.number,
                     Integer::sum));
             assertThat(run.<Object, String>outputByKey("sums").values().stream().flatMap(List::stream))
-                    .containsExactlyInAnyOrderElementsOf(sums.entrySet().stream()
-                            .map(Object::toString)
-                            .toList());
+                    .containsExactlyInAnyOrderElementsOf(
+                            sums.entrySet().stream().map(Object::toString).toList());
             assertThat(run.<Long, Long>outputByKey("difference"))
                     .isEqualTo(perKey(
                             Stream.concat(lefts.stream(), rights.stream()),
@@ -215,7 +215,9 @@ class ProcessSeedsTest {
 
         @Override
         public void onRight(Event event, ProcessContext<Long, String> context) {
-            context.state(MAP).floor(event.number).ifPresent(entry -> context.state(MAP).remove(entry.getKey()));
+            context.state(MAP)
+                    .floor(event.number)
+                    .ifPresent(entry -> context.state(MAP).remove(entry.getKey()));
             context.state(RECENT).put(event.number, event.id);
             context.cancelTimer(event.time + event.number * SECOND);
             if (event.number == 0) {
@@ -235,8 +237,9 @@ class ProcessSeedsTest {
         private static void show(String call, ProcessContext<Long, String> context) {
             var map = new ArrayList<Map.Entry<Integer, Integer>>();
             context.state(MAP).descending().forEach(map::add);
-            context.emit(call + " at " + context.time() + map + context.state(LIST).toList()
-                    + context.state(LAST).orElse(-1) + " " + context.state(RECENT).size());
+            context.emit(call + " at " + context.time() + map
+                    + context.state(LIST).toList() + context.state(LAST).orElse(-1) + " "
+                    + context.state(RECENT).size());
         }
     }
 

@@ -54,7 +54,8 @@ final class Generation {
     private int nextWorker;
     private long nowNanos;
 
-    Generation(SeededJob job, long number, StoredState stored, Map<String, Collection<String>> partitions, Random random) {
+    Generation(
+            SeededJob job, long number, StoredState stored, Map<String, Collection<String>> partitions, Random random) {
         this.job = job;
         this.number = number;
         this.stored = stored;
@@ -174,7 +175,8 @@ final class Generation {
         boolean isReady;
         boolean hasLeft;
 
-        @Nullable Worker worker;
+        @Nullable
+        Worker worker;
 
         Node(int id, int knownDecisions) {
             this.id = id;
@@ -201,7 +203,8 @@ final class Generation {
                 worker.rescale(instruction);
                 return;
             }
-            var joined = start(instruction.rescale().to(), Optional.of(instruction), new RestoredState(job.job.types()));
+            var joined =
+                    start(instruction.rescale().to(), Optional.of(instruction), new RestoredState(job.job.types()));
             instruction.owners().forEach((source, places) -> {
                 if (places.isEmpty()) {
                     joined.sourceFinished(source);
@@ -255,7 +258,8 @@ final class Generation {
         public void partWritten(long snapshot, List<String> older, List<ByteBuffer> part) {
             if (isSnapshotting
                     && snapshot == stored.latest
-                    && stored.add(objectName(snapshot), older, part) == assignment.workers().size()) {
+                    && stored.add(objectName(snapshot), older, part)
+                            == assignment.workers().size()) {
                 stored.commit(assignment.groups());
                 isSnapshotting = false;
                 decide(each -> each.snapshotCommitted(snapshot));

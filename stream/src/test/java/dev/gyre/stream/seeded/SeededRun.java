@@ -71,7 +71,9 @@ public final class SeededRun {
 
     /** Appends records to one partition of a source, in the given order. */
     public SeededRun partition(String source, int partition, List<?> records) {
-        input(source).computeIfAbsent("p" + partition, first -> new ArrayList<>()).addAll(records);
+        input(source)
+                .computeIfAbsent("p" + partition, first -> new ArrayList<>())
+                .addAll(records);
         return this;
     }
 
