@@ -33,7 +33,7 @@ public final class SeededJob {
 
     /** Builds a job. */
     public SeededJob(Consumer<Job.Flow> definition) {
-        this(Job.named("seeded", GROUPS, definition::accept));
+        this(Job.named("seeded", GROUPS, definition));
     }
 
     /** Wraps a job that uses the sources and sinks of this class. */
