@@ -1,5 +1,8 @@
 package dev.gyre.stream.api;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -77,5 +80,35 @@ public interface Aggregate<T, A, R> {
             BinaryOperator<A> merge,
             Function<? super A, ? extends R> result) {
         return new FunctionAggregate<>(create, add, merge, result);
+    }
+
+    /** Returns an aggregate that counts records. */
+    static <T> Aggregate<T, Long, Long> count() {
+        return of(() -> 0L, (count, record) -> count + 1, Long::sum, count -> count);
+    }
+
+    /** Returns an aggregate that collects records, which must not be null, in an unmodifiable list. */
+    static <T> Aggregate<T, List<T>, List<T>> toList() {
+        return of(
+                ArrayList::new,
+                (records, record) -> {
+                    records.add(record);
+                    return records;
+                },
+                (earlier, later) -> {
+                    earlier.addAll(later);
+                    return earlier;
+                },
+                List::copyOf);
+    }
+
+    /**
+     * Returns an aggregate that keeps the {@code limit} greatest records, which must not be null. Its result is an
+     * unmodifiable list with the greatest first. Of records that compare as equal, the one that was added first wins.
+     *
+     * @throws IllegalArgumentException if {@code limit} is not positive
+     */
+    static <T> Aggregate<T, List<T>, List<T>> top(int limit, Comparator<? super T> order) {
+        return new TopAggregate<>(limit, order);
     }
 }

@@ -1,0 +1,94 @@
+package dev.gyre.stream.table;
+
+import dev.gyre.stream.api.Change;
+import dev.gyre.stream.api.CoProcessFunction;
+import dev.gyre.stream.api.MapState;
+import dev.gyre.stream.api.ProcessContext;
+import dev.gyre.stream.api.State;
+import dev.gyre.stream.api.StateSpec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * The first half of a many-to-one join of tables. It runs under the foreign key, where it keeps the right row and all left
+ * rows that refer to it. Its results travel back to the keys of the left rows, where {@link Collector} receives them.
+ *
+ * @param function returns the joined row, or empty if there is none
+ */
+public record ForeignKeyJoin<F, L, R, V>(BiFunction<L, Optional<R>, Optional<V>> function)
+        implements CoProcessFunction<F, GroupChange<F, L>, Change<R>, ForeignKeyJoin.Match<V>> {
+    private static final StateSpec<MapState<Object, Object>> LEFTS = StateSpec.map("lefts");
+    private static final StateSpec<State<Object>> RIGHT = StateSpec.value("right");
+
+    /** The joined row that one foreign key now yields for the left row with {@code key}, if any. */
+    public record Match<V>(Object key, Object foreignKey, Optional<V> row) {}
+
+    @Override
+    public List<StateSpec<?>> states() {
+        return List.of(LEFTS, RIGHT);
+    }
+
+    @Override
+    public void onLeft(GroupChange<F, L> change, ProcessContext<F, Match<V>> context) {
+        onRecords(List.of(change), List.of(), context);
+    }
+
+    @Override
+    public void onRight(Change<R> change, ProcessContext<F, Match<V>> context) {
+        onRecords(List.of(), List.of(change), context);
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the state holds the rows of the left table
+    public void onRecords(List<GroupChange<F, L>> lefts, List<Change<R>> rights, ProcessContext<F, Match<V>> context) {
+        var referring = (MapState<Object, L>) context.state(LEFTS);
+        var right = TableJoin.apply(rights, context.state(RIGHT));
+        for (var left : lefts) {
+            if (left.change().isDelete()) {
+                referring.remove(left.key());
+                emit(left.key(), Optional.empty(), context);
+            } else {
+                referring.put(left.key(), left.change().row());
+                if (rights.isEmpty()) {
+                    emit(left.key(), function.apply(left.change().row(), right), context);
+                }
+            }
+        }
+        if (!rights.isEmpty()) {
+            for (var left : referring) {
+                emit(left.getKey(), function.apply(left.getValue(), right), context);
+            }
+        }
+    }
+
+    private void emit(Object key, Optional<V> row, ProcessContext<F, Match<V>> context) {
+        context.emit(new Match<>(key, context.key(), row), Rows.effectiveTime(context));
+    }
+
+    /**
+     * The second half of the join. When a row's foreign key changes, the withdrawal of the old match and the new match come
+     * from different workers, in either order. Matches are therefore kept by foreign key, so that a withdrawal removes only
+     * its own. In time order both arrive in one call; otherwise a row may briefly have two matches or none.
+     */
+    public record Collector<K, V>() implements TableFunction<K, Match<V>, V> {
+        private static final StateSpec<MapState<Object, Object>> MATCHES = StateSpec.map("matches");
+
+        @Override
+        public List<StateSpec<?>> states() {
+            return List.of(Rows.ROW, MATCHES);
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // the state holds the joined rows
+        public void onRecords(List<Match<V>> records, ProcessContext<K, Change<V>> context) {
+            var matches = (MapState<Object, V>) context.state(MATCHES);
+            for (var match : records) {
+                var foreignKey = match.foreignKey();
+                match.row().ifPresentOrElse(row -> matches.put(foreignKey, row), () -> matches.remove(foreignKey));
+            }
+            Rows.publish(matches.first().map(Map.Entry::getValue), context);
+        }
+    }
+}

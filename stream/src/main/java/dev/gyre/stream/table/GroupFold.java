@@ -1,0 +1,46 @@
+package dev.gyre.stream.table;
+
+import dev.gyre.stream.api.Change;
+import dev.gyre.stream.api.ProcessContext;
+import dev.gyre.stream.api.State;
+import dev.gyre.stream.api.StateSpec;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/** Maintains an aggregate of the rows of each group, by adding the rows that enter and subtracting those that leave. */
+public record GroupFold<G, V, S>(
+        Supplier<? extends S> initial,
+        BiFunction<? super S, ? super V, ? extends S> add,
+        BiFunction<? super S, ? super V, ? extends S> subtract,
+        ValueCopier copier)
+        implements TableFunction<G, GroupChange<G, V>, S> {
+    private static final StateSpec<State<Long>> SIZE = StateSpec.value("size");
+
+    @Override
+    public List<StateSpec<?>> states() {
+        return List.of(Rows.ROW, SIZE);
+    }
+
+    @Override
+    public void onRecords(List<GroupChange<G, V>> records, ProcessContext<G, Change<S>> context) {
+        var size = context.state(SIZE);
+        long rows = size.orElse(0L);
+        // The functions may work in place, but the current row has been emitted and is the next change's "before".
+        S aggregate = Rows.current(context).map(copier::copy).orElseGet(initial);
+        for (var record : records) {
+            var change = record.change();
+            if (!change.isInsert()) {
+                aggregate = subtract.apply(aggregate, change.before().orElseThrow());
+                rows--;
+            }
+            if (!change.isDelete()) {
+                aggregate = add.apply(aggregate, change.row());
+                rows++;
+            }
+        }
+        Rows.store(rows == 0 ? Optional.empty() : Optional.of(rows), size);
+        Rows.publish(rows == 0 ? Optional.empty() : Rows.of(aggregate), context);
+    }
+}
