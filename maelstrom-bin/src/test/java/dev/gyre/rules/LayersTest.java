@@ -167,6 +167,7 @@ class LayersTest {
                 "stage",
                 "graph",
                 "manifest",
+                "table",
                 "process",
                 "window",
                 "operator",

@@ -2,24 +2,35 @@ package dev.gyre.stream;
 
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.FailedRecord;
+import dev.gyre.stream.api.KeyedProcess;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.graph.FailedRecordPolicy;
+import dev.gyre.stream.graph.Operators;
+import dev.gyre.stream.graph.ProcessVertexBuilder;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.graph.WindowDeclarations;
 import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.operator.GuardedFunctions;
+import dev.gyre.stream.operator.Stateless;
+import dev.gyre.stream.table.OuterIntervalJoin;
+import dev.gyre.stream.table.OuterWindowJoin;
+import dev.gyre.stream.table.Pair;
+import dev.gyre.stream.table.UnboundedJoin;
 import dev.gyre.stream.window.EventTimeOperator;
 import dev.gyre.stream.window.IntervalBounds;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Two keyed streams that are being joined, as returned by {@link KeyedStream#join}. Choose a {@linkplain #window window
- * join} or an {@linkplain #within interval join}, and then supply the join function with {@link Pairs#with}.
+ * join}, an {@linkplain #within interval join} or {@linkplain #always no bound in time}, and then supply the join function with {@link Pairs#with}.
  *
  * <pre>{@code
  * KeyedStream<Long, Duration> delays = orders.join(payments)
@@ -27,11 +38,12 @@ import java.util.function.Consumer;
  *         .with("paid", (order, payment) -> Duration.between(order.placedAt(), payment.paidAt()));
  * }</pre>
  *
- * <p>Both are inner joins: a record without a partner produces no output. The join's watermark is the lower of its
+ * <p>That is an inner join, in which a record without a partner produces no output. {@link Pairs#leftOuter},
+ * {@link Pairs#rightOuter} and {@link Pairs#fullOuter} emit such records too. The join's watermark is the lower of its
  * inputs' watermarks. Records that wait for partners are kept in memory and in snapshots, with no limit on their
  * number, so both record types must be {@linkplain Job.Flow#types(Class[]) serializable}.
  *
- * <p>A job that resumes from a snapshot may narrow the bounds of an interval join. Wider bounds and other windows are
+ * <p>A job that resumes from a snapshot may narrow the bounds of an inner interval join. Wider bounds and other windows are
  * refused, because the records that they need may have been dropped.
  *
  * @param <K> the type of the keys
@@ -61,9 +73,11 @@ public final class Joined<K, T, U> {
      * <p>A record is late if all of its windows have already fired.
      */
     public Pairs<K, T, U> window(Windows.Aligned windows) {
-        return pairs(new Matching(
+        return pairs(new Bounded(
                 WindowDeclarations.join(windows),
-                (settings, function) -> TimeOperators.join(settings, windows, function)));
+                (settings, function) -> TimeOperators.join(settings, windows, function),
+                WindowDeclarations.outerJoin(windows),
+                new OuterWindowJoin<>(windows)));
     }
 
     /**
@@ -91,19 +105,46 @@ public final class Joined<K, T, U> {
                     "within: the bounds must not be negative, but were " + before + " before and " + after + " after");
         }
         var bounds = new IntervalBounds(EventTime.nanos(before), EventTime.nanos(after));
-        return pairs(new Matching(
+        return pairs(new Bounded(
                 WindowDeclarations.join(bounds),
-                (settings, function) -> TimeOperators.join(settings, bounds, function)));
+                (settings, function) -> TimeOperators.join(settings, bounds, function),
+                WindowDeclarations.outerJoin(bounds),
+                new OuterIntervalJoin<>(bounds.before(), bounds.after())));
+    }
+
+    /**
+     * Pairs every left record with every right record that has the same key, however far apart they are. A pair is emitted as
+     * soon as its second record arrives. The records need no timestamps; if they have some, a pair gets the later of the two.
+     * The pairs are the same in every run, although their order may differ.
+     *
+     * <pre>{@code
+     * KeyedStream<Long, Long> paid = orders.join(payments).always().with("paid", (order, payment) -> payment.cents());
+     * }</pre>
+     *
+     * <p>All records of both inputs are kept forever, and must not be null. None is ever late, and none is ever known to be
+     * without a partner, so the result refuses {@code lateLeftTo}, {@code lateRightTo} and outer joins. For an outer join without
+     * a bound in time, use {@linkplain Table#leftJoin tables}.
+     */
+    public Pairs<K, T, U> always() {
+        return pairs(new Unbounded());
     }
 
     private Pairs<K, T, U> pairs(Matching matching) {
         return new Pairs<>(this, matching, Optional.empty(), Optional.empty(), FailedRecordPolicy.NONE);
     }
 
-    /** One kind of join: what its state depends on, and the factory of its operators. */
-    private record Matching(
+    /** The rule by which records are paired. */
+    private sealed interface Matching {}
+
+    /** A rule with a bound in time: the operators of its inner join, and the function of its full outer join. */
+    private record Bounded(
             Declaration declaration,
-            BiFunction<EventTimeOperator.Settings, BiFunction<?, ?, ?>, Vertex.PortsFactory> operators) {}
+            BiFunction<EventTimeOperator.Settings, BiFunction<?, ?, ?>, Vertex.PortsFactory> operators,
+            Declaration outerDeclaration,
+            KeyedProcess<?, ?> outerJoin)
+            implements Matching {}
+
+    private record Unbounded() implements Matching {}
 
     /**
      * A join whose matching rule has been chosen, and which awaits its join function in {@link #with}. By default, late
@@ -217,13 +258,110 @@ public final class Joined<K, T, U> {
          *     without timestamps
          */
         public <R> KeyedStream<K, R> with(String name, BiFunction<? super T, ? super U, ? extends R> function) {
+            return switch (matching) {
+                case Bounded bounded -> innerJoin(name, bounded, function);
+                case Unbounded unbounded -> unboundedJoin(name, function);
+            };
+        }
+
+        /**
+         * Completes the join like {@link #with}, and also applies {@code function} to each left record that has no partner.
+         *
+         * <pre>{@code
+         * KeyedStream<Long, String> outcomes = orders.join(payments)
+         *         .within(Duration.ZERO, Duration.ofMinutes(1))
+         *         .leftOuter("outcomes", (order, payment) -> payment.isPresent() ? "paid" : "unpaid");
+         * }</pre>
+         *
+         * <p>Such a result is emitted when the watermark shows that no partner can come, or when the input ends, and is never
+         * revised. Its timestamp is the last that a partner could have had. In sliding windows, a record is emitted for each
+         * window in which it has no partner. Records must not be null.
+         *
+         * <p>A job that resumes from a snapshot may change one outer join into another, but not into an inner join or back.
+         *
+         * @param name the name of the state; unique in the job
+         * @throws IllegalArgumentException after {@link Joined#always} or {@link #onError(Consumer)}, and in the cases of
+         *     {@link #with}
+         */
+        public <R> KeyedStream<K, R> leftOuter(String name, BiFunction<? super T, Optional<U>, ? extends R> function) {
+            return outerJoin(
+                    name,
+                    pair -> pair.left().isPresent(),
+                    pair -> function.apply(pair.left().orElseThrow(), pair.right()));
+        }
+
+        /** Completes the join, and includes the right records that have no partner; see {@link #leftOuter}. */
+        public <R> KeyedStream<K, R> rightOuter(String name, BiFunction<Optional<T>, ? super U, ? extends R> function) {
+            return outerJoin(
+                    name,
+                    pair -> pair.right().isPresent(),
+                    pair -> function.apply(pair.left(), pair.right().orElseThrow()));
+        }
+
+        /** Completes the join, and includes the records of both inputs that have no partner; see {@link #leftOuter}. */
+        public <R> KeyedStream<K, R> fullOuter(
+                String name, BiFunction<Optional<T>, Optional<U>, ? extends R> function) {
+            return outerJoin(name, pair -> true, pair -> function.apply(pair.left(), pair.right()));
+        }
+
+        private <R> KeyedStream<K, R> outerJoin(
+                String name, Predicate<Pair<T, U>> isWanted, Function<Pair<T, U>, ? extends R> function) {
+            if (!(matching instanceof Bounded bounded)) {
+                throw new IllegalArgumentException(
+                        "\"" + name + "\" is an outer join without a bound in time, so it could never"
+                                + " emit a record as unmatched: use window(…) or within(…), or join tables");
+            }
+            if (errors.handler().isPresent()) {
+                throw new IllegalArgumentException(
+                        "\"" + name + "\" is an outer join, which cannot divert failed pairs: return both"
+                                + " records from its function, and follow it with onError(…).map(…)");
+            }
+            joined.left.withEventTime(name);
+            joined.right.withEventTime(name);
+            joined.left.graph().registerType(OuterIntervalJoin.Waiting.class);
+            KeyedStream<K, Pair<T, U>> pairs = process(name, bounded.outerDeclaration, bounded.outerJoin);
+            return apply(name, pairs.filter(isWanted), function);
+        }
+
+        private <R> KeyedStream<K, R> unboundedJoin(
+                String name, BiFunction<? super T, ? super U, ? extends R> function) {
+            if (lateLeft.isPresent() || lateRight.isPresent()) {
+                throw new IllegalArgumentException(
+                        "\"" + name + "\" is a join without a bound in time, for which no record is"
+                                + " late: remove lateLeftTo(…) and lateRightTo(…)");
+            }
+            joined.left.graph().registerType(UnboundedJoin.Kept.class);
+            KeyedStream<K, Map.Entry<T, U>> pairs =
+                    process(name, Declaration.of("unbounded join"), new UnboundedJoin<>());
+            return apply(name, pairs, pair -> function.apply(pair.getKey(), pair.getValue()));
+        }
+
+        /** Adds a process function that gets both inputs in the order of their arrival, and emits pairs. */
+        private <P> KeyedStream<K, P> process(String name, Declaration declaration, KeyedProcess<?, ?> function) {
+            var left = lateLeft.map(joined.left.byTime()::lateTo).orElseGet(joined.left::byTime);
+            var right = lateRight.map(joined.right.byTime()::lateTo).orElseGet(joined.right::byTime);
+            return TimeOrdered.add(
+                    new ProcessVertexBuilder(name, function).declaredAs(declaration), List.of(left, right));
+        }
+
+        /** Applies the join function in an operator of its own, where a failure leaves no state half changed. */
+        private <P, R> KeyedStream<K, R> apply(
+                String name, KeyedStream<K, P> pairs, Function<P, ? extends R> function) {
+            var graph = pairs.graph();
+            var factory = Operators.of(Stateless.Map.class, function);
+            return pairs.derive(
+                    errors.guard(graph, factory, guarded -> graph.stateless(name, guarded, pairs.processInput(1))));
+        }
+
+        private <R> KeyedStream<K, R> innerJoin(
+                String name, Bounded bounded, BiFunction<? super T, ? super U, ? extends R> function) {
             var left = joined.left;
             var graph = left.graph();
             boolean keepsLate = lateLeft.isPresent() || lateRight.isPresent();
             BiFunction<?, ?, ?> guarded = errors.wrap(function, GuardedFunctions::join);
-            var factory = matching.operators.apply(new EventTimeOperator.Settings(name, 0, keepsLate), guarded);
+            var factory = bounded.operators.apply(new EventTimeOperator.Settings(name, 0, keepsLate), guarded);
             var pairs = graph.join(name, factory, left.withEventTime(name), joined.right.withEventTime(name));
-            graph.declare(name, matching.declaration);
+            graph.declare(name, bounded.declaration);
             var vertex = errors.guardJoin(graph, name, pairs);
             if (!keepsLate) {
                 return left.derive(vertex);

@@ -1,17 +1,22 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.BroadcastFunction;
 import dev.gyre.stream.api.CoProcessFunction;
 import dev.gyre.stream.api.ProcessFunction;
+import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.ProcessVertexBuilder;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.process.ProcessDefinition;
 import dev.gyre.stream.process.ProcessDefinition.Late;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A keyed stream whose records are to reach a function in the order of their timestamps, as returned by
@@ -110,6 +115,61 @@ public final class TimeOrdered<K, T> {
         var all = broadcast.definition().addReader(stream.graph(), name, function, input, settings, needsOrder);
         divertLate(all, 0);
         return stream.derive(lateHandler.isEmpty() ? all : TimeOperators.onTime(stream.graph(), all));
+    }
+
+    /** Returns {@link KeyedStream#asTable(String)} with this tie-break. Late records count unless they are diverted. */
+    public Table<K, T> asTable(String name) {
+        return asTable(name, Optional::of);
+    }
+
+    /** Returns {@link KeyedStream#asTable(String, Function)} with the settings of {@link #asTable(String)}. */
+    public <V> Table<K, V> asTable(String name, Function<? super T, Optional<V>> toRow) {
+        return new TableInput<>(this).asTable(name, toRow);
+    }
+
+    /** Returns {@link KeyedStream#aggregate} with this tie-break. Late records count unless they are diverted. */
+    public <A, R> Table<K, R> aggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
+        return new TableInput<>(this).aggregate(name, aggregate);
+    }
+
+    /** Returns {@link KeyedStream#deduplicate(String)} with this tie-break. Late records count unless they are diverted. */
+    public KeyedStream<K, T> deduplicate(String name) {
+        return new TableInput<>(this).deduplicate(name, Optional.empty());
+    }
+
+    /** Returns {@link KeyedStream#deduplicate(String, Duration)} with the settings of {@link #deduplicate(String)}. */
+    public KeyedStream<K, T> deduplicate(String name, Duration timeToLive) {
+        return new TableInput<>(this).deduplicate(name, Optional.of(timeToLive));
+    }
+
+    /** Returns {@link KeyedStream#countWindow} with this tie-break. Late records count unless they are diverted. */
+    public <A, R> KeyedStream<K, R> countWindow(
+            String name, int size, int slide, Aggregate<? super T, A, ? extends R> aggregate) {
+        return new TableInput<>(this).countWindow(name, size, slide, aggregate);
+    }
+
+    /**
+     * Returns {@link KeyedStream#join(String, Table, BiFunction)} with this tie-break. Late records are joined unless they
+     * are diverted.
+     */
+    public <V, R> KeyedStream<K, R> join(
+            String name, Table<K, V> table, BiFunction<? super T, ? super V, ? extends R> function) {
+        return new TableInput<>(this).join(name, table, function);
+    }
+
+    /** Returns {@link KeyedStream#leftJoin} with this tie-break. Late records are joined unless they are diverted. */
+    public <V, R> KeyedStream<K, R> leftJoin(
+            String name, Table<K, V> table, BiFunction<? super T, Optional<V>, ? extends R> function) {
+        return new TableInput<>(this).leftJoin(name, table, function);
+    }
+
+    /** Returns this input with late records delivered, unless they are diverted. */
+    TimeOrdered<K, T> withoutDropping() {
+        return lateHandler.isPresent() ? this : deliverLate();
+    }
+
+    Graph graph() {
+        return stream.graph();
     }
 
     /** Adds an operator with one or two inputs, and connects their handlers of late records. */

@@ -1,15 +1,21 @@
 package dev.gyre.stream;
 
 import dev.gyre.stream.api.Aggregate;
+import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.Spans;
+import dev.gyre.stream.api.SubKey;
+import dev.gyre.stream.api.Trigger;
 import dev.gyre.stream.api.WindowResult;
+import dev.gyre.stream.api.WindowUpdate;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.graph.ResultReaders;
 import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.graph.WindowDeclarations;
 import dev.gyre.stream.manifest.Declaration;
+import dev.gyre.stream.table.TriggeredWindows;
+import dev.gyre.stream.table.WindowLayout;
 import dev.gyre.stream.window.Aggregates;
 import dev.gyre.stream.window.EventTimeOperator;
 import java.time.Duration;
@@ -52,9 +58,10 @@ public final class Windowed<K, T> {
     private final Optional<Consumer<KeyedStream<K, T>>> lateHandler;
     private final boolean isOrderFree;
 
-    /** One kind of window: what its state depends on, and the factory of its operator. */
+    /** One kind of window: what its state depends on, its bounds, and the factory of its operator. */
     private record Definition(
             Declaration declaration,
+            WindowLayout layout,
             BiFunction<EventTimeOperator.Settings, Aggregate<?, ?, ?>, Vertex.OperatorFactory> operator) {}
 
     Windowed(KeyedStream<K, T> stream, Windows windows) {
@@ -62,6 +69,7 @@ public final class Windowed<K, T> {
                 stream,
                 new Definition(
                         WindowDeclarations.aggregation(windows),
+                        WindowLayout.of(windows),
                         (settings, aggregate) -> TimeOperators.windows(settings, windows, aggregate)));
     }
 
@@ -70,6 +78,7 @@ public final class Windowed<K, T> {
                 stream,
                 new Definition(
                         WindowDeclarations.aggregation(spans),
+                        WindowLayout.of(spans),
                         (settings, aggregate) -> TimeOperators.windows(settings, spans, aggregate)));
     }
 
@@ -184,6 +193,42 @@ public final class Windowed<K, T> {
     public <A, R> KeyedStream<K, WindowResult<R>> aggregate(
             String name, Aggregate<? super T, A, ? extends R> aggregate) {
         return aggregate(name, aggregate, definition.declaration);
+    }
+
+    /**
+     * Aggregates the records of each key and window, with early results whenever {@code trigger} asks for one. The result is a
+     * table with one row for each key and start of a window. Each early result updates that row, and the last update, when the
+     * window closes, is marked as {@linkplain WindowUpdate#isFinal final}. Rows are never deleted.
+     *
+     * <pre>{@code
+     * Table<SubKey<String, Long>, WindowUpdate<Long>> today = orders.window(Windows.tumbling(Duration.ofDays(1)))
+     *         .aggregate("orders today", Aggregate.count(), Trigger.every(Duration.ofMinutes(1)));
+     * }</pre>
+     *
+     * <p>Records wait for the watermark and are added in time order, so early results do not depend on how the input
+     * interleaves, except for the order of equal timestamps. {@link Aggregate#merge} is never called. A record that the
+     * watermark has passed is counted as late. It is still added to those of its windows that are open, unless {@link #lateTo}
+     * diverts it, but it cannot start a session or move the start of one.
+     *
+     * @param name the name of the state; unique in the job
+     * @param <R> the type of the result, which the job must be able to serialize
+     * @throws IllegalArgumentException after {@link #allowedLateness} or {@link KeyedStream#onError()}, and in the cases of
+     *     {@link #aggregate(String, Aggregate)}
+     */
+    public <A, R> Table<SubKey<K, Long>, WindowUpdate<R>> aggregate(
+            String name, Aggregate<? super T, A, ? extends R> aggregate, Trigger<? super T> trigger) {
+        if (latenessNanos > 0) {
+            throw new IllegalArgumentException(
+                    "\"" + name + "\" has both a trigger and an allowed lateness, but its last"
+                            + " result for a window is final: wait longer with maxOutOfOrderness(…) instead");
+        }
+        stream.graph().registerType(TriggeredWindows.OpenWindow.class);
+        var input = new TableInput<>(lateHandler.map(stream.byTime()::lateTo).orElseGet(stream::byTime));
+        KeyedStream<K, Change<WindowUpdate<R>>> updates = input.process(
+                name,
+                WindowDeclarations.withTrigger(definition.declaration),
+                new TriggeredWindows<K, T, A, R>(definition.layout, aggregate, trigger, input.copier()));
+        return new Table<>(updates.keyLocal("window", change -> change.row().start()));
     }
 
     /** Adds a built-in aggregation, whose accumulators no other built-in one could continue. */

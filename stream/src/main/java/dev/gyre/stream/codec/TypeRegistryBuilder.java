@@ -131,7 +131,9 @@ final class TypeRegistryBuilder {
     }
 
     private static String nameOf(Class<?> type, @Nullable String name) {
-        var given = name == null ? type.getSimpleName() : name;
+        // The records of built-in operators must leave their simple names to the application.
+        var prefix = type.getPackageName().equals("dev.gyre.stream.table") ? "gyre." : "";
+        var given = name == null ? prefix + type.getSimpleName() : name;
         if (given.isEmpty() || given.length() > MAX_NAME) {
             throw refused(type.getName() + " must be registered under a name of 1 to " + MAX_NAME
                     + " characters, but the name has " + given.length());

@@ -5,11 +5,13 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.window.IntervalBounds;
 import java.time.Duration;
+import java.util.List;
 
 /** The parameters that the state of windows and joins depends on, and the changes of them that keep results exact. */
 public final class WindowDeclarations {
     private static final String ALIGNED = "window aggregation";
     private static final String SESSIONS = "session aggregation";
+    private static final String TRIGGERED = "window aggregation with a trigger";
 
     private static final String OTHER_BOUNDS = "the stored windows would overlap the new ones and split their records";
 
@@ -40,6 +42,25 @@ public final class WindowDeclarations {
         return aggregation.free("allowed lateness", Duration.ofNanos(latenessNanos));
     }
 
+    /** Declares an aggregation in the same windows that also emits early results. Its trigger may change. */
+    public static Declaration withTrigger(Declaration aggregation) {
+        return new Declaration(TRIGGERED, aggregation.parameters())
+                .fixed("kind of window", aggregation.kind(), OTHER_BOUNDS);
+    }
+
+    /** Declares an outer window join. It stores the same records whichever side is the outer one. */
+    public static Declaration outerJoin(Windows.Aligned windows) {
+        return Declaration.of("outer window join").fixed("window", describe(windows), OTHER_BOUNDS);
+    }
+
+    /** Declares an outer interval join. It stores the same records whichever side is the outer one. */
+    public static Declaration outerJoin(IntervalBounds bounds) {
+        var reason = "the stored records were matched by the old bounds";
+        return Declaration.of("outer interval join")
+                .fixed("bound before", Duration.ofNanos(bounds.before()), reason)
+                .fixed("bound after", Duration.ofNanos(bounds.after()), reason);
+    }
+
     /** Declares a window join. */
     public static Declaration join(Windows.Aligned windows) {
         return Declaration.of("window join").fixed("window", describe(windows), OTHER_BOUNDS);
@@ -54,7 +75,7 @@ public final class WindowDeclarations {
     }
 
     static boolean isAggregation(Declaration declaration) {
-        return declaration.kind().equals(ALIGNED) || declaration.kind().equals(SESSIONS);
+        return List.of(ALIGNED, SESSIONS, TRIGGERED).contains(declaration.kind());
     }
 
     /** Describes tumbling windows like the equivalent {@link Spans}, which store the same state. */

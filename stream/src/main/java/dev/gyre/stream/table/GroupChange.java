@@ -19,7 +19,10 @@ public record GroupChange<G, V>(G group, Object key, Change<V> change) {
         if (groups.isInsert() || groups.isDelete() || groups.before().equals(groups.after())) {
             out.emit(new GroupChange<>(groups.row(), key, change));
         } else {
-            out.emit(new GroupChange<>(groups.before().orElseThrow(), key, Change.delete(change.before().orElseThrow())));
+            out.emit(new GroupChange<>(
+                    groups.before().orElseThrow(),
+                    key,
+                    Change.delete(change.before().orElseThrow())));
             out.emit(new GroupChange<>(groups.row(), key, Change.insert(change.row())));
         }
     }

@@ -7,11 +7,10 @@ import dev.gyre.stream.api.StateSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Supplier;
 
 /** Maintains an aggregate of the rows of each group, by adding the rows that enter and subtracting those that leave. */
 public record GroupFold<G, V, S>(
-        Supplier<? extends S> initial,
+        S initial,
         BiFunction<? super S, ? super V, ? extends S> add,
         BiFunction<? super S, ? super V, ? extends S> subtract,
         ValueCopier copier)
@@ -28,7 +27,7 @@ public record GroupFold<G, V, S>(
         var size = context.state(SIZE);
         long rows = size.orElse(0L);
         // The functions may work in place, but the current row has been emitted and is the next change's "before".
-        S aggregate = Rows.current(context).map(copier::copy).orElseGet(initial);
+        S aggregate = copier.copy(Rows.current(context).orElse(initial));
         for (var record : records) {
             var change = record.change();
             if (!change.isInsert()) {

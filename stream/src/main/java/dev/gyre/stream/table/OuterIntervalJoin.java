@@ -38,7 +38,11 @@ public record OuterIntervalJoin<K, L, R>(long before, long after) implements CoP
     }
 
     private <T, U> void add(
-            int side, T record, TimeRange partners, Function<U, Pair<L, R>> pair, ProcessContext<K, Pair<L, R>> context) {
+            int side,
+            T record,
+            TimeRange partners,
+            Function<U, Pair<L, R>> pair,
+            ProcessContext<K, Pair<L, R>> context) {
         if (Rows.isLate(context)) {
             ((LateOutput) context).late(side, record);
             return;
@@ -57,8 +61,10 @@ public record OuterIntervalJoin<K, L, R>(long before, long after) implements CoP
 
     @Override
     public void onTimer(long time, ProcessContext<K, Pair<L, R>> context) {
-        this.<L>expire(new Timeline<>(Timeline.LEFT, context), Timeline.expiredAt(time, after), Pair::leftOnly, context);
-        this.<R>expire(new Timeline<>(Timeline.RIGHT, context), Timeline.expiredAt(time, before), Pair::rightOnly, context);
+        this.<L>expire(
+                new Timeline<>(Timeline.LEFT, context), Timeline.expiredAt(time, after), Pair::leftOnly, context);
+        this.<R>expire(
+                new Timeline<>(Timeline.RIGHT, context), Timeline.expiredAt(time, before), Pair::rightOnly, context);
     }
 
     private <T> void expire(

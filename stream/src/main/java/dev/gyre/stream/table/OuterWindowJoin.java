@@ -49,7 +49,9 @@ public record OuterWindowJoin<K, L, R>(Windows.Aligned windows) implements CoPro
         } else if (!lefts.hasAny(window)) {
             rights.forEach(window, (place, right) -> context.emit(Pair.rightOnly(right)));
         } else {
-            lefts.forEach(window, (place, left) -> rights.forEach(window, (other, right) -> context.emit(Pair.of(left, right))));
+            lefts.forEach(
+                    window,
+                    (place, left) -> rights.forEach(window, (other, right) -> context.emit(Pair.of(left, right))));
         }
         var beforeNextWindow = Timeline.expiredAt(last, windows.size() - windows.slide());
         lefts.forEach(beforeNextWindow, (place, left) -> lefts.remove(place));

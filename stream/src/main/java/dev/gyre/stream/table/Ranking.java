@@ -36,7 +36,9 @@ public record Ranking<G, V>(int limit, Function<? super V, ?> score, boolean isH
         for (var record : records) {
             var scores = record.change().map(this::scoreOf);
             scores.before().ifPresent(old -> ranked.remove(List.of(old, record.key())));
-            scores.after().ifPresent(now -> ranked.put(List.of(now, record.key()), record.change().row()));
+            scores.after()
+                    .ifPresent(now -> ranked.put(
+                            List.of(now, record.key()), record.change().row()));
             mayChange |= reaches(scores.before(), cutoff) || reaches(scores.after(), cutoff);
         }
         if (mayChange) {

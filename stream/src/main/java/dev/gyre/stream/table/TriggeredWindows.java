@@ -50,8 +50,8 @@ public record TriggeredWindows<K, T, A, R>(
     @Override
     public void onRecord(T record, ProcessContext<K, Change<WindowUpdate<R>>> context) {
         var windows = windows(context);
-        Supplier<Optional<TimeRange>> newest =
-                () -> windows.last().map(open -> new TimeRange(open.getKey(), open.getValue().last()));
+        Supplier<Optional<TimeRange>> newest = () -> windows.last()
+                .map(open -> new TimeRange(open.getKey(), open.getValue().last()));
         boolean isAdded = false;
         for (var range : layout.windowsOf(context.time(), Rows.isLate(context), newest)) {
             if (range.last() > context.watermark()) {
@@ -72,7 +72,11 @@ public record TriggeredWindows<K, T, A, R>(
         long count = old.count() + 1;
         long dueAt = Math.max(trigger.dueAt(record, context.time(), count), Rows.effectiveTime(context));
         var window = new OpenWindow<>(
-                range.last(), count, Math.min(old.dueAt(), dueAt), aggregate.add(old.accumulator(), record), old.emitted());
+                range.last(),
+                count,
+                Math.min(old.dueAt(), dueAt),
+                aggregate.add(old.accumulator(), record),
+                old.emitted());
         windows.put(range.start(), window);
         if (stored.isEmpty() || window.timer() < old.timer()) {
             context.setTimer(window.timer());
