@@ -341,7 +341,10 @@ public final class Joined<K, T, U> {
             var left = lateLeft.map(joined.left.byTime()::lateTo).orElseGet(joined.left::byTime);
             var right = lateRight.map(joined.right.byTime()::lateTo).orElseGet(joined.right::byTime);
             return TimeOrdered.add(
-                    new ProcessVertexBuilder(name, function).declaredAs(declaration), List.of(left, right));
+                    new ProcessVertexBuilder(name, function)
+                            .declaredAs(declaration)
+                            .withoutIdleTimers(),
+                    List.of(left, right));
         }
 
         /** Applies the join function in an operator of its own, where a failure leaves no state half changed. */
