@@ -34,7 +34,8 @@ module dev.gyre.core {
     exports dev.gyre.core.codec to
             dev.gyre.net,
             dev.gyre.raft,
-            dev.gyre.replica;
+            dev.gyre.replica,
+            dev.gyre.stream;
     exports dev.gyre.core.host.realtime to
             dev.gyre.net;
     exports dev.gyre.core.loop to

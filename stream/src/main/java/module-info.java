@@ -21,6 +21,7 @@ module dev.gyre.stream {
     exports dev.gyre.stream.http;
     exports dev.gyre.stream.io;
     exports dev.gyre.stream.metrics;
+    exports dev.gyre.stream.query;
     exports dev.gyre.stream.snapshot;
     exports dev.gyre.stream.testing;
     exports dev.gyre.stream.writeahead;
@@ -39,6 +40,8 @@ module dev.gyre.stream {
     opens dev.gyre.stream.metrics to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.node to
+            com.fasterxml.jackson.databind;
+    opens dev.gyre.stream.query to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.transport to
             com.fasterxml.jackson.databind;

@@ -1,5 +1,7 @@
 package dev.gyre.access;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.link.LinkMessage;
 import dev.gyre.raft.core.Membership;
@@ -37,6 +39,7 @@ final class Samples {
                 Map.entry(Map.class, Map.of()),
                 Map.entry(Optional.class, Optional.empty()),
                 Map.entry(OptionalLong.class, OptionalLong.empty()),
+                Map.entry(JsonNode.class, IntNode.valueOf(1)),
                 Map.entry(Encoded.class, new Encoded("1")),
                 Map.entry(ReplicaProtocol.Submit.class, new ReplicaProtocol.Submit(1, 1, 0, new Encoded("1"))),
                 Map.entry(Membership.class, Membership.of(List.of("n9"))),

@@ -160,6 +160,8 @@ class LayersTest {
                 "",
                 "local",
                 "node",
+                "lookup",
+                "query",
                 "hosted",
                 "worker",
                 "transport",

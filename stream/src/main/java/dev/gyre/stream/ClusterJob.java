@@ -11,6 +11,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.lookup.QueryService;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.node.JobConsole;
 import dev.gyre.stream.node.JobControl;
@@ -20,6 +21,8 @@ import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.node.MembershipAdminMessage;
 import dev.gyre.stream.node.MembershipAdminService;
+import dev.gyre.stream.query.Query;
+import dev.gyre.stream.query.QueryResult;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.snapshot.SnapshotStores;
@@ -96,6 +99,7 @@ import java.util.stream.Stream;
  * {"type":"job_status"}
  * {"type":"job_graph"}
  * {"type":"job_metrics"}
+ * {"type":"job_query","operator":"total","key":"alice"}
  * {"type":"rescale","workers":4}
  * {"type":"rescale_onto","nodes":["n0","n2"]}
  * {"type":"resume_job"}
@@ -314,6 +318,7 @@ public final class ClusterJob {
         node.embed(
                 JobControl.class,
                 (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph(job), records));
+        QueryService.embed(node).addDefault(jobNode.queries());
         return new ClusterJob(jobNode, membership);
     }
 
@@ -418,7 +423,9 @@ public final class ClusterJob {
         var groups = RaftGroups.embed(node);
         var built = withLocationOfLaunch(job.apply(node)).withStateOfLaunch();
         var launch = new Launch(built, settings, JobFlags.in(node.arguments(), System.getenv()), "");
-        return new JobConsole(node, launch.embedNode(node, groups, membership(node, groups)), graph(built), records);
+        var jobNode = launch.embedNode(node, groups, membership(node, groups));
+        QueryService.embed(node).addDefault(jobNode.queries());
+        return new JobConsole(node, jobNode, graph(built), records);
     }
 
     static JobControl.JobGraphOk graph(Job job) {
@@ -496,6 +503,17 @@ public final class ClusterJob {
      */
     public Promise<Answer> resume(String request) {
         return node.ask(new Request.Resume(request));
+    }
+
+    /**
+     * Reads the state of a key from the job's last committed snapshot. Any node can answer for any key, also while the job
+     * is rescaled, recovers, is suspended or has completed. The operator need not be {@linkplain Job.Flow#queryable
+     * declared queryable}.
+     *
+     * @return a promise of the result, or of a failed outcome with one of the errors that {@link Query} lists
+     */
+    public <T> Promise<QueryResult<T>> query(Query<T> query) {
+        return node.queries().answer(query);
     }
 
     /**

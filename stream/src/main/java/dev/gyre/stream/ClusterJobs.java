@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.raft.RaftGroups;
+import dev.gyre.stream.lookup.QueryService;
 import dev.gyre.stream.node.JobConsole;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobFlags;
@@ -24,11 +25,12 @@ import java.util.regex.Pattern;
  * }</pre>
  *
  * <p>Clients name the job by wrapping their request, in {@code for_job} if it is {@code asked} or {@code job_savepoint},
- * and otherwise in {@code to_job}. Requests about nodes concern all jobs, and are not wrapped.
+ * and otherwise in {@code to_job}. A query has a field for the job. Requests about nodes concern all jobs.
  *
  * <pre>
  * {"type":"to_job","job":"orders","request":{"type":"job_status"}}
  * {"type":"for_job","job":"orders","request":{"type":"job_savepoint","folder":"/backups/new"}}
+ * {"type":"job_query","job":"orders","operator":"total","key":"alice"}
  * </pre>
  *
  * <p>All methods must be called while the node's service is being created.
@@ -42,6 +44,7 @@ public final class ClusterJobs {
     private final JobRouter<JobMessage> nodes;
     private final JobRouter<JobControl> clients;
     private final MembershipAdminService membership;
+    private final QueryService queries;
 
     private ClusterJobs(NodeContext<?, ?> node, RaftGroups<?> groups) {
         this.groups = groups;
@@ -49,6 +52,7 @@ public final class ClusterJobs {
         this.nodes = JobRouter.ofNodes(node);
         this.clients = JobRouter.ofClients(node);
         this.membership = ClusterJob.membership(node, groups);
+        this.queries = QueryService.embed(node);
     }
 
     /**
@@ -100,6 +104,11 @@ public final class ClusterJobs {
         clients.add(
                 name,
                 (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, ClusterJob.graph(job), () -> 0));
+        if (name.equals(JobRouter.DEFAULT)) {
+            queries.addDefault(jobNode.queries());
+        } else {
+            queries.add(name, jobNode.queries());
+        }
         return new ClusterJob(jobNode, membership);
     }
 }

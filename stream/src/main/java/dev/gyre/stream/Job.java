@@ -19,6 +19,7 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.io.LogSource;
 import dev.gyre.stream.local.SnapshotCheck;
+import dev.gyre.stream.lookup.StateCatalog;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,9 +126,11 @@ public final class Job {
         var flow = new Flow(graph);
         definition.accept(flow);
         var types = flow.types.with(graph.types().toArray(Class<?>[]::new));
+        var plan = graph.finish(keyGroups, types);
+        StateCatalog.checkDeclarations(plan, types);
         return new Job(
                 name,
-                graph.finish(keyGroups, types),
+                plan,
                 types,
                 graph.initialValues(),
                 Optional.empty(),
@@ -496,6 +499,26 @@ public final class Job {
          */
         public Flow dropState(String name) {
             graph.dropState(name);
+            return this;
+        }
+
+        /**
+         * Lets clients {@linkplain dev.gyre.stream.query.Query query} the committed state of these operators, at the ports
+         * of a cluster's nodes and at a {@code JobServer}. Every client with the role {@code read} can then read the state
+         * of any key. The state of other operators can be queried only by the process that runs the job.
+         *
+         * <pre>{@code
+         * flow.queryable("total");
+         * }</pre>
+         *
+         * @param names of folds, stateful functions, process functions or tables, which may be added before or after this
+         *     call; {@link Job#named} fails for any other name
+         * @return this flow
+         */
+        public Flow queryable(String... names) {
+            for (var name : names) {
+                graph.allowQueries(name);
+            }
             return this;
         }
 

@@ -20,6 +20,7 @@ import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.local.JobLifecycle;
+import dev.gyre.stream.local.LocalQueries;
 import dev.gyre.stream.local.Milestone;
 import dev.gyre.stream.local.RehearsalLoad;
 import dev.gyre.stream.local.SnapshotCheck;
@@ -27,6 +28,9 @@ import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.query.Query;
+import dev.gyre.stream.query.QueryMessage;
+import dev.gyre.stream.query.QueryResult;
 import dev.gyre.stream.snapshot.DirectorySnapshots;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotLocation;
@@ -127,6 +131,7 @@ public final class LocalJob implements AutoCloseable {
     private final Optional<DirectorySnapshots> directory;
     private final Function<Executor, SnapshotStore> stores;
     private final JobLifecycle lifecycle;
+    private final LocalQueries queries = new LocalQueries();
     private final AtomicLong lastRequest = new AtomicLong();
     private volatile boolean isClosed;
     private volatile @Nullable JobException permanentFailure;
@@ -306,10 +311,16 @@ public final class LocalJob implements AutoCloseable {
                     JobSettings.PORTION_BYTES,
                     true,
                     settings.restarts);
-            ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(node, nodeSettings)
-                    .autoscaled(job.autoscaler())
-                    .startingFrom(job.readableSavepoint())
-                    .withoutSavepoint(job.missingSavepoint());
+            ServiceFactory<JobMessage, JobNode.Signal> factory = node -> {
+                var jobNode = new JobNode(node, nodeSettings)
+                        .autoscaled(job.autoscaler())
+                        .startingFrom(job.readableSavepoint())
+                        .withoutSavepoint(job.missingSavepoint());
+                if (id.equals(LEADER)) {
+                    queries.connect(loop, jobNode.queries());
+                }
+                return jobNode;
+            };
             host.start(id, JobMessage.class, factory);
         }
     }
@@ -739,6 +750,33 @@ public final class LocalJob implements AutoCloseable {
     }
 
     /**
+     * Reads the state of a key from the last committed snapshot. This also works while the job is rescaled, recovers, is
+     * suspended or has completed, until it is closed. The operator need not be {@linkplain Job.Flow#queryable declared
+     * queryable}.
+     *
+     * <pre>{@code
+     * Query<Long> total = Query.of("total", "alice").value(Long.class);
+     * QueryResult<Long> result = running.query(total).join().orThrow();
+     * }</pre>
+     *
+     * @return a future of the result, or of a failed outcome with one of the errors that {@link Query} lists. It never
+     *     completes exceptionally
+     */
+    public <T> CompletableFuture<Outcome<QueryResult<T>>> query(Query<T> query) {
+        return queries.submit(reader -> reader.answer(query));
+    }
+
+    /**
+     * Answers a query that an untrusted client has sent, as a node of a cluster does: in JSON, and only for operators that
+     * are {@linkplain Job.Flow#queryable declared queryable}. The request's job is ignored.
+     *
+     * @return a future like that of {@link #query(Query)}
+     */
+    public CompletableFuture<Outcome<QueryMessage.JobQueryOk>> query(QueryMessage.JobQuery request) {
+        return queries.submit(reader -> reader.answer(request));
+    }
+
+    /**
      * Returns the throughput and the lag of each source, in order of name, without blocking. The figures are up to two
      * seconds old, and are final once the job has completed. The list is empty until the first worker has started.
      */
@@ -800,6 +838,7 @@ public final class LocalJob implements AutoCloseable {
     public void close() {
         isClosed = true;
         lifecycle.close();
+        queries.close();
         host.close();
         directory.ifPresent(DirectorySnapshots::close);
     }

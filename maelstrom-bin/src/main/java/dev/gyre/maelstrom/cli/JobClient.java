@@ -11,6 +11,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.http.Problem;
+import dev.gyre.stream.query.QueryMessage;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -50,6 +51,7 @@ final class JobClient {
 
     private static final JsonRecords<Answer> ANSWERS = JsonRecords.of(Answer.class);
     private static final JsonRecords<SourceStatus> SOURCES = JsonRecords.of(SourceStatus.class);
+    private static final JsonRecords<QueryMessage> QUERIES = JsonRecords.of(QueryMessage.class);
     private static final JsonRecords<Problem> PROBLEMS = JsonRecords.of(Problem.class);
 
     private final URI base;
@@ -106,7 +108,7 @@ final class JobClient {
 
     /** Requests a savepoint in {@code folder}. */
     Reply askSavepoint(String folder) throws NoAnswer, InterruptedException {
-        var path = "/savepoint?folder=" + URLEncoder.encode(folder, StandardCharsets.UTF_8);
+        var path = "/savepoint?folder=" + encoded(folder);
         return askServerOrNode("POST", path, Json.body("job_savepoint").put("folder", folder));
     }
 
@@ -167,6 +169,38 @@ final class JobClient {
                 ? new Reply(
                         OK, parsed(graph.body).path(isDrawing ? "svg" : "text").asText())
                 : graph;
+    }
+
+    /** Requests the committed state of a key. The keys are text, as {@link QueryMessage#parseKey} takes it. */
+    Reply askQuery(String operator, String key, Optional<String> state, Optional<String> entry)
+            throws NoAnswer, InterruptedException {
+        var message = new QueryMessage.JobQuery(
+                job.orElse(null),
+                operator,
+                QueryMessage.parseKey(key),
+                state.orElse(null),
+                entry.map(QueryMessage::parseKey).orElse(null));
+        var path = "/query?operator=" + encoded(operator) + "&key=" + encoded(key)
+                + state.map(name -> "&state=" + encoded(name)).orElse("")
+                + entry.map(text -> "&entry=" + encoded(text)).orElse("");
+        var reply = ask("GET", path, "");
+        return isFromNode(reply) ? askNode(QUERIES.toTree(message)) : reply;
+    }
+
+    private static String encoded(String parameter) {
+        return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
+    }
+
+    /** Decodes the reply to a query that has succeeded. */
+    QueryMessage.JobQueryOk queryAnswer(Reply reply) throws NoAnswer {
+        try {
+            if (QUERIES.decode(reply.body.getBytes(StandardCharsets.UTF_8)) instanceof QueryMessage.JobQueryOk answer) {
+                return answer;
+            }
+        } catch (IllegalArgumentException e) {
+            // Reported below, like any other message.
+        }
+        throw notAJob(reply.status);
     }
 
     /** Returns whether the reply came from a node, which answers these routes with its own status or an error. */

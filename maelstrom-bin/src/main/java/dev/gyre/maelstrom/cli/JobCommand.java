@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -189,13 +190,15 @@ public final class JobCommand {
                     "Changes the number or the set of workers while the job runs. Returns when the new workers process records.",
             mixinStandardHelpOptions = true)
     int rescale(
-            @Parameters(arity = "0..1", paramLabel = "N", description = "The number of workers, 1 or more.") @Nullable Integer workers,
+            @Parameters(arity = "0..1", paramLabel = "N", description = "The number of workers, 1 or more.") @Nullable
+                    Integer workers,
             @Option(
                             names = "--onto",
                             paramLabel = "WORKER",
                             split = ",",
                             description = "The worker numbers to run on, for example --onto 0,2.")
-                    @Nullable List<Integer> onto)
+                    @Nullable
+                    List<Integer> onto)
             throws NoAnswer, InterruptedException {
         if ((workers == null) == (onto == null)) {
             throw new UsageError("rescale needs either a number of workers (job rescale 4) or a list of workers (job"
@@ -234,7 +237,8 @@ public final class JobCommand {
                             arity = "0..1",
                             paramLabel = "HOST:PORT",
                             description = "Its address. Not needed if it has the node of --at among its peers.")
-                    @Nullable String address)
+                    @Nullable
+                    String address)
             throws NoAnswer, InterruptedException {
         var message = Json.body("add_node").put("node", node);
         return askCluster(
@@ -307,6 +311,56 @@ public final class JobCommand {
     }
 
     @Command(
+            name = "query",
+            description = "Shows the state of a key in the last committed snapshot. The program must have declared the"
+                    + " operator queryable.",
+            sortOptions = false,
+            mixinStandardHelpOptions = true,
+            footer = {
+                "",
+                "Examples:",
+                "  job query total alice",
+                "  job query carts '{\"shop\":7,\"user\":\"bob\"}' --state items --entry apple"
+            })
+    int query(
+            @Parameters(index = "0", paramLabel = "OPERATOR", description = "The name of the operator.")
+                    String operator,
+            @Parameters(
+                            index = "1",
+                            paramLabel = "KEY",
+                            description = "The key: plain text, or JSON for a record or a list.")
+                    String stateKey,
+            @Option(
+                            names = "--state",
+                            paramLabel = "NAME",
+                            description = "The state, if a process function has several.")
+                    @Nullable
+                    String state,
+            @Option(names = "--entry", paramLabel = "KEY", description = "Show only this entry of a map state.")
+                    @Nullable
+                    String entry)
+            throws NoAnswer, InterruptedException {
+        var client = client();
+        JobClient.Reply reply;
+        try {
+            reply = client.askQuery(operator, stateKey, Optional.ofNullable(state), Optional.ofNullable(entry));
+        } catch (IllegalArgumentException e) {
+            throw new UsageError("query: " + e.getMessage());
+        }
+        if (!reply.isOk()) {
+            return print(client, reply);
+        }
+        var answer = client.queryAnswer(reply);
+        if (isJson) {
+            console.print(reply.body().strip());
+        } else {
+            line("snapshot", String.valueOf(answer.snapshot()));
+            line(answer.kind(), Objects.toString(answer.value(), "none"));
+        }
+        return DONE;
+    }
+
+    @Command(
             name = "check",
             description = {
                 "Reports what a new program would keep, migrate, drop or refuse if it started from a savepoint.",
@@ -338,13 +392,15 @@ public final class JobCommand {
                             paramLabel = "PATH",
                             description = "The jars and class folders of the program and its connectors, as in java"
                                     + " -cp. Gyre's own classes are those of this command.")
-                    @Nullable List<String> classPath,
+                    @Nullable
+                    List<String> classPath,
             @Parameters(
                             index = "1..*",
                             paramLabel = "ARGUMENT",
                             description = "The arguments of the method, which may take String, Path, int, long, double,"
                                     + " boolean, Duration (as PT30S) and a final String[].")
-                    @Nullable List<String> arguments)
+                    @Nullable
+                    List<String> arguments)
             throws IOException {
         var report = new JobProgram(program, arguments == null ? List.of() : arguments)
                 .check(savepoint, UserClassPath.of(classPath == null ? List.of() : classPath));

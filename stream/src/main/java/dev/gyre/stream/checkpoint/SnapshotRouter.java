@@ -200,8 +200,8 @@ public final class SnapshotRouter implements SnapshotStore {
                 : stores.at(location);
     }
 
-    /** Reads from the snapshot from which the job would recover. */
-    private Promise<byte[]> reading(Function<SnapshotStore, Promise<byte[]>> read) {
+    /** Reads an object of the snapshot from which the job would recover, or of one that a query has not finished with. */
+    private Promise<byte[]> reading(String object, Function<SnapshotStore, Promise<byte[]>> read) {
         var location = state.savepoint()
                 .map(savepoint -> savepoint.folder())
                 .orElseGet(() -> LocationFact.of(state.snapshotProgram()));
@@ -210,7 +210,11 @@ public final class SnapshotRouter implements SnapshotStore {
                 ? read.apply(recorded)
                 : readers.computeIfAbsent(location, first -> new FallbackReader(recorded, stores.configured()))
                         .read(read);
-        bytes.whenDone(outcome -> Outcomes.error(outcome).ifPresent(error -> readFailure = Optional.of(error.text())));
+        bytes.whenDone(outcome -> Outcomes.error(outcome)
+                .filter(error -> state.lastCommitted()
+                        .map(last -> last.objects().contains(object))
+                        .orElse(true))
+                .ifPresent(error -> readFailure = Optional.of(error.text())));
         return bytes;
     }
 
@@ -231,12 +235,12 @@ public final class SnapshotRouter implements SnapshotStore {
 
     @Override
     public Promise<byte[]> get(String name) {
-        return reading(store -> store.get(name));
+        return reading(name, store -> store.get(name));
     }
 
     @Override
     public Promise<byte[]> read(String name, long offset, int length) {
-        return reading(store -> store.read(name, offset, length));
+        return reading(name, store -> store.read(name, offset, length));
     }
 
     /** Deletes an object. The replay of a long log would flood a bucket, which is swept anyway, or a former store. */

@@ -78,6 +78,11 @@ public final class Graph {
         dropped.add(name);
     }
 
+    /** Lets clients query the state of the operator with this name. */
+    public void allowQueries(String name) {
+        program.allowQueries(name);
+    }
+
     /** Allows state that was stored while a property of {@code name} had the value {@code stored} to be restored. */
     public void acceptChange(String name, String property, String stored) {
         program.accept(new Program.AcceptedChange(name, property, stored));

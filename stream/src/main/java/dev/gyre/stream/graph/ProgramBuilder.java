@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** The collector of a graph's declarations, from which it derives the {@link Program}. */
@@ -26,6 +27,7 @@ final class ProgramBuilder {
     private final Map<String, Declaration> declarations = new HashMap<>();
     private final Map<Vertex, String> timestamps = new HashMap<>();
     private final Set<Program.AcceptedChange> accepted = new HashSet<>();
+    private final Set<String> queryable = new TreeSet<>();
 
     /** Adds a vertex with a unique name, and the declaration that applies unless it {@linkplain #declare makes one}. */
     Vertex add(Vertex vertex, Declaration byDefault) {
@@ -45,6 +47,10 @@ final class ProgramBuilder {
 
     void declareTimestamps(Vertex vertex, String settings) {
         timestamps.put(vertex, settings);
+    }
+
+    void allowQueries(String name) {
+        queryable.add(name);
     }
 
     void accept(Program.AcceptedChange change) {
@@ -83,7 +89,7 @@ final class ProgramBuilder {
             parameters.put(name, declaration.parameters());
         });
         var manifest = new Manifest(job, Optional.empty(), groups, operators, members(types));
-        return new Program(manifest, parameters, dropped, accepted);
+        return new Program(manifest, parameters, dropped, accepted, queryable);
     }
 
     /** Returns the declared types of the members of each record and bean. */

@@ -1,9 +1,12 @@
 package dev.gyre.stream.http;
 
 import com.sun.net.httpserver.HttpExchange;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.query.QueryMessage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +30,7 @@ record HttpReply(int status, String type, String body, Map<String, String> extra
     static final int NOT_FOUND = 404;
     static final int WRONG_METHOD = 405;
     static final int CONFLICT = 409;
+    static final int PRECONDITION_FAILED = 412;
     static final int TOO_LARGE = 413;
     static final int FAILED = 500;
     static final int UNAVAILABLE = 503;
@@ -42,6 +46,7 @@ record HttpReply(int status, String type, String body, Map<String, String> extra
 
     private static final JsonRecords<Answer> ANSWERS = JsonRecords.of(Answer.class);
     private static final JsonRecords<SourceStatus> SOURCES = JsonRecords.of(SourceStatus.class);
+    private static final JsonRecords<QueryMessage> QUERIES = JsonRecords.of(QueryMessage.class);
     private static final JsonRecords<Problem> PROBLEMS = JsonRecords.of(Problem.class);
 
     /** Returns the job's answer as JSON, with the matching status code. */
@@ -66,6 +71,23 @@ record HttpReply(int status, String type, String body, Map<String, String> extra
             array.add(fields);
         }
         return new HttpReply(OK, JSON, json + "\n", Map.of());
+    }
+
+    /** Returns the answer to a query as JSON, or its error with the status code that a cluster's node would give it. */
+    static HttpReply ofQuery(Outcome<QueryMessage.JobQueryOk> outcome) {
+        return switch (outcome) {
+            case Outcome.Ok<QueryMessage.JobQueryOk>(var answer) ->
+                new HttpReply(OK, JSON, line(QUERIES.encode(answer)), Map.of());
+            case Outcome.Failed<QueryMessage.JobQueryOk>(var error) -> problem(statusOf(error.code()), error.text());
+            case Outcome.Unknown<QueryMessage.JobQueryOk>(var error) -> problem(FAILED, error.text());
+        };
+    }
+
+    private static int statusOf(ErrorCode code) {
+        if (code.equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
+            return UNAVAILABLE;
+        }
+        return code.equals(ErrorCode.PRECONDITION_FAILED) ? PRECONDITION_FAILED : BAD_REQUEST;
     }
 
     static HttpReply json(String json) {

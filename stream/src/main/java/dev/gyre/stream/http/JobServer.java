@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
  * <tr><td>{@code GET /metrics.json}<td>read<td>returns them as JSON
  * <tr><td>{@code GET /metrics.svg}<td>read<td>returns the graph with the metrics on it
  * <tr><td>{@code GET /graph}, {@code GET /graph.svg}<td>read<td>returns the job's graph as text or as SVG
+ * <tr><td>{@code GET /query?operator=total&key=alice}<td>read<td>returns the committed state of a key, if the operator is
+ * {@linkplain dev.gyre.stream.Job.Flow#queryable queryable}; {@code state} and {@code entry} select a part of it
  * <tr><td>{@code POST /snapshot}<td>admin<td>{@linkplain LocalJob#snapshot takes a snapshot}
  * <tr><td>{@code POST /rescale?workers=4}<td>admin<td>{@linkplain LocalJob#rescale(int) changes the number of workers}
  * <tr><td>{@code POST /rescale?onto=0,2,5}<td>admin<td>moves the job onto the given workers
@@ -49,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>{@code GET /}<td>none<td>returns the live page, which asks for a token if it needs one
  * </table>
  *
- * <p>A {@code POST} is answered when the operation has finished. Except for the metrics, the graph and the page, the
+ * <p>A {@code POST} is answered when the operation has finished. Except for the metrics, the graph, queries and the page, the
  * response is an {@link dev.gyre.stream.control.Answer} or a {@link Problem} as JSON.
  *
  * <table>
@@ -60,8 +62,9 @@ import org.slf4j.LoggerFactory;
  * <tr><td>401<td>missing or invalid credentials
  * <tr><td>403<td>insufficient role, or a request from another site or for another host
  * <tr><td>409<td>impossible in the job's current state
+ * <tr><td>412<td>the answer to a query is too large, or has no JSON form
  * <tr><td>500<td>started, but failed
- * <tr><td>503<td>16 other requests are already waiting for the job
+ * <tr><td>503<td>16 other requests are already waiting for the job, or a query cannot be answered at the moment
  * <tr><td>504<td>no outcome within the timeout; the request may still be carried out
  * </table>
  *

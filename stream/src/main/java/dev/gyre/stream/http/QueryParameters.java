@@ -1,5 +1,7 @@
 package dev.gyre.stream.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.stream.query.QueryMessage;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -57,6 +59,15 @@ final class QueryParameters {
 
     Optional<String> value(String name) {
         return Optional.ofNullable(given.get(name));
+    }
+
+    /** Returns a parameter that is {@linkplain QueryMessage#parseKey the text of a key}. */
+    Optional<JsonNode> key(String name) throws BadRequest {
+        try {
+            return value(name).map(QueryMessage::parseKey);
+        } catch (IllegalArgumentException e) {
+            throw new BadRequest(name + ": " + e.getMessage());
+        }
     }
 
     /** Parses an integer of at least {@code min}, or throws with the message {@code error}. */

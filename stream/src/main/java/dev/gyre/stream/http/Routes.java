@@ -11,6 +11,7 @@ import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.node.MetricsGraph;
+import dev.gyre.stream.query.QueryMessage;
 import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -35,8 +36,11 @@ import org.slf4j.LoggerFactory;
  * methods of {@link LocalJob}. Thread-safe.
  */
 final class Routes implements HttpHandler {
-    /** The most requests that may wait for a change. Half of the threads stay free for status requests. */
+    /** The most requests that may wait for a change. Half of the threads stay free for other requests. */
     static final int MAX_WAITING = ServerThreads.MAX_REQUESTS / 2;
+
+    /** The most queries in progress. Readers can thus keep out neither changes nor status requests. */
+    private static final int MAX_QUERIES = ServerThreads.MAX_REQUESTS / 4;
 
     /** The longest unwanted body that the JDK's server skips to keep a connection open. Longer ones close it. */
     private static final long MAX_SKIPPED_BYTES = 64 * 1024;
@@ -50,6 +54,7 @@ final class Routes implements HttpHandler {
     private static final String WORKERS = "workers";
     private static final String ONTO = "onto";
     private static final String FOLDER = "folder";
+    private static final List<String> QUERY_PARAMETERS = List.of("operator", "key", "state", "entry");
     private static final String RESCALE_USAGE = "try POST /rescale?workers=4 or POST /rescale?onto=0,2,5";
 
     private static final Logger log = LoggerFactory.getLogger(Routes.class);
@@ -60,6 +65,7 @@ final class Routes implements HttpHandler {
     private final LogLimiter logLimiter;
     private final Duration timeout;
     private final Semaphore waitingSlots = new Semaphore(MAX_WAITING);
+    private final Semaphore querySlots = new Semaphore(MAX_QUERIES);
     private final Map<String, Route> routes = new LinkedHashMap<>();
 
     /** The handler of one endpoint. */
@@ -95,6 +101,7 @@ final class Routes implements HttpHandler {
         get("/metrics.json", query -> HttpReply.json(running.metrics().toJson()));
         var graph = new MetricsGraph(running.job().plan());
         get("/metrics.svg", query -> HttpReply.drawing(graph.draw(running.metrics())));
+        routes.put("/query", new Route("GET", Optional.of(Role.READ), QUERY_PARAMETERS, this::query));
         // The page contains nothing about the job, and has to load before it can ask for a token.
         routes.put("/", new Route("GET", Optional.empty(), List.of(), query -> HttpReply.page()));
     }
@@ -234,6 +241,33 @@ final class Routes implements HttpHandler {
                     + QueryParameters.quote(folder));
         }
         return change(() -> running.savepoint(Path.of(folder)));
+    }
+
+    private HttpReply query(QueryParameters query) throws BadRequest, InterruptedException {
+        var operator = query.value("operator");
+        var key = query.key("key");
+        if (operator.isEmpty() || key.isEmpty()) {
+            throw new BadRequest("GET /query: operator and key are required; try GET /query?operator=total&key=alice");
+        }
+        var request = new QueryMessage.JobQuery(
+                null,
+                operator.get(),
+                key.get(),
+                query.value("state").orElse(null),
+                query.key("entry").orElse(null));
+        if (!querySlots.tryAcquire()) {
+            return HttpReply.problem(
+                    HttpReply.UNAVAILABLE, MAX_QUERIES + " queries are already in progress: retry later");
+        }
+        try {
+            return HttpReply.ofQuery(running.query(request).get(timeout.toNanos(), TimeUnit.NANOSECONDS));
+        } catch (TimeoutException e) {
+            return HttpReply.problem(HttpReply.TIMED_OUT, "the query was not answered within " + timeout);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the query failed: " + e.getCause(), e.getCause());
+        } finally {
+            querySlots.release();
+        }
     }
 
     private HttpReply change(Supplier<? extends Future<Answer>> request) throws InterruptedException {

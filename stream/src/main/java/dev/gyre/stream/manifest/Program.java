@@ -11,12 +11,14 @@ import java.util.Set;
  * @param parameters the parameters of each operator in the manifest, with their rules
  * @param dropped the names whose stored state it discards
  * @param accepted the changes that it declares to be harmless
+ * @param queryable the names of the operators whose state clients may query
  */
 public record Program(
         Manifest manifest,
         Map<String, List<Declaration.Parameter>> parameters,
         Set<String> dropped,
-        Set<AcceptedChange> accepted) {
+        Set<AcceptedChange> accepted,
+        Set<String> queryable) {
     /** The permission to resume from state that was stored while a property had the value {@code stored}. */
     public record AcceptedChange(String operator, String property, String stored) {}
 
@@ -25,5 +27,6 @@ public record Program(
         parameters = Map.copyOf(parameters);
         dropped = Set.copyOf(dropped);
         accepted = Set.copyOf(accepted);
+        queryable = Set.copyOf(queryable);
     }
 }

@@ -39,6 +39,7 @@ import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.Solicitation;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.KeyOrder;
+import dev.gyre.stream.lookup.StateQueries;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.FrameTransport;
@@ -82,6 +83,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final StartupMembership startupMembership;
     private final RequestTracker requests;
     private final SavepointWriter savepoints;
+    private final StateQueries queries;
     private final JobLog jobLog;
     private final InitialSavepoint initialSavepoint;
     private final JobMonitor monitor;
@@ -183,6 +185,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         coordinator.passThrough(stores.gate());
         this.parts = new SnapshotParts(stores, this::workerId);
         this.savepoints = new SavepointWriter(numbered, state, stores, settings.startsTogether(), this::ask);
+        this.queries = new StateQueries(
+                settings.plan(), settings.types(), this::latestSnapshot, node::background, node.memoryBytes());
         this.monitor = new JobMonitor(numbered, settings, state, this::workerId, this::isLeader);
         this.graph = new MetricsGraph(settings.plan());
         this.supervisor = new WorkerSupervisor(
@@ -396,6 +400,19 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         var promise = requests.add(request, node.nowNanos());
         retryRequests();
         return promise;
+    }
+
+    /** Returns the reader of the job's committed state. */
+    public StateQueries queries() {
+        return queries;
+    }
+
+    /** Returns the snapshot from which the job would recover, after a linearizable read of the log. */
+    private Promise<Optional<StateQueries.Snapshot>> latestSnapshot() {
+        return raft.read()
+                .map(index -> state.lastCommitted()
+                        .or(() -> state.savepoint().map(Savepoint::snapshot))
+                        .map(last -> new StateQueries.Snapshot(last, parts.storeToRestoreFrom(state, node))));
     }
 
     private Answer status(Request request) {

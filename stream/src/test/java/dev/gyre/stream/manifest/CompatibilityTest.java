@@ -22,7 +22,7 @@ class CompatibilityTest {
         declaration.parameters().forEach(parameter -> values.put(parameter.name(), parameter.value()));
         var operator = new Manifest.Operator(declaration.kind(), List.of(inputs), values);
         var manifest = new Manifest("job", Optional.empty(), 8, Map.of("n", operator), Map.of());
-        return new Program(manifest, Map.of("n", declaration.parameters()), Set.of(), Set.of());
+        return new Program(manifest, Map.of("n", declaration.parameters()), Set.of(), Set.of(), Set.of());
     }
 
     private static Verdict verdict(Program old, Set<String> withState, Program next) {

@@ -1,0 +1,331 @@
+package dev.gyre.stream.lookup;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.stream.api.StateSpec;
+import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.checkpoint.StoredSnapshot;
+import dev.gyre.stream.codec.CodecException;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.control.CommittedSnapshot;
+import dev.gyre.stream.exchange.KeyHash;
+import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.lookup.StateReader.Address;
+import dev.gyre.stream.query.Query;
+import dev.gyre.stream.query.QueryMessage;
+import dev.gyre.stream.query.QueryResult;
+import dev.gyre.stream.snapshot.Background;
+import dev.gyre.stream.snapshot.SnapshotStore;
+import dev.gyre.stream.state.GroupState;
+import dev.gyre.stream.state.KeyTypes;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The reader of one job's committed state at one node. It reads only snapshots, so it involves no worker, and does not
+ * depend on where a key is processed or on how its state is kept there.
+ *
+ * <p>A query passes these steps:
+ *
+ * <ol>
+ *   <li>A linearizable read of the job's log yields the last committed snapshot. This is why answers never go back in time,
+ *       and why a node that is cut off gives none.
+ *   <li>The indexes of its parts and the types of the operator's keys are read, once per snapshot.
+ *   <li>The key is converted to these types, and its hash selects a key group.
+ *   <li>The group's sections are read and decoded, unless it is in the {@link GroupCache}.
+ *   <li>The key's state is copied out of the group.
+ * </ol>
+ *
+ * <p>The last three steps, which call the program's constructors and codecs, run in the background. A query takes no lease,
+ * since readers could otherwise fill the store with old snapshots. If its snapshot is deleted meanwhile, it starts again
+ * with the next.
+ *
+ * <p>All methods must be called on the node's thread.
+ */
+public final class StateQueries {
+    /** The most queries in progress. A waiting one holds only its key, so this bounds the delay more than the memory. */
+    public static final int MAX_PENDING = 1024;
+
+    /** The most background tasks at a time, which leaves most processors and background threads to the job. */
+    private static final int MAX_TASKS = 2;
+
+    /** The most key groups that are being read at a time. Each is in memory in both forms. */
+    private static final int MAX_LOADS = 2;
+
+    /** The most snapshots that one query tries. A store that is slower than the job's snapshots must not keep it forever. */
+    private static final int MAX_ATTEMPTS = 5;
+
+    /** The cache takes up to this fraction of the heap, and at most {@link #MAX_CACHE_BYTES}. */
+    private static final int HEAP_PER_CACHE = 16;
+
+    private static final long MAX_CACHE_BYTES = 256 << 20;
+
+    /** A key group that would take more than this fraction of the heap is refused, so that no query can fail the job. */
+    private static final int HEAP_PER_GROUP = 8;
+
+    private final Plan plan;
+    private final Types types;
+    private final Supplier<Promise<Optional<Snapshot>>> latest;
+    private final Background background;
+    private final long maxGroupBytes;
+    private final StateCatalog catalog;
+    private final GroupCache<GroupState> cache;
+    private final TaskLimit tasks = new TaskLimit(MAX_TASKS);
+    private final TaskLimit loads = new TaskLimit(MAX_LOADS);
+
+    /** By operator, its index in the snapshot {@link #indexed}. */
+    private final TreeMap<String, Promise<OperatorIndex>> indexes = new TreeMap<>();
+
+    private long indexed;
+    private int pending;
+
+    /** A committed snapshot, and the store that has it. */
+    public record Snapshot(CommittedSnapshot committed, SnapshotStore store) {
+        long id() {
+            return committed.snapshot();
+        }
+    }
+
+    /** Builds the answer to a query from state that it must not keep. */
+    @FunctionalInterface
+    private interface Answering<R> {
+        R answer(long snapshot, StateSpec.Kind kind, Optional<Object> state);
+    }
+
+    /** A query, whose keys are still as it was given them. */
+    private record Lookup<R>(StateReader reader, Address given, Answering<R> answering) {
+        R answer(long snapshot, Optional<Object> state) {
+            return answering.answer(snapshot, given.kind(), state);
+        }
+    }
+
+    /** An address whose keys have the stored types. */
+    private record Located(Address address, int hash) {}
+
+    /**
+     * Creates a reader.
+     *
+     * @param latest returns the last snapshot, if there is one, as of a moment after the call
+     * @param memoryBytes the size of the heap
+     */
+    public StateQueries(
+            Plan plan,
+            Types types,
+            Supplier<Promise<Optional<Snapshot>>> latest,
+            Background background,
+            long memoryBytes) {
+        this.plan = plan;
+        this.types = types;
+        this.latest = latest;
+        this.background = background;
+        this.maxGroupBytes = memoryBytes / HEAP_PER_GROUP;
+        this.catalog = new StateCatalog(plan, types);
+        this.cache = new GroupCache<>(Math.min(memoryBytes / HEAP_PER_CACHE, MAX_CACHE_BYTES));
+    }
+
+    /** Returns the outcome of a query that exceeds {@link #MAX_PENDING}. */
+    public static <T> Outcome<T> overloaded() {
+        return new Outcome.Failed<>(Errors.unavailable(MAX_PENDING + " queries are already in progress: retry later"));
+    }
+
+    /** Answers a query of the application that runs the job, which may read any operator. */
+    public <T> Promise<QueryResult<T>> answer(Query<T> query) {
+        return start(() -> {
+            var reader = catalog.reader(query.operator());
+            return new Lookup<>(
+                    reader,
+                    reader.address(query.state(), query.key(), query.entry()),
+                    (snapshot, kind, state) -> query.resultOf(snapshot, nameOf(kind), state.map(this::copy)));
+        });
+    }
+
+    /** Answers a query of a client, which may read only the operators that are declared queryable. */
+    public Promise<QueryMessage.JobQueryOk> answer(QueryMessage.JobQuery request) {
+        return start(() -> {
+            var reader = catalog.declaredReader(request.operator());
+            var entry = Optional.ofNullable(request.entry()).filter(json -> !json.isNull());
+            return new Lookup<>(
+                    reader,
+                    reader.address(Optional.ofNullable(request.state()), request.key(), entry.map(Object.class::cast)),
+                    (snapshot, kind, state) -> new QueryMessage.JobQueryOk(
+                            snapshot,
+                            nameOf(kind),
+                            state.map(value -> JsonAnswer.of(value, kind, reader.name()))
+                                    .orElse(null)));
+        });
+    }
+
+    private static String nameOf(StateSpec.Kind kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    private Object copy(Object state) {
+        return Objects.requireNonNull(types.fromBytes(types.toBytes(state, "an answer"), "an answer"));
+    }
+
+    private <R> Promise<R> start(Callable<Lookup<R>> checking) {
+        if (pending == MAX_PENDING) {
+            return Promise.of(overloaded());
+        }
+        pending++;
+        var answer = next(
+                Promise.of(Outcome.attempt(checking)),
+                lookup -> next(latestSnapshot(), snapshot -> attempt(lookup, snapshot, MAX_ATTEMPTS)));
+        answer.whenDone(outcome -> pending--);
+        return answer;
+    }
+
+    private Promise<Snapshot> latestSnapshot() {
+        return next(
+                unavailableIfFailed(latest.get(), "cannot find out which snapshot is the last"),
+                last -> last.isPresent()
+                        ? Promise.of(new Outcome.Ok<>(last.get()))
+                        : failed(Errors.unavailable(
+                                "job " + Errors.quoted(plan.manifest().job())
+                                        + " has not committed a snapshot yet, and queries read only committed state: wait for"
+                                        + " a snapshot, or take one")));
+    }
+
+    /** Answers from a snapshot. If that fails and there is a newer one by now, it may have been deleted. */
+    private <R> Promise<R> attempt(Lookup<R> lookup, Snapshot snapshot, int attempts) {
+        return next(index(snapshot, lookup.reader.name()), index -> read(lookup, snapshot.id(), index))
+                .then(outcome -> attempts > 1 && isUnavailable(outcome)
+                        ? next(
+                                latestSnapshot(),
+                                last -> last.id() == snapshot.id()
+                                        ? Promise.of(outcome)
+                                        : attempt(lookup, last, attempts - 1))
+                        : Promise.of(outcome));
+    }
+
+    private static boolean isUnavailable(Outcome<?> outcome) {
+        return Outcomes.error(outcome)
+                .filter(error -> error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE))
+                .isPresent();
+    }
+
+    private Promise<OperatorIndex> index(Snapshot snapshot, String operator) {
+        if (snapshot.id() != indexed) {
+            indexed = snapshot.id();
+            indexes.clear();
+        }
+        var known = indexes.get(operator);
+        if (known != null && !(known.isDone() && Outcomes.error(known.outcome()).isPresent())) {
+            return known;
+        }
+        var index = next(
+                fromStore(StoredSnapshot.open(snapshot.store, snapshot.committed), snapshot.id()),
+                stored -> next(
+                        fromStore(all(OperatorIndex.readDescription(stored, operator)), snapshot.id()),
+                        description ->
+                                inBackground(() -> OperatorIndex.of(stored, operator, description, plan, types))));
+        indexes.put(operator, index);
+        return index;
+    }
+
+    private <R> Promise<R> read(Lookup<R> lookup, long snapshot, OperatorIndex index) {
+        Supplier<Promise<R>> absent =
+                () -> Promise.of(Outcome.attempt(() -> lookup.answer(snapshot, Optional.empty())));
+        if (index.groups().isEmpty()) { // and so there are no types to convert a key to
+            return absent.get();
+        }
+        return next(inBackground(() -> locate(lookup, index)), located -> {
+            var stored = located.flatMap(found -> index.groupOf(found.hash));
+            if (stored.isEmpty()) {
+                return absent.get();
+            }
+            var at = located.orElseThrow();
+            return next(
+                    group(lookup.reader, stored.get(), snapshot),
+                    group -> inBackground(() -> {
+                        synchronized (group) {
+                            return lookup.answer(
+                                    snapshot, lookup.reader.read(group, at.address, at.hash, index.watermark()));
+                        }
+                    }));
+        });
+    }
+
+    /** Converts the keys of a query. The result is empty if it asks for an entry of a map that has never had one. */
+    private Optional<Located> locate(Lookup<?> lookup, OperatorIndex index) {
+        var parser = new KeyParser(types);
+        var operator = Errors.quoted(lookup.reader.name());
+        var state = lookup.given.state();
+        var key = parser.parse(lookup.given.key(), KeyTypes.of(index.signature()), operator);
+        var mapKeys = KeyTypes.ofMap(index.signature(), state.name());
+        if (lookup.given.entry().isPresent() && mapKeys.names().isEmpty()) {
+            return Optional.empty();
+        }
+        var entry = lookup.given
+                .entry()
+                .map(given ->
+                        parser.parse(given, mapKeys, "the map " + Errors.quoted(state.name()) + " of " + operator));
+        return Optional.of(new Located(new Address(state, key, entry), KeyHash.of(key)));
+    }
+
+    private Promise<GroupState> group(StateReader reader, OperatorIndex.StoredGroup stored, long snapshot) {
+        long bytes = GroupCache.heapBytes(stored.chain());
+        if (bytes > maxGroupBytes) {
+            return failed(Errors.impossible("the key group of this key in " + Errors.quoted(reader.name())
+                    + " would take about " + bytes + " bytes of the heap, but a query may take only " + maxGroupBytes
+                    + ": give this node a larger heap"));
+        }
+        Supplier<Promise<GroupState>> load = () -> next(
+                fromStore(all(stored.read()), snapshot),
+                sections -> inBackground(() -> decode(reader, sections, snapshot)));
+        return cache.get(stored.chain(), () -> loads.run(load));
+    }
+
+    private static GroupState decode(StateReader reader, List<byte[]> sections, long snapshot) {
+        try {
+            return reader.decode(sections);
+        } catch (CodecException e) { // the checksums have confirmed the bytes, so another program has written them
+            throw Errors.unavailable("this node's program cannot decode snapshot " + snapshot + ": " + e.getMessage());
+        }
+    }
+
+    private <T> Promise<T> inBackground(Callable<T> work) {
+        return tasks.run(() -> background.run(work))
+                .then(outcome -> outcome instanceof Outcome.Unknown<T>(var error) // but a query has no effect
+                        ? failed(Errors.unavailable("the query has failed: " + error.text()))
+                        : Promise.of(outcome));
+    }
+
+    private static <T> Promise<T> fromStore(Promise<T> read, long snapshot) {
+        return unavailableIfFailed(read, "cannot read snapshot " + snapshot);
+    }
+
+    private static <T> Promise<T> unavailableIfFailed(Promise<T> promise, String problem) {
+        return promise.then(outcome -> Outcomes.error(outcome)
+                .<Promise<T>>map(error -> failed(Errors.unavailable("this node " + problem + ": " + error.text())))
+                .orElseGet(() -> Promise.of(outcome)));
+    }
+
+    private static <T> Promise<T> failed(RpcError error) {
+        return Promise.of(new Outcome.Failed<>(error));
+    }
+
+    /** Returns a promise of all values, or of the first error. */
+    private static <T> Promise<List<T>> all(List<Promise<T>> promises) {
+        return Promise.all(promises)
+                .then(all -> Promise.of(Outcome.attempt(
+                        () -> all.orThrow().stream().map(Outcome::orThrow).toList())));
+    }
+
+    /** Continues with the value of a promise, and passes an error on. */
+    private static <T, U> Promise<U> next(Promise<T> promise, Function<T, Promise<U>> step) {
+        return promise.then(outcome -> switch (outcome) {
+            case Outcome.Ok<T>(var value) -> step.apply(value);
+            case Outcome.Failed<T>(var error) -> failed(error);
+            case Outcome.Unknown<T>(var error) -> Promise.of(new Outcome.Unknown<>(error));
+        });
+    }
+}

@@ -1,0 +1,5 @@
+/**
+ * Internal: the execution of queries, which read one key group of the last committed snapshot. Start with
+ * {@link dev.gyre.stream.lookup.StateQueries}.
+ */
+package dev.gyre.stream.lookup;

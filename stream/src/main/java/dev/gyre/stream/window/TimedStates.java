@@ -1,0 +1,17 @@
+package dev.gyre.stream.window;
+
+import dev.gyre.stream.state.GroupState;
+import java.util.Optional;
+
+/** Access, for queries, to a key group that a {@link TimedStateOperator} has read from a snapshot. */
+public final class TimedStates {
+    private TimedStates() {}
+
+    /** Returns the state of a key, without its timer. */
+    public static Optional<Object> valueOf(GroupState group, Object key, int hash) {
+        var timers = (TimerState) group;
+        var entry = timers.entry(key, hash);
+        timers.removeIfEmpty(entry);
+        return Optional.ofNullable(entry.state);
+    }
+}
