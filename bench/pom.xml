@@ -181,6 +181,35 @@
               <outputDirectory>${project.build.directory}/lib-flink</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>rocksdb-of-each-engine</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.rocksdb</groupId>
+                  <artifactId>rocksdbjni</artifactId>
+                  <version>11.8.1</version>
+                  <outputDirectory>${project.build.directory}/lib-gyre-rocksdb</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.flink</groupId>
+                  <artifactId>flink-statebackend-rocksdb</artifactId>
+                  <version>${flink.version}</version>
+                  <outputDirectory>${project.build.directory}/lib-flink-rocksdb</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.ververica</groupId>
+                  <artifactId>frocksdbjni</artifactId>
+                  <version>8.10.0-ververica-1.0</version>
+                  <outputDirectory>${project.build.directory}/lib-flink-rocksdb</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>

@@ -1,0 +1,99 @@
+package dev.gyre.bench.stateful;
+
+import dev.gyre.bench.stateful.Runs.Result;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The report of the benchmark, which prints the rows of a workload as soon as all contenders have run it. */
+final class Comparison {
+    private static final double TARGET = 2;
+
+    private final List<Contender> contenders;
+    private final List<Workload> workloads;
+    private final Map<Contender, Result> results = new EnumMap<>(Contender.class);
+    private final List<Double> ratios = new ArrayList<>();
+    private int finished;
+    private boolean hasWrongResults;
+
+    Comparison(List<Contender> contenders, List<Workload> workloads) {
+        this.contenders = contenders;
+        this.workloads = workloads;
+    }
+
+    void printHeader() {
+        System.out.printf("%-7s %11s", "", "records");
+        contenders.forEach(
+                contender -> System.out.printf(" %13s %7s %6s %6s", contender + ", 1/s", "seconds", "finish", "CPU s"));
+        System.out.println(contenders.size() > 1 ? "   ratio" : "");
+    }
+
+    /** Adds a contender's result of the current workload. */
+    void add(Contender contender, Result result) {
+        results.put(contender, result);
+        if (results.size() < contenders.size()) {
+            return;
+        }
+        var workload = workloads.get(finished++);
+        var expected = workload.expected();
+        var digests = Stream.concat(expected.stream(), results.values().stream().map(Result::digest))
+                .distinct()
+                .toList();
+        if (digests.size() > 1) {
+            hasWrongResults = true;
+            System.out.println("!!! WRONG: the results of " + workload.name() + " differ");
+            expected.ifPresent(digest -> System.out.println("  expected: " + digest));
+            results.forEach((name, each) -> System.out.println("  " + name + ": " + each.digest()));
+        } else {
+            var check = expected.isPresent() ? "correct" : contenders.size() > 1 ? "equal" : "unchecked";
+            var remark = "%,d rows, %s%s".formatted(result.digest().rows(), check, isNoisy() ? "; machine busy" : "");
+            for (int phase = 0; phase < result.phases().size(); phase++) {
+                printRow(phase, result.phases().size() == phase + 1, remark);
+            }
+        }
+        results.clear();
+    }
+
+    private boolean isNoisy() {
+        return results.values().stream().anyMatch(Result::isNoisy);
+    }
+
+    private void printRow(int index, boolean isLast, String remark) {
+        var phases = results.values().stream()
+                .map(result -> result.phases().get(index))
+                .toList();
+        System.out.printf(
+                "%-7s %,11d", phases.getFirst().name(), phases.getFirst().records());
+        for (var result : results.values()) {
+            var phase = result.phases().get(index);
+            var finish = isLast ? "%.1f".formatted(result.finishSeconds()) : "";
+            System.out.printf(
+                    " %,13.0f %7.1f %6s %6.1f",
+                    phase.rate(), phase.span().seconds(), finish, phase.span().cpuSeconds());
+        }
+        if (phases.size() > 1) {
+            ratios.add(phases.getFirst().rate() / phases.getLast().rate());
+            System.out.printf(" %7.2f", ratios.getLast());
+        }
+        System.out.println("   " + remark);
+    }
+
+    /** Prints the summary, and returns whether every workload has run with correct results. */
+    boolean finish() {
+        if (finished < workloads.size()) {
+            System.out.println("!!! FAILED: " + workloads.get(finished).name() + " has not run to its end");
+            return false;
+        }
+        if (!ratios.isEmpty() && !hasWrongResults) {
+            System.out.printf(
+                    "gyre / flink = %.2f (geometric mean); target %.0f, reached in %d of %d rows%n",
+                    Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow()),
+                    TARGET,
+                    ratios.stream().filter(ratio -> ratio >= TARGET).count(),
+                    ratios.size());
+        }
+        return !hasWrongResults;
+    }
+}

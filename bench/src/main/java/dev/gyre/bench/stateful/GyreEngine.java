@@ -1,0 +1,54 @@
+package dev.gyre.bench.stateful;
+
+import dev.gyre.bench.Input;
+import dev.gyre.bench.InputSource;
+import dev.gyre.bench.nexmark.Event;
+import dev.gyre.bench.nexmark.queries.Query;
+import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.StateStorage;
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.State;
+import java.nio.file.Path;
+
+/** Gyre, as a {@link LocalJob}. */
+record GyreEngine(Setup setup) implements Engine {
+    private static final Sink<Object> TALLY = context -> {
+        var tally = Meter.newTally();
+        return (result, time) -> tally.add(result);
+    };
+
+    @Override
+    public void runNexmark(Query query, Input<Event> events, Path data, Path files) throws InterruptedException {
+        var source = new InputSource<>(events, setup.workers());
+        run(Job.named(query.toString(), flow -> query.addTo(flow, source, TALLY, files)), data);
+    }
+
+    @Override
+    public void runLargeState(Input<Long> keys, Path data) throws InterruptedException {
+        var job = Job.named(
+                "large-state",
+                flow -> flow.source("keys", new InputSource<>(keys, setup.workers()))
+                        .keyBy("key", key -> key)
+                        .stateful("value", GyreEngine::update)
+                        .sink("results", TALLY));
+        run(job.stateIn(StateStorage.rocksDb().in(data.resolve("state")).withNativeBytes(setup.nativeBytes())), data);
+    }
+
+    private static void update(Long key, Long record, State<byte[]> state, Output<Long> out) {
+        byte[] value = state.get().orElse(null);
+        state.set(LargeState.next(key, value));
+        out.emit(LargeState.checksum(value));
+    }
+
+    private void run(Job job, Path data) throws InterruptedException {
+        var settings = LocalJob.Settings.workers(setup.workers())
+                .snapshotEvery(setup.snapshotPause())
+                .durableIn(data)
+                .restarts(0); // a restart would count results twice
+        try (var running = LocalJob.start(job, settings)) {
+            running.await();
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package dev.gyre.bench.stateful;
+
+import com.sun.management.OperatingSystemMXBean;
+import dev.gyre.bench.Input;
+import dev.gyre.bench.nexmark.queries.Windowing.ArrivalCount;
+import dev.gyre.stream.api.Change;
+import java.io.Serializable;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
+
+/**
+ * The clock and the results of the job that is running in this JVM. They are static, because Flink serializes its sources
+ * and sinks.
+ */
+public final class Meter {
+    /** A point in the course of a job. */
+    enum Mark {
+        STARTED,
+        LOADED,
+        INPUT_READ,
+        COMPLETE
+    }
+
+    /** The readings of the clock and of this process's CPU time at a mark. */
+    private record Moment(long nanos, long cpuNanos) {
+        static Moment now() {
+            return new Moment(System.nanoTime(), PROCESS.getProcessCpuTime());
+        }
+    }
+
+    /** The time between two marks. */
+    record Span(double seconds, double cpuSeconds) implements Serializable {}
+
+    private static final OperatingSystemMXBean PROCESS =
+            ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+    private static final Map<Mark, Moment> MOMENTS = new ConcurrentHashMap<>();
+    private static final List<Tally> TALLIES = new CopyOnWriteArrayList<>();
+    private static volatile double progress;
+
+    private Meter() {}
+
+    static void reset() {
+        MOMENTS.clear();
+        TALLIES.clear();
+        progress = 0;
+    }
+
+    /** Notes the time, unless the mark has been reached before. */
+    static void reach(Mark mark) {
+        MOMENTS.computeIfAbsent(mark, absent -> Moment.now());
+    }
+
+    static boolean hasReached(Mark mark) {
+        return MOMENTS.containsKey(mark);
+    }
+
+    static Span between(Mark from, Mark to) {
+        return new Span((at(to).nanos() - at(from).nanos()) / 1e9, (at(to).cpuNanos() - at(from).cpuNanos()) / 1e9);
+    }
+
+    private static Moment at(Mark mark) {
+        var moment = MOMENTS.get(mark);
+        if (moment == null) {
+            throw new IllegalStateException("the job has not reached " + mark);
+        }
+        return moment;
+    }
+
+    /** Returns the share of the input that has been read. */
+    static double progress() {
+        return progress;
+    }
+
+    static Digest digest() {
+        return new Digest(sum(Tally.ROWS), sum(Tally.CHECKSUM));
+    }
+
+    private static long sum(int slot) {
+        return TALLIES.stream().mapToLong(tally -> tally.slots.get(slot)).sum();
+    }
+
+    /** Returns a new tally for one thread of a sink. */
+    public static Tally newTally() {
+        var tally = new Tally();
+        TALLIES.add(tally);
+        return tally;
+    }
+
+    /** One thread's part of the {@link Digest}. */
+    public static final class Tally {
+        // The unused slots keep the tallies of two threads in different cache lines.
+        private static final int SLOTS = 32;
+        private static final int ROWS = SLOTS / 2;
+        private static final int CHECKSUM = ROWS + 1;
+
+        private final AtomicLongArray slots = new AtomicLongArray(SLOTS);
+
+        private Tally() {}
+
+        /** Adds a row, or applies a {@link Change}. The counts of q12 are summed by bidder, as its windows vary. */
+        public void add(Object result) {
+            if (result instanceof Change<?> change) {
+                change.before().ifPresent(row -> add(row.hashCode(), -1));
+                change.after().ifPresent(row -> add(row.hashCode(), 1));
+            } else if (result instanceof ArrivalCount count) {
+                add(count.bidder(), count.bids());
+            } else {
+                add(result.hashCode(), 1);
+            }
+        }
+
+        private void add(long hash, long times) {
+            slots.setRelease(ROWS, slots.getPlain(ROWS) + times);
+            slots.setRelease(CHECKSUM, slots.getPlain(CHECKSUM) + times * Input.mix(hash));
+        }
+    }
+
+    /** An input that notes when it is first read, how far it is, and when its last partition ends. */
+    record Metered<T>(Input<T> input) implements Input<T> {
+        @Override
+        public long length() {
+            return input.length();
+        }
+
+        @Override
+        public void read(long position, Consumer<? super T> out) {
+            input.read(position, out);
+        }
+
+        @Override
+        public long readBatch(long from, int partitions, int max, Consumer<? super T> out) {
+            reach(Mark.STARTED);
+            long next = input.readBatch(from, partitions, max, out);
+            progress = (double) next / length();
+            if (next >= length()) {
+                MOMENTS.put(Mark.INPUT_READ, Moment.now());
+            }
+            return next;
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package dev.gyre.bench.stateful;
+
+import dev.gyre.bench.AbstractBenchCommand;
+import dev.gyre.bench.ChildJvm;
+import dev.gyre.bench.Scratch;
+import dev.gyre.bench.nexmark.queries.Query;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The {@code bench/run stateful} benchmark. Each contender has a JVM, and they run the same jobs in turn. */
+@Command(
+        name = "bench/run stateful",
+        description = "Compares Gyre with Flink on the queries of Nexmark with state on the heap, and on a job whose"
+                + " state is in RocksDB and much larger than the heap.")
+public final class StatefulBench extends AbstractBenchCommand {
+    private static final Duration PATIENCE = Duration.ofHours(2);
+
+    /** A query without state gets this many times the events, so that it too runs long enough to be timed. */
+    private static final int STATELESS_FACTOR = 5;
+
+    enum Part {
+        NEXMARK,
+        DISK
+    }
+
+    @Option(names = "--only", split = ",", description = "Parts to run: nexmark, disk (default: both).")
+    private Set<Part> parts = EnumSet.allOf(Part.class);
+
+    @Option(names = "--contenders", split = ",", description = "gyre, flink (default: both).")
+    private Set<Contender> contenders = EnumSet.allOf(Contender.class);
+
+    @Option(names = "--queries", split = ",", description = "Queries of Nexmark, from q0 to q22 (default: all).")
+    private List<Query> queries = List.of(Query.values());
+
+    @Option(
+            names = "--events",
+            description = "Events per query; one without state gets " + STATELESS_FACTOR
+                    + " times as many (default: ${DEFAULT-VALUE}).")
+    private long events = 4_000_000;
+
+    @Option(names = "--nexmark-heap", description = "Heap for Nexmark (default: ${DEFAULT-VALUE}).")
+    private String nexmarkHeap = "4g";
+
+    @Option(names = "--keys", description = "Keys on disk, with 1,000 bytes each (default: ${DEFAULT-VALUE}).")
+    private int keys = 5_000_000;
+
+    @Option(names = "--updates", description = "Updates of random keys after the load (default: ${DEFAULT-VALUE}).")
+    private long updates = 2_000_000;
+
+    @Option(names = "--disk-heap", description = "Heap for the job with state on disk (default: ${DEFAULT-VALUE}).")
+    private String diskHeap = "512m";
+
+    @Option(names = "--native-mib", description = "Memory of RocksDB outside the heap (default: ${DEFAULT-VALUE}).")
+    private long nativeMib = 256;
+
+    @Option(names = "--workers", description = "Parallelism (default: the number of processors).")
+    private int workers = Runtime.getRuntime().availableProcessors();
+
+    @Option(names = "--snapshot-seconds", description = "Pause between two snapshots (default: ${DEFAULT-VALUE}).")
+    private int snapshotSeconds = 10;
+
+    @Option(names = "--jvm", paramLabel = "OPTION", description = "Further options of each JVM (default: none).")
+    private List<String> options = List.of();
+
+    /** Runs the benchmark. */
+    public static void main(String[] args) {
+        new StatefulBench().runAndExit(args);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (events < 1 || keys < 1 || updates < 1 || nativeMib < 1 || workers < 1 || snapshotSeconds < 1) {
+            throw usageError(
+                    "--events, --keys, --updates, --native-mib, --workers and --snapshot-seconds must be positive");
+        }
+        boolean isCorrect = true;
+        try (var scratch = new Scratch()) {
+            System.out.printf(
+                    "%s, %s; %d workers, %d s between snapshots%n",
+                    ChildJvm.machine(), scratch.fileSystem(), workers, snapshotSeconds);
+            System.out.println("\"finish\" is the part of the seconds after the last input, with the final snapshot");
+            if (parts.contains(Part.NEXMARK)) {
+                System.out.printf("%nNexmark on a heap of %s%n", nexmarkHeap);
+                isCorrect &= compare(queries.stream().map(this::workload).toList(), nexmarkHeap, scratch);
+            }
+            if (parts.contains(Part.DISK)) {
+                System.out.printf(
+                        "%n%.2f GB of state in RocksDB with %d MiB, and a heap of %s%n",
+                        (double) keys * LargeState.VALUE_BYTES / 1e9, nativeMib, diskHeap);
+                isCorrect &= compare(List.of(new Workload.OnDisk(new LargeState(keys, updates))), diskHeap, scratch);
+            }
+        }
+        return isCorrect ? 0 : 1;
+    }
+
+    private Workload workload(Query query) {
+        return new Workload.Nexmark(query, query.isStateless() ? STATELESS_FACTOR * events : events);
+    }
+
+    private boolean compare(List<Workload> workloads, String heap, Scratch scratch)
+            throws IOException, InterruptedException {
+        var setup = new Engine.Setup(workers, Duration.ofSeconds(snapshotSeconds), nativeMib << 20);
+        var jvmOptions = new ArrayList<>(List.of("-Xms" + heap, "-Xmx" + heap, "-XX:+AlwaysPreTouch"));
+        jvmOptions.add("-XX:+ExitOnOutOfMemoryError");
+        jvmOptions.addAll(options);
+        var ordered = contenders.stream().sorted().toList();
+        var commands = ordered.stream()
+                .map(contender -> ChildJvm.command(
+                        contender.classPathName(),
+                        jvmOptions,
+                        new Runs(
+                                contender,
+                                setup,
+                                workloads,
+                                scratch.next().toAbsolutePath().toString())))
+                .toList();
+        var comparison = new Comparison(ordered, workloads);
+        comparison.printHeader();
+        ChildJvm.inTurn(commands, PATIENCE, (report, index) -> {
+            if (report instanceof Runs.Result result) {
+                comparison.add(ordered.get(index), result);
+            } else {
+                System.out.println("!!! " + ordered.get(index) + ": " + report);
+            }
+        });
+        return comparison.finish();
+    }
+}

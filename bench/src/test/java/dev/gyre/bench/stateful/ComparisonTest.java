@@ -1,0 +1,51 @@
+package dev.gyre.bench.stateful;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.bench.nexmark.queries.Query;
+import dev.gyre.stream.api.Change;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ComparisonTest {
+    private static final Workload QUERY = new Workload.Nexmark(Query.Q18, 100);
+
+    private static Digest digest(Object... results) {
+        Meter.reset();
+        var tally = Meter.newTally();
+        List.of(results).forEach(tally::add);
+        return Meter.digest();
+    }
+
+    /** Returns whether a run passes in which the contenders report these digests. */
+    private static boolean passes(Workload workload, Digest... digests) {
+        var contenders = List.of(Contender.values());
+        var comparison = new Comparison(contenders, List.of(workload));
+        var phases = List.of(new Workload.Phase(workload.name(), 100, new Meter.Span(1, 2)));
+        for (int i = 0; i < digests.length; i++) {
+            comparison.add(contenders.get(i), new Runs.Result(phases, 0, digests[i], 0));
+        }
+        return comparison.finish();
+    }
+
+    @Test
+    void onlyTheFinalTableOfAnUpdatingResultCounts() {
+        var updated = digest(Change.insert("a"), Change.insert("x"), Change.update("a", "b"));
+        assertThat(passes(QUERY, updated, digest("x", "b"))).isTrue();
+        assertThat(passes(QUERY, updated, digest("x", "a"))).isFalse();
+    }
+
+    @Test
+    void aContenderWithoutAResultFailsTheRun() {
+        assertThat(passes(QUERY, digest("a"))).isFalse();
+    }
+
+    @Test
+    void largeStateMustEqualThePlainComputation() {
+        var input = new LargeState(10, 50);
+        var workload = new Workload.OnDisk(input);
+        assertThat(passes(workload, input.expected(), input.expected())).isTrue();
+        var other = new LargeState(11, 49).expected();
+        assertThat(passes(workload, other, other)).isFalse();
+    }
+}
