@@ -40,6 +40,7 @@
     <module>connectors/jdbc</module>
     <module>connectors/formats</module>
     <module>connectors/s3</module>
+    <module>connectors/rocksdb</module>
     <module>connectors/flink</module>
     <module>connectors/orders</module>
     <module>connectors/kubernetes</module>
@@ -143,6 +144,11 @@
       <dependency>
         <groupId>dev.gyre</groupId>
         <artifactId>gyre-s3</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
+        <artifactId>gyre-rocksdb</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

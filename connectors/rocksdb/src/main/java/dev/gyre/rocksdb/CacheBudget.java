@@ -1,0 +1,43 @@
+package dev.gyre.rocksdb;
+
+/**
+ * The part of the heap that the caches of all key groups share. Each cache holds an allowance, and asks for another when it
+ * has outgrown it. While there is room, allowances grow as they are needed, so that a few busy groups can use all of it.
+ * After that they shrink to an equal share.
+ *
+ * <p>Only its own thread can shrink a cache, so an idle one keeps what it has. The others are still granted a minimum,
+ * which may overdraw the budget by about half. This class is thread-safe.
+ */
+final class CacheBudget {
+    /** Few enough requests to keep this lock quiet, in steps that are small against the share of one group. */
+    private static final long MIN_STEP_BYTES = 4 << 10;
+
+    /** The minimum is calculated for at least the default number of key groups, which begin to fill one by one. */
+    private static final int EXPECTED_CACHES = 1024;
+
+    private final long budgetBytes;
+    private long grantedBytes;
+    private int holders;
+
+    CacheBudget(long budgetBytes) {
+        this.budgetBytes = budgetBytes;
+    }
+
+    /** Returns the new allowance of a cache that has {@code held} bytes of allowance and {@code needed} bytes of rows. */
+    synchronized long exchange(long held, long needed) {
+        giveBack(held);
+        long wanted = needed + Math.max(MIN_STEP_BYTES, needed / 4);
+        long share = budgetBytes / (holders + 1);
+        long minimum = budgetBytes / 2 / Math.max(holders + 1, EXPECTED_CACHES);
+        long free = budgetBytes - grantedBytes;
+        long granted = wanted <= free ? wanted : Math.clamp(Math.min(wanted, free), minimum, share);
+        grantedBytes += granted;
+        holders += granted > 0 ? 1 : 0;
+        return granted;
+    }
+
+    synchronized void giveBack(long held) {
+        grantedBytes -= held;
+        holders -= held > 0 ? 1 : 0;
+    }
+}

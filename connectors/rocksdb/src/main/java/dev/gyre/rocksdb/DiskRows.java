@@ -1,0 +1,347 @@
+package dev.gyre.rocksdb;
+
+import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.state.GroupState;
+import dev.gyre.stream.state.IncrementalState;
+import dev.gyre.stream.state.ObservedTypes;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The base of tables and ordered stores: a range of the database with a row for each key, its cached rows, and its part in
+ * snapshots.
+ *
+ * <p><b>Snapshots.</b> To freeze the state, its dirty rows are written back, and a {@link Frozen} view takes a snapshot of
+ * RocksDB and the {@link ChangeLog}. The view can then write either kind of section at leisure. Writing the state itself
+ * is the same, without waiting in between.
+ *
+ * <p><b>Changes</b> are logged from the first {@link #resetChanges} on. A log that has outgrown the state is dropped, and
+ * the next section is then a full one.
+ *
+ * @param <R> the row of a key
+ */
+abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalState {
+    final RowCache cache;
+    final RowCodec codec;
+    final Database database;
+
+    private final long range;
+    /** In the order of insertion, since that of hash codes may differ between runs. */
+    private final Map<Object, R> cached = new LinkedHashMap<>();
+
+    /** The row that was looked up last. It is pinned. */
+    private @Nullable R current;
+
+    private long storedRows;
+    /** The number of stored rows that are not cached. While there are none, a miss needs no read. */
+    private long uncachedRows;
+    /** The size of all stored rows, including those that a subclass keeps in other ranges. */
+    private long storedBytes;
+
+    private @Nullable ChangeLog log;
+    private boolean hasChanged;
+
+    /** The keys with the lowest and the highest hash. A key group is a range of hashes, so they speak for all keys. */
+    private @Nullable Object lowestKey;
+
+    private @Nullable Object highestKey;
+    private int lowestHash;
+    private int highestHash;
+
+    DiskRows(RowCache cache, RowCodec codec) {
+        this.cache = cache;
+        this.codec = codec;
+        this.database = cache.database();
+        this.range = database.newRange();
+    }
+
+    /** Returns the row of a key with the given stored value, or a vacant one for null. */
+    abstract R decode(Object key, byte @Nullable [] value);
+
+    /** Writes a full section of the rows that {@code view} shows, which have {@code entries} entries. */
+    abstract void writeRows(Database.View view, long entries, ValueWriter out);
+
+    /** Writes an incremental section. */
+    abstract void writeLog(ChangeLog changes, ValueWriter out);
+
+    /** Returns the row of a key, which stays valid until another is looked up. */
+    @SuppressWarnings("ReferenceEquality") // a shortcut for the second access of one record
+    final R lookUp(Object key) {
+        var row = current;
+        if (row != null && row.key == key) {
+            cache.makeRoom();
+            return row;
+        }
+        current = null;
+        if (row != null && row.storedBytes == 0 && row.isVacant()) {
+            cache.remove(row);
+            cached.remove(row.key);
+        }
+        cache.makeRoom();
+        row = cached.get(key);
+        if (row == null) {
+            row = load(key);
+        } else {
+            row.wasUsed = true;
+        }
+        current = row;
+        return row;
+    }
+
+    private R load(Object key) {
+        var rowKey = uncachedRows == 0 ? null : codec.rowKey(range, key);
+        var value = rowKey == null ? null : database.get(rowKey);
+        var row = decode(key, value);
+        row.rowKey = rowKey;
+        if (value != null) {
+            row.storedBytes = rowKey(row).length + value.length;
+            uncachedRows--;
+        }
+        cached.put(key, row);
+        cache.add(row);
+        return row;
+    }
+
+    final @Nullable R current() {
+        return current;
+    }
+
+    final long range() {
+        return range;
+    }
+
+    final byte[] rowKey(KeyRow row) {
+        if (row.rowKey == null) {
+            row.rowKey = codec.rowKey(range, row.key);
+        }
+        return row.rowKey;
+    }
+
+    /** Adds the value of a row to a batch, or its deletion if {@code value} is null. */
+    final void store(KeyRow row, byte @Nullable [] value, Database.Batch batch) {
+        if (value == null && row.storedBytes == 0) {
+            return;
+        }
+        if (row.storedBytes == 0) {
+            codec.keyTypes.observe(row.key);
+        }
+        batch.set(rowKey(row), value);
+        int bytes = value == null ? 0 : rowKey(row).length + value.length;
+        storedRows += Integer.signum(bytes) - Integer.signum(row.storedBytes);
+        resizeStored(bytes - row.storedBytes);
+        row.storedBytes = bytes;
+    }
+
+    final void resizeStored(long difference) {
+        storedBytes += difference;
+    }
+
+    final void forget(KeyRow row) {
+        cached.remove(row.key);
+        uncachedRows += Integer.signum(row.storedBytes);
+    }
+
+    /** Returns all rows if the cache has them. */
+    final Optional<Collection<R>> allCached() {
+        return uncachedRows == 0 ? Optional.of(cached.values()) : Optional.empty();
+    }
+
+    /** Visits the key and the stored value of each row. The visitor may change the state, and does not see that. */
+    final void scan(BiConsumer<Object, byte[]> visitor) {
+        cache.writeBack();
+        try (var view = database.newView()) {
+            view.scan(range, (key, value) -> visitor.accept(codec.decode(key, Database.RANGE_BYTES), value));
+        }
+    }
+
+    /** Notes that the state of a key has changed. */
+    final void noteChange(Object key, int hash) {
+        hasChanged = true;
+        if (lowestKey == null || Integer.compareUnsigned(hash, lowestHash) < 0) {
+            lowestKey = key;
+            lowestHash = hash;
+        }
+        if (highestKey == null || Integer.compareUnsigned(hash, highestHash) > 0) {
+            highestKey = key;
+            highestHash = hash;
+        }
+    }
+
+    /** Returns the log to append a change to, or null if changes are not tracked. */
+    final @Nullable ChangeLog log() {
+        if (log != null && log.bytes() > storedBytes + cache.bytes()) {
+            dropLog();
+        }
+        return log;
+    }
+
+    private void dropLog() {
+        if (log != null) {
+            log.discard();
+        }
+        log = null;
+    }
+
+    /** Reports the types of the keys. A listener sees only two keys, but a misplaced one if there is any. */
+    public final void observeKeyTypes(ObservedTypes keys) {
+        cache.writeBack();
+        keys.addAll(codec.keyTypes);
+        if (lowestKey != null && highestKey != null) {
+            keys.observe(lowestKey);
+            keys.observe(highestKey);
+        }
+    }
+
+    /** Reports the types of all that this key group has stored in this generation. */
+    @Override
+    public final void observeTypes(ObservedTypes keys, ObservedTypes states) {
+        observeKeyTypes(keys);
+        states.addAll(codec.stateTypes);
+    }
+
+    @Override
+    public final void observeChangedTypes(ObservedTypes keys, ObservedTypes states) {
+        observeTypes(keys, states);
+    }
+
+    @Override
+    public final void write(ValueWriter out) {
+        if (out.isForHeapEstimate()) {
+            return;
+        }
+        cache.writeBack();
+        var view = new Frozen(null);
+        if (cache.freezing != null) {
+            cache.freezing.insert(view);
+            return;
+        }
+        try {
+            view.write(out);
+        } finally {
+            view.discard();
+        }
+    }
+
+    @Override
+    public final boolean hasFewChanges() {
+        cache.writeBack();
+        return log != null && log.bytes() < storedBytes;
+    }
+
+    @Override
+    public final boolean isAsWritten() {
+        return log != null && !hasChanged;
+    }
+
+    @Override
+    public final void writeChanges(ValueWriter out) {
+        cache.writeBack();
+        writeLog(Optional.ofNullable(log).orElseThrow(), out);
+    }
+
+    @Override
+    public final void recordFullSize(int bytes) {}
+
+    @Override
+    public final void resetChanges() {
+        dropLog();
+        cache.writeBack();
+        log = new ChangeLog(database);
+        hasChanged = false;
+    }
+
+    @Override
+    public final Optional<GroupState> freeze() {
+        var view = new Frozen(hasFewChanges() ? log : null);
+        if (view.changes != null) {
+            log = null;
+        }
+        resetChanges();
+        return Optional.of(view);
+    }
+
+    @Override
+    public void discard() {
+        dropLog();
+        cached.values().forEach(cache::remove);
+        cached.clear();
+        current = null;
+        cache.releaseIfEmpty();
+        if (storedRows > 0) {
+            database.delete(range, storedRows);
+        }
+        storedRows = 0;
+        uncachedRows = 0;
+    }
+
+    /** The state at one point in time. All rows must have been written back when it is created. */
+    private final class Frozen implements GroupState, IncrementalState {
+        private final Database.View view = database.newView();
+        private final long entries = DiskRows.this.entryCount();
+        private final boolean isAsWritten = DiskRows.this.isAsWritten();
+        private final @Nullable ChangeLog changes;
+
+        Frozen(@Nullable ChangeLog changes) {
+            this.changes = changes;
+        }
+
+        @Override
+        public boolean isEmpty() {
+            return entries == 0;
+        }
+
+        @Override
+        public long entryCount() {
+            return entries;
+        }
+
+        @Override
+        public void observeTypes(ObservedTypes keys, ObservedTypes states) {
+            keys.addAll(codec.keyTypes);
+            states.addAll(codec.stateTypes);
+        }
+
+        @Override
+        public void observeChangedTypes(ObservedTypes keys, ObservedTypes states) {
+            observeTypes(keys, states);
+        }
+
+        @Override
+        public void write(ValueWriter out) {
+            writeRows(view, entries, out);
+        }
+
+        @Override
+        public boolean hasFewChanges() {
+            return changes != null;
+        }
+
+        @Override
+        public boolean isAsWritten() {
+            return isAsWritten;
+        }
+
+        @Override
+        public void writeChanges(ValueWriter out) {
+            writeLog(Optional.ofNullable(changes).orElseThrow(), out);
+        }
+
+        @Override
+        public void recordFullSize(int bytes) {}
+
+        @Override
+        public void resetChanges() {}
+
+        @Override
+        public void discard() {
+            view.close();
+            if (changes != null) {
+                changes.discard();
+            }
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package dev.gyre.rocksdb;
+
+import static dev.gyre.stream.state.StoreSection.code;
+
+import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.exchange.KeyHash;
+import dev.gyre.stream.state.OrderedStore;
+import dev.gyre.stream.state.SortKeys;
+import dev.gyre.stream.state.StoreSection;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One timer or queue column of a {@link DiskStore}: a {@link PagedMap} by time, key and tag. The first timer is kept in
+ * memory, so that a watermark which fires nothing reads nothing.
+ */
+final class DiskTimers implements Pages.Kind {
+    private static final Comparator<Object> ORDER = (a, b) -> ((Position) a).compareTo((Position) b);
+
+    /** Each timer selects its own key. */
+    private static final byte[] NO_HEADER = {};
+
+    private final int column;
+    private final RowCodec codec;
+    private final PagedMap timers;
+
+    /** The first timer, or null if there is none or it has to be looked up. */
+    private @Nullable First first;
+
+    private record Position(long time, int hash, Object key, long tag) implements Comparable<Position> {
+        @Override
+        public int compareTo(Position other) {
+            if (time != other.time) {
+                return Long.compare(time, other.time);
+            }
+            if (hash != other.hash) {
+                return Integer.compare(hash, other.hash);
+            }
+            return key.equals(other.key) ? Long.compare(tag, other.tag) : SortKeys.compare(key, other.key);
+        }
+    }
+
+    private record First(Position position, Cell cell, RowCodec codec) implements OrderedStore.Timer {
+        @Override
+        public Object key() {
+            return position.key;
+        }
+
+        @Override
+        public int hash() {
+            return position.hash;
+        }
+
+        @Override
+        public long time() {
+            return position.time;
+        }
+
+        @Override
+        public long tag() {
+            return position.tag;
+        }
+
+        @Override
+        public @Nullable Object value() {
+            return cell.value(codec);
+        }
+    }
+
+    DiskTimers(int column, Pages pages, RowCodec codec) {
+        this.column = column;
+        this.codec = codec;
+        this.timers = new PagedMap(pages, this, ORDER);
+    }
+
+    long size() {
+        return timers.size();
+    }
+
+    OrderedStore.@Nullable Timer first() {
+        if (first == null && timers.size() > 0) {
+            var cell = timers.seek(null, true, true);
+            first = cell == null ? null : new First((Position) cell.sortKey, cell, codec);
+        }
+        return first;
+    }
+
+    /** Adds a timer and logs that, and returns whether it is new. */
+    boolean add(Object key, int hash, long time, long tag, @Nullable Object value, @Nullable ChangeLog log) {
+        var position = new Position(time, hash, key, tag);
+        if (value == null && timers.get(position) != null) {
+            return false;
+        }
+        var bytes = codec.encode(out -> {
+            write(StoreSection.ADD_TIMER, position, out);
+            out.write(value);
+        });
+        timers.put(new Cell(position, bytes, value));
+        forgetFirstFrom(position);
+        if (log != null) {
+            log.append(bytes);
+            log.trim();
+        }
+        return true;
+    }
+
+    /** Removes a timer and logs that, and returns whether there was one. */
+    boolean remove(Object key, int hash, long time, long tag, @Nullable ChangeLog log) {
+        var position = new Position(time, hash, key, tag);
+        if (!timers.remove(position)) {
+            return false;
+        }
+        forgetFirstFrom(position);
+        if (log != null) {
+            log.append(codec.encode(out -> write(StoreSection.REMOVE_TIMER, position, out)));
+            log.trim();
+        }
+        return true;
+    }
+
+    private void forgetFirstFrom(Position changed) {
+        if (first != null && changed.compareTo(first.position) <= 0) {
+            first = null;
+        }
+    }
+
+    private void write(int operation, Position position, ValueWriter out) {
+        out.writeLong(StoreSection.SELECT);
+        out.write(position.key);
+        out.writeLong(code(operation, column));
+        out.writeLong(position.time);
+        out.writeLong(position.tag);
+    }
+
+    @Override
+    public Cells newCells() {
+        return new Cells(ORDER);
+    }
+
+    @Override
+    public Cell decode(byte[] bytes) {
+        var in = codec.reader(bytes, 0);
+        codec.next(in);
+        var key = codec.next(in);
+        codec.next(in);
+        var position = new Position((Long) codec.next(in), KeyHash.of(key), key, (Long) codec.next(in));
+        return new Cell(position, bytes, in.offset());
+    }
+
+    @Override
+    public byte[] header() {
+        return NO_HEADER;
+    }
+}

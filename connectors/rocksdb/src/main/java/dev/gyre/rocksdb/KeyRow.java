@@ -1,0 +1,21 @@
+package dev.gyre.rocksdb;
+
+import org.jspecify.annotations.Nullable;
+
+/** The row of one key. It is also cached while the key has no state, to remember that, or to delete the stored row. */
+abstract class KeyRow extends Row {
+    final Object key;
+
+    /** The key in the database, once it has been needed. */
+    byte @Nullable [] rowKey;
+
+    /** The size of the row in the database, or 0 if there is none. */
+    int storedBytes;
+
+    KeyRow(Object key) {
+        this.key = key;
+    }
+
+    /** Returns whether the key has no state. */
+    abstract boolean isVacant();
+}

@@ -1,0 +1,96 @@
+package dev.gyre.rocksdb;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files in which the {@link ChangeLog}s of all key groups keep their chunks. A chunk is written once, and read at most
+ * once by the next snapshot, so RocksDB would sort and compact it for nothing. A file is deleted when its last chunk is
+ * released. This class is thread-safe.
+ */
+final class LogFiles implements Closeable {
+    /** Large enough for few open files, and small enough for space to be freed soon. */
+    private static final long SEGMENT_BYTES = 64 << 20;
+
+    private final Path directory;
+    private final Set<Segment> segments = new HashSet<>();
+    private @Nullable Segment current;
+    private long created;
+
+    /** One file. It is not a channel, which the interruption of one worker would close for all. */
+    static final class Segment {
+        private final Path path;
+        private final RandomAccessFile file;
+        private long size;
+        private int chunks;
+
+        private Segment(Path path) throws IOException {
+            this.path = path;
+            this.file = new RandomAccessFile(path.toFile(), "rw");
+        }
+    }
+
+    /** The place of some bytes. */
+    record Chunk(Segment segment, long offset, int length, int crc) {}
+
+    LogFiles(Path directory) {
+        this.directory = directory;
+    }
+
+    synchronized Chunk append(byte[] bytes) throws IOException {
+        if (current == null || current.size >= SEGMENT_BYTES) {
+            current = new Segment(directory.resolve("changes-" + ++created));
+            segments.add(current);
+        }
+        var chunk = new Chunk(current, current.size, bytes.length, crc(bytes));
+        current.file.seek(current.size);
+        current.file.write(bytes);
+        current.size += bytes.length;
+        current.chunks++;
+        return chunk;
+    }
+
+    synchronized byte[] read(Chunk chunk) throws IOException {
+        var bytes = new byte[chunk.length];
+        chunk.segment.file.seek(chunk.offset);
+        chunk.segment.file.readFully(bytes);
+        if (crc(bytes) != chunk.crc) {
+            throw new IOException("checksum mismatch in " + chunk.segment.path + " at offset " + chunk.offset);
+        }
+        return bytes;
+    }
+
+    private static int crc(byte[] bytes) {
+        var crc = new CRC32C();
+        crc.update(bytes);
+        return (int) crc.getValue();
+    }
+
+    synchronized void release(Chunk chunk) throws IOException {
+        var segment = chunk.segment;
+        if (--segment.chunks > 0) {
+            return;
+        }
+        if (segment.equals(current)) {
+            segment.size = 0;
+        } else if (segments.remove(segment)) {
+            segment.file.close();
+            Files.delete(segment.path);
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        for (var segment : segments) {
+            segment.file.close();
+        }
+        segments.clear();
+    }
+}

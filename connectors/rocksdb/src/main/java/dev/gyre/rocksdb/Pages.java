@@ -1,0 +1,173 @@
+package dev.gyre.rocksdb;
+
+import dev.gyre.core.InvariantViolation;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pages of all {@link PagedMap}s of one store: rows in a range of their own, each with a number and some cells. The
+ * page that was used last is pinned.
+ */
+final class Pages {
+    private final RowCache cache;
+    private final RowCodec codec;
+    private final long range;
+    private final LongConsumer onStoredBytes;
+    private final Map<Long, Page> cached = new HashMap<>();
+    private @Nullable Page current;
+    private long lastNumber;
+    private long count;
+
+    /** The kind of cells in a map. */
+    interface Kind {
+        /** Returns an empty list in the order of this kind. */
+        Cells newCells();
+
+        Cell decode(byte[] bytes);
+
+        /** Returns the item that begins each page, so that it can be copied into a section on its own. */
+        byte[] header();
+    }
+
+    /** A page. It is never empty. */
+    final class Page extends Row {
+        final long number;
+        final Cells cells;
+        private final Kind kind;
+        private int storedBytes;
+
+        private Page(long number, Kind kind, Cells cells) {
+            this.number = number;
+            this.kind = kind;
+            this.cells = cells;
+        }
+
+        @Override
+        @SuppressWarnings("ReferenceEquality") // rows are compared by identity
+        boolean isPinned() {
+            return current == this;
+        }
+
+        @Override
+        long measure() {
+            return OVERHEAD_BYTES + cells.heapBytes();
+        }
+
+        @Override
+        void writeTo(Database.Batch batch) {
+            var header = kind.header();
+            var value = codec.build(row -> {
+                Cell.writeItem(header, row);
+                cells.writeTo(row);
+            });
+            batch.set(rowKey(number), value);
+            onStoredBytes.accept((long) value.length - storedBytes);
+            storedBytes = value.length;
+        }
+
+        @Override
+        void evicted() {
+            cached.remove(number);
+        }
+    }
+
+    /**
+     * Creates an empty set of pages.
+     *
+     * @param onStoredBytes receives each change of the size of the stored pages
+     */
+    Pages(RowCache cache, RowCodec codec, LongConsumer onStoredBytes) {
+        this.cache = cache;
+        this.codec = codec;
+        this.range = cache.database().newRange();
+        this.onStoredBytes = onStoredBytes;
+    }
+
+    long range() {
+        return range;
+    }
+
+    private byte[] rowKey(long number) {
+        return ByteBuffer.allocate(Database.RANGE_BYTES + Long.BYTES)
+                .putLong(range)
+                .putLong(number)
+                .array();
+    }
+
+    /** Returns a page, which stays valid until the cache next makes room after another has been used. */
+    Page get(long number, Kind kind) {
+        var page = current != null && current.number == number ? current : cached.get(number);
+        if (page == null) {
+            page = load(number, kind);
+        } else {
+            page.wasUsed = true;
+        }
+        current = page;
+        return page;
+    }
+
+    private Page load(long number, Kind kind) {
+        var value = cache.database().get(rowKey(number));
+        if (value == null) {
+            throw new InvariantViolation("page " + number + " of range " + range + " is missing");
+        }
+        var page = new Page(number, kind, kind.newCells());
+        page.storedBytes = value.length;
+        var items = Cell.items(value);
+        items.subList(1, items.size()).forEach(item -> page.cells.append(kind.decode(item.bytes())));
+        cached.put(number, page);
+        cache.add(page);
+        return page;
+    }
+
+    /** Creates a page, and returns its number. */
+    long add(Kind kind, Cells cells) {
+        var page = new Page(++lastNumber, kind, cells);
+        cached.put(page.number, page);
+        cache.add(page);
+        cache.resized(page);
+        count++;
+        return page.number;
+    }
+
+    void changed(Page page) {
+        cache.resized(page);
+    }
+
+    /** Deletes pages. They are read for their size, one at a time. */
+    void delete(Iterable<Long> numbers) {
+        try (var batch = cache.database().newBatch()) {
+            for (long number : numbers) {
+                var page = cached.remove(number);
+                int storedBytes;
+                if (page == null) {
+                    var value = cache.database().get(rowKey(number));
+                    storedBytes = value == null ? 0 : value.length;
+                } else {
+                    cache.remove(page);
+                    storedBytes = page.storedBytes;
+                }
+                if (storedBytes > 0) {
+                    batch.set(rowKey(number), null);
+                    onStoredBytes.accept(-storedBytes);
+                }
+                count--;
+            }
+            batch.commit();
+        }
+        current = null;
+    }
+
+    void discard() {
+        cached.values().forEach(cache::remove);
+        cached.clear();
+        current = null;
+        if (count > 0) {
+            cache.database().delete(range, count);
+        }
+        count = 0;
+    }
+}

@@ -1,0 +1,94 @@
+package dev.gyre.rocksdb;
+
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.codec.BytesOut;
+import dev.gyre.stream.codec.CodecException;
+import dev.gyre.stream.codec.DetachedCodec;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.state.ObservedTypes;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The serialization of one key group's keys and values, and the record of their types. Types are observed when a value is
+ * encoded, so that a snapshot need not decode anything.
+ *
+ * <p>Its failures are permanent. They may pass through a function, and {@code onError} must not skip them.
+ */
+final class RowCodec {
+    /** A buffer that has grown beyond this size is not kept. */
+    private static final int MAX_BUFFER_BYTES = 1 << 20;
+
+    /** One buffer serves all groups of a thread, and so stays in the processor's cache. */
+    private static final ThreadLocal<BytesOut> BUFFER = ThreadLocal.withInitial(BytesOut::new);
+
+    final ObservedTypes keyTypes = ObservedTypes.ofKeys();
+    final ObservedTypes stateTypes = new ObservedTypes();
+
+    private final String operator;
+    private final DetachedCodec codec;
+
+    RowCodec(String operator, Types types) {
+        this.operator = operator;
+        this.codec = new DetachedCodec(types, "state on disk");
+    }
+
+    /** Returns what {@code writer} writes. It must not call this codec. */
+    byte[] encode(Consumer<ValueWriter> writer) {
+        return build(out -> writer.accept(codec.writer(out)));
+    }
+
+    /** Returns the key of the row in which a range stores the state of {@code key}. */
+    byte[] rowKey(long range, Object key) {
+        return build(out -> {
+            out.writeLong(range);
+            codec.writeKey(key, out);
+        });
+    }
+
+    /** Returns the bytes that {@code content} appends. It must not call this codec. */
+    byte[] build(Consumer<BytesOut> content) {
+        var out = BUFFER.get();
+        out.clear();
+        try {
+            content.accept(out);
+            return out.toBytes();
+        } catch (RuntimeException e) {
+            throw new PermanentFailure(operator, "cannot be stored on disk: " + e.getMessage(), e);
+        } finally {
+            if (out.size() > MAX_BUFFER_BYTES) {
+                BUFFER.remove();
+ codec.writer(BUFFER.get()); // or the writer would keep it
+            }
+        }
+    }
+
+    ValueReader reader(byte[] bytes, int from) {
+        return codec.reader(bytes, from);
+    }
+
+    /** Returns the value at an offset, which must not be null. */
+    Object decode(byte[] bytes, int from) {
+        return next(reader(bytes, from));
+    }
+
+    Object next(ValueReader in) {
+        return Objects.requireNonNull(nextOrNull(in));
+    }
+
+    @Nullable Object nextOrNull(ValueReader in) {
+        try {
+            return in.read();
+        } catch (CodecException e) {
+            throw new PermanentFailure(operator, "cannot be read back from disk: " + e.getMessage(), e);
+        }
+    }
+
+    /** Prepares a section for bytes of this codec. */
+    void declareTypes(ValueWriter section) {
+        codec.declareTypes(section);
+    }
+}
