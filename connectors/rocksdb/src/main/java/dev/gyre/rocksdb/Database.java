@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -316,7 +315,8 @@ final class Database implements AutoCloseable {
     @Override
     public void close() {
         failure = new StorageException(
-                StorageException.Kind.FAILED, "the state in " + directory.path() + " belongs to a generation that has ended");
+                StorageException.Kind.FAILED,
+                "the state in " + directory.path() + " belongs to a generation that has ended");
         snapshots.forEach(rocks::releaseSnapshot);
         snapshots.clear();
         release();

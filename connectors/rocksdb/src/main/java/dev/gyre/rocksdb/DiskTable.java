@@ -188,7 +188,8 @@ final class DiskTable extends DiskRows<DiskTable.Entry> implements SlotTable {
         if (rows[0] != entries) {
             throw new PermanentFailure(
                     "keyed state",
-                    "has " + rows[0] + " keys on disk instead of " + entries + ": a key must not be modified, and a codec"
+                    "has " + rows[0] + " keys on disk instead of " + entries
+                            + ": a key must not be modified, and a codec"
                             + " must write equal bytes for equal keys, and different bytes for different keys");
         }
     }

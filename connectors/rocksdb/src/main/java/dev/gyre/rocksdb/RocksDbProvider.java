@@ -16,7 +16,8 @@ public final class RocksDbProvider implements DiskState.Provider {
         } catch (RuntimeException | LinkageError e) {
             throw new IllegalStateException(
                     "the native library of RocksDB cannot be loaded on " + System.getProperty("os.name") + " "
-                            + System.getProperty("os.arch") + ": " + e + ". It is unpacked into java.io.tmpdir; if files"
+                            + System.getProperty("os.arch") + ": " + e
+                            + ". It is unpacked into java.io.tmpdir; if files"
                             + " there cannot be written or executed, set ROCKSDB_SHAREDLIB_DIR to another directory",
                     e);
         }

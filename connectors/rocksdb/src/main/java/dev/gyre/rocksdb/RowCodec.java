@@ -61,7 +61,7 @@ final class RowCodec {
         } finally {
             if (out.size() > MAX_BUFFER_BYTES) {
                 BUFFER.remove();
- codec.writer(BUFFER.get()); // or the writer would keep it
+                codec.writer(BUFFER.get()); // or the writer would keep it
             }
         }
     }
@@ -79,7 +79,8 @@ final class RowCodec {
         return Objects.requireNonNull(nextOrNull(in));
     }
 
-    @Nullable Object nextOrNull(ValueReader in) {
+    @Nullable
+    Object nextOrNull(ValueReader in) {
         try {
             return in.read();
         } catch (CodecException e) {

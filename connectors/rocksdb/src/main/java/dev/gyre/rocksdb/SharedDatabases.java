@@ -1,5 +1,6 @@
 package dev.gyre.rocksdb;
 
+import java.lang.ref.Cleaner;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.state.DiskState;
 import dev.gyre.stream.state.StateBackend;
@@ -8,6 +9,9 @@ import java.util.Map;
 
 /** The databases of one job in one process: one for each generation that still has a worker here. */
 final class SharedDatabases implements DiskState {
+    /** Ends the leases of nodes that vanish without being closed, as a crashed node does in a simulation. */
+    private static final Cleaner CLEANER = Cleaner.create();
+
     private final Settings settings;
     private final Types types;
     private final Map<Long, Shared> byGeneration = new HashMap<>();
@@ -32,22 +36,27 @@ final class SharedDatabases implements DiskState {
     public synchronized Lease open(long generation) {
         var shared = byGeneration.computeIfAbsent(generation, first -> new Shared(settings, types));
         shared.leases++;
-        return new Lease() {
-            private boolean isClosed;
+        return new Use(shared.backend, () -> release(generation, shared));
+    }
 
-            @Override
-            public StateBackend backend() {
-                return shared.backend;
-            }
+    private static final class Use implements Lease {
+        private final StateBackend backend;
+        private final Cleaner.Cleanable release;
 
-            @Override
-            public void close() {
-                if (!isClosed) {
-                    isClosed = true;
-                    release(generation, shared);
-                }
-            }
-        };
+        Use(StateBackend backend, Runnable release) {
+            this.backend = backend;
+            this.release = CLEANER.register(this, release);
+        }
+
+        @Override
+        public StateBackend backend() {
+            return backend;
+        }
+
+        @Override
+        public void close() {
+            release.clean();
+        }
     }
 
     private synchronized void release(long generation, Shared shared) {

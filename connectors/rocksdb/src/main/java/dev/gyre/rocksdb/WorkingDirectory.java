@@ -79,7 +79,10 @@ final class WorkingDirectory implements AutoCloseable {
                 delete(directory, marker);
             }
         } catch (IOException | OverlappingFileLockException e) {
-            log.warn("{} may be left over from a process that has ended, but was not deleted: {}", directory, e.toString());
+            log.warn(
+                    "{} may be left over from a process that has ended, but was not deleted: {}",
+                    directory,
+                    e.toString());
         }
     }
 
