@@ -1,9 +1,9 @@
 package dev.gyre.rocksdb;
 
-import java.lang.ref.Cleaner;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.state.DiskState;
 import dev.gyre.stream.state.StateBackend;
+import java.lang.ref.Cleaner;
 import java.util.HashMap;
 import java.util.Map;
 

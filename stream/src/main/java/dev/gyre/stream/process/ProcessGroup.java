@@ -104,6 +104,11 @@ final class ProcessGroup implements GroupState, IncrementalState {
         });
     }
 
+    @Override
+    public void discard() {
+        content.discard();
+    }
+
     private IncrementalState changes() {
         return (IncrementalState) content;
     }

@@ -93,9 +93,6 @@ public interface OrderedStore extends StoreUpdates, GroupState, IncrementalState
     @Override
     long entryCount();
 
-    /** Releases what the store holds outside the heap. The store is not used afterwards. */
-    default void discard() {}
-
     @Override
     default void write(ValueWriter out) {
         var section = new StoreSection(layout(), out);
