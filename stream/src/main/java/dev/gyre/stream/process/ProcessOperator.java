@@ -171,8 +171,11 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
 
     @Override
     public final void late(int side, Object record) {
-        late++;
-        if (definition.inputs().get(side).late() == Late.DIVERT) {
+        var treatment = definition.inputs().get(side).late();
+        if (treatment != Late.DELIVER) { // a delivered record has been counted already
+            late++;
+        }
+        if (treatment == Late.DIVERT) {
             emit(new LateRecord(record, side), cursor.time);
         } else {
             dropped++;
