@@ -66,6 +66,7 @@
     <postgresql.version>42.7.15</postgresql.version>
     <flink.version>2.3.0</flink.version>
     <picocli.version>4.7.7</picocli.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <junit.version>6.1.3</junit.version>
     <mockito.version>5.20.0</mockito.version>
     <assertj.version>3.27.7</assertj.version>

@@ -137,6 +137,18 @@
       <artifactId>gyre-formats</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- Three builds of RocksDB have the same class names: Gyre's, Flink's, and that of SOFAJRaft, which stays in lib. -->
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-rocksdb</artifactId>
+      <scope>runtime</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>rocksdbjni</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -192,7 +204,7 @@
                 <artifactItem>
                   <groupId>org.rocksdb</groupId>
                   <artifactId>rocksdbjni</artifactId>
-                  <version>11.8.1</version>
+                  <version>${rocksdb.version}</version>
                   <outputDirectory>${project.build.directory}/lib-gyre-rocksdb</outputDirectory>
                 </artifactItem>
                 <artifactItem>
