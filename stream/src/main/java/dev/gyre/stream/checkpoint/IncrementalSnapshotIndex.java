@@ -1,5 +1,8 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.state.IncrementalState;
+import java.util.Optional;
+import java.util.Collection;
 import dev.gyre.stream.control.SnapshotPart;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
@@ -24,6 +27,14 @@ import java.util.TreeSet;
  * committed. It refers to at most {@value SnapshotPart#OLDER_MAX} of them, preferring those that save the most writing.
  * Their <em>waste</em> (superseded groups, and changes) is at most three quarters of the state's size, so a snapshot
  * and its successor together take about twice the size of the state.
+ *
+ * <p><b>Folding.</b> Every snapshot adds an object, so chains cannot simply grow. Most states are written whole every
+ * {@value #MAX_CHAIN} snapshots. That is too much for a large state with few changes, which can ask for
+ * {@linkplain IncrementalState#foldsChanges folding} instead: the worker keeps copies of its sections of changes, and when
+ * an object has to be given up, the end of the chain from there on is concatenated into one section of the new object. The
+ * group is written whole only when its changes approach its size. Choosing the object to give up is the problem of merging
+ * the runs of a log-structured store, and is solved by the Greedy-Dual rule (Mathieu, Rajaraman, Young and Yousefi,
+ * <i>Competitive Data-Structure Dynamization</i>, 2021).
  */
 public final class IncrementalSnapshotIndex {
     /**
@@ -34,6 +45,15 @@ public final class IncrementalSnapshotIndex {
 
     /** The most sections in a chain. Longer chains take longer to restore and keep more objects alive. */
     private static final int MAX_CHAIN = 6;
+
+    /**
+     * The size up to which an object's changes are folded into the next ones right away. That costs next to nothing, and
+     * puts off the larger copies that become necessary when a part has run out of objects to refer to.
+     */
+    private static final int SMALL_OBJECT_BYTES = 6_000;
+
+    /** The number of different sizes at which folded chains end, so that they do not all end in the same snapshot. */
+    private static final int TURNS = 64;
 
     /** By operator and key group, the latest chain. Whether the group has changed since is known to its operator. */
     private final Map<String, Map<Integer, List<SectionRef>>> latest = new LinkedHashMap<>();
@@ -47,8 +67,24 @@ public final class IncrementalSnapshotIndex {
     /** For each such object, the bytes that would have to be written again without it. */
     private final TreeMap<String, Long> spared = new TreeMap<>();
 
+    /** For each such object, the bytes that would have to be written or copied on its account without it. */
+    private final TreeMap<String, Long> weights = new TreeMap<>();
+
+    /** For each such object, the weight of the others that have been given up so that it could stay. */
+    private final TreeMap<String, Long> credits = new TreeMap<>();
+
+    private KeptChanges kept = new KeptChanges();
     private SortedSet<String> usable = new TreeSet<>();
     private long latestSnapshot;
+
+    /**
+     * The way in which a new section continues a chain.
+     *
+     * @param referred the beginning of the chain, which stays where it is
+     * @param copied the rest, with which the new section begins
+     * @param state where the new section can be kept if the heap has no room for it
+     */
+    record Fold(List<SectionRef> referred, List<SectionRef> copied, IncrementalState state) {}
 
     /** Returns the objects that a part which begins now may refer to. */
     SortedSet<String> usable() {
@@ -57,6 +93,7 @@ public final class IncrementalSnapshotIndex {
 
     /** Initializes the index with the locations of the key groups that were restored from a committed snapshot. */
     public void restored(RestoredLocations locations) {
+        kept = locations.kept();
         for (var chain : locations.own()) {
             var section = chain.getFirst().section();
             latest.computeIfAbsent(section.operator(), first -> new LinkedHashMap<>())
@@ -69,10 +106,73 @@ public final class IncrementalSnapshotIndex {
 
     /** Records that a key group was written whole, which starts a new chain. */
     void written(SectionRef section) {
-        var chain = new ArrayList<SectionRef>();
-        chain.add(section);
-        latest.computeIfAbsent(section.section().operator(), first -> new LinkedHashMap<>())
-                .put(section.section().group(), chain);
+        setChain(List.of(), section);
+    }
+
+    /** Replaces the sections of a chain that follow {@code referred}. */
+    private void setChain(List<SectionRef> referred, SectionRef last) {
+        var chain = new ArrayList<>(referred);
+        chain.add(last);
+        var old = latest.computeIfAbsent(last.section().operator(), first -> new LinkedHashMap<>())
+                .put(last.section().group(), chain);
+        if (old != null) {
+            old.subList(referred.size(), old.size()).forEach(kept::release);
+        }
+    }
+
+    private List<SectionRef> chainOf(String operator, int group) {
+        return latest.getOrDefault(operator, Collections.emptyMap()).getOrDefault(group, List.of());
+    }
+
+    /** Returns how to add changes to the chain of a state that folds, or empty if the group has to be written whole. */
+    Optional<Fold> foldChanged(
+            String operator, int group, SortedSet<String> objects, long snapshot, IncrementalState state) {
+        var chain = chainOf(operator, group);
+        if (chain.isEmpty() || !isKeptFrom(chain, 1)) {
+            var found = find(operator, group, objects);
+            return isExtensible(found, snapshot) ? Optional.of(new Fold(found, List.of(), state)) : Optional.empty();
+        }
+        long changes = chain.stream().skip(1).mapToLong(SectionRef::length).sum();
+        double share = 1 - 0.5 * (group % TURNS) / TURNS;
+        if (changes > share * MAX_WASTE * chain.getFirst().length()) {
+            return Optional.empty();
+        }
+        boolean isLastSmall = chain.size() > 1 && size(chain.getLast().object()) <= SMALL_OBJECT_BYTES;
+        return fold(chain, Math.min(usableLength(chain, objects), chain.size() - (isLastSmall ? 1 : 0)), state);
+    }
+
+    /** Returns how to store an unchanged group whose chain leaves {@code objects}, or empty if it has to be written. */
+    Optional<Fold> foldUnchanged(String operator, int group, SortedSet<String> objects, IncrementalState state) {
+        var chain = chainOf(operator, group);
+        return fold(chain, usableLength(chain, objects), state);
+    }
+
+    private Optional<Fold> fold(List<SectionRef> chain, int referred, IncrementalState state) {
+        return referred > 0 && isKeptFrom(chain, referred)
+                ? Optional.of(new Fold(
+                        List.copyOf(chain.subList(0, referred)),
+                        List.copyOf(chain.subList(referred, chain.size())),
+                        state))
+                : Optional.empty();
+    }
+
+    private static int usableLength(List<SectionRef> chain, SortedSet<String> objects) {
+        return (int) chain.stream().takeWhile(ref -> objects.contains(ref.object())).count();
+    }
+
+    private boolean isKeptFrom(List<SectionRef> chain, int from) {
+        return chain.subList(from, chain.size()).stream().allMatch(kept::has);
+    }
+
+    /** Returns the bytes of a section that a {@link Fold} copies. */
+    byte[] bytesOf(SectionRef copied) {
+        return kept.bytes(copied);
+    }
+
+    /** Records the section that was written for a fold. */
+    void folded(Fold fold, SectionRef section, byte[] bytes) {
+        setChain(fold.referred, section);
+        kept.add(section, bytes, fold.state);
     }
 
     /** Appends a section with changes to the chain that {@link #find} returned. */
@@ -84,7 +184,7 @@ public final class IncrementalSnapshotIndex {
 
     /** Returns the chain of a key group if it lies entirely within {@code objects}, and otherwise an empty list. */
     List<SectionRef> find(String operator, int group, SortedSet<String> objects) {
-        var chain = latest.getOrDefault(operator, Collections.emptyMap()).getOrDefault(group, List.of());
+        var chain = chainOf(operator, group);
         return chain.stream().allMatch(ref -> objects.contains(ref.object())) ? List.copyOf(chain) : List.of();
     }
 
@@ -111,6 +211,8 @@ public final class IncrementalSnapshotIndex {
         latestSnapshot = snapshot;
         used.clear();
         spared.clear();
+        weights.clear();
+        kept.retain(sections);
         used.put(object, 0L);
         chains(sections).forEach(this::use);
         sizes.put(object, bytesOf(object, sections));
@@ -155,7 +257,9 @@ public final class IncrementalSnapshotIndex {
         }
         long whole = chain.getFirst().length();
         used.merge(chain.getFirst().object(), whole, Long::sum);
-        for (var ref : chain) {
+        for (int i = 0; i < chain.size(); i++) {
+            var ref = chain.get(i);
+            weights.merge(ref.object(), !kept.isEmpty() && isKeptFrom(chain, i) ? ref.length() : whole, Long::sum);
             used.putIfAbsent(ref.object(), 0L);
             spared.merge(ref.object(), whole, Long::sum);
         }
@@ -172,9 +276,7 @@ public final class IncrementalSnapshotIndex {
 
     /** Selects the objects that are worth referring to, among those that the latest part needs. */
     private void chooseUsable() {
-        var candidates = used.keySet().stream()
-                .sorted(Comparator.comparingLong(this::spares).reversed())
-                .limit(SnapshotPart.OLDER_MAX)
+        var candidates = (kept.isEmpty() ? mostSparing() : withinCredit()).stream()
                 .sorted(Comparator.comparingDouble(this::waste))
                 .toList();
         double maxWaste =
@@ -187,6 +289,33 @@ public final class IncrementalSnapshotIndex {
                 usable.add(object);
             }
         }
+    }
+
+    private Collection<String> mostSparing() {
+        return used.keySet().stream()
+                .sorted(Comparator.comparingLong(this::spares).reversed())
+                .limit(SnapshotPart.OLDER_MAX)
+                .toList();
+    }
+
+    /**
+     * Gives up objects until few enough remain. Always giving up the lightest would copy the same growing section in every
+     * snapshot. So the others are charged with its weight, and each has to go when it has cost as much as it weighs.
+     */
+    private Collection<String> withinCredit() {
+        var staying = new TreeSet<>(used.keySet());
+        while (staying.size() > SnapshotPart.OLDER_MAX) {
+            var leaving = Collections.min(staying, Comparator.comparingLong(this::uncharged));
+            long charge = Math.max(0, uncharged(leaving));
+            staying.remove(leaving);
+            staying.forEach(object -> credits.merge(object, charge, Long::sum));
+        }
+        credits.keySet().retainAll(staying);
+        return staying;
+    }
+
+    private long uncharged(String object) {
+        return weights.getOrDefault(object, 0L) - credits.getOrDefault(object, 0L);
     }
 
     private long spares(String object) {

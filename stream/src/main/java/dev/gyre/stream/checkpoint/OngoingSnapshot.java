@@ -1,5 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.state.IncrementalState;
+import org.jspecify.annotations.Nullable;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.manifest.Manifest;
@@ -45,6 +47,9 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
     private int missingStages;
     /** Whether the current section holds changes to a group instead of the whole group. */
     private boolean hasChanges;
+
+    /** The current section, if it holds changes that may be folded. */
+    private @Nullable FoldedSection folded;
 
     private boolean isFresh;
     private boolean isDone;
@@ -146,6 +151,13 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
     }
 
     @Override
+    public boolean reuseFolded(String operator, int group, IncrementalState state) {
+        var moved = index.foldUnchanged(operator, group, usable, state).map(fold -> new FoldedSection(fold, index, writer));
+        moved.ifPresent(FoldedSection::end);
+        return moved.isPresent();
+    }
+
+    @Override
     public Optional<ValueWriter> beginChanges(String operator, int group) {
         var older = index.find(operator, group, usable);
         if (!IncrementalSnapshotIndex.isExtensible(older, snapshot)) {
@@ -158,7 +170,21 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
     }
 
     @Override
+    public Optional<ValueWriter> beginFoldingChanges(String operator, int group, IncrementalState state) {
+        return index.foldChanged(operator, group, usable, snapshot, state).map(fold -> {
+            folded = new FoldedSection(fold, index, writer);
+            values.restart(folded.bytes());
+            return values;
+        });
+    }
+
+    @Override
     public int end() {
+        if (folded != null) {
+            int added = folded.end();
+            folded = null;
+            return added;
+        }
         var written = writer.end();
         if (hasChanges) {
             index.changed(written);

@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesIn;
@@ -269,6 +270,9 @@ final class RestoredKeyGroups {
                 });
             } else {
                 operator.markStored(group, chain.getFirst().length);
+                if (state instanceof IncrementalState changing && changing.foldsChanges()) {
+                    locations.keepChanges(new Section(name, group), chain, changing);
+                }
             }
             return size(chain);
         }

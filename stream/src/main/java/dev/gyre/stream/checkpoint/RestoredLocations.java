@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ public final class RestoredLocations {
     /** By object, the bytes that this worker's key groups use. */
     private final TreeMap<String, Long> neededHere = new TreeMap<>();
 
+    private final KeptChanges kept = new KeptChanges();
+
     /** Adds the sections of one part of the snapshot. */
     void add(List<SectionRef> sections) {
         for (var ref : sections) {
@@ -46,6 +49,18 @@ public final class RestoredLocations {
             chain.forEach(ref -> neededHere.merge(ref.object(), (long) ref.length(), Long::sum));
         }
         return chain;
+    }
+
+    /** Keeps the changes of a claimed key group, whose sections have the given bytes, so that they can be folded. */
+    void keepChanges(Section section, List<byte[]> bytes, IncrementalState state) {
+        var chain = all.getOrDefault(section, List.of());
+        for (int i = 1; i < chain.size(); i++) {
+            kept.add(chain.get(i), bytes.get(i), state);
+        }
+    }
+
+    KeptChanges kept() {
+        return kept;
     }
 
     /** Returns the chains of the key groups that this worker has claimed. */

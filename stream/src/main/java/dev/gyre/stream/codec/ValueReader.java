@@ -127,6 +127,12 @@ public final class ValueReader {
         };
     }
 
+    /** Begins another, independent sequence if the input has more bytes, and returns whether it has. */
+    public boolean nextSequence() {
+        defined.clear();
+        return in.remaining() > 0;
+    }
+
     /** Returns the offset of the next byte in the input. */
     public int offset() {
         return in.offset();

@@ -330,7 +330,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         var state = copy == null ? sealed[group] : copy;
         boolean isStored = unchanged.get(group)
                 || (incremental.get(group) && state instanceof IncrementalState changing && changing.isAsWritten());
-        if (state == null || (isStored && output.reuse(name, group))) {
+        if (state == null || (isStored && reuse(group, state, output))) {
             dropFrozen(group);
             return;
         }
@@ -351,6 +351,13 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         dropFrozen(group);
     }
 
+    private boolean reuse(int group, GroupState state, GroupSnapshotOutput to) {
+        return to.reuse(name, group)
+                || (state instanceof IncrementalState changing
+                        && changing.foldsChanges()
+                        && to.reuseFolded(name, group, changing));
+    }
+
     private void dropFrozen(int group) {
         var view = frozen[group];
         frozen[group] = null;
@@ -365,7 +372,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
      */
     private void write(int group, GroupState state, GroupSnapshotOutput to) {
         if (state instanceof IncrementalState changing && incremental.get(group) && changing.hasFewChanges()) {
-            var changes = to.beginChanges(name, group);
+            var changes = changing.foldsChanges() ? to.beginFoldingChanges(name, group, changing) : to.beginChanges(name, group);
             if (changes.isPresent()) {
                 changing.observeChangedTypes(keyTypes, stateTypes);
                 checkTypes();
@@ -475,7 +482,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         if (state == null) {
             throw missing(group);
         }
-        var changed = readChanges(state, in);
+        var changed = readFolded(state, in);
         changed.observeTypes(keyTypes, stateTypes);
         sealed[group] = changed;
     }
@@ -484,9 +491,18 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     public final GroupState read(List<ValueReader> sections) {
         var state = read(sections.getFirst());
         for (var changes : sections.subList(1, sections.size())) {
-            state = readChanges(state, changes);
+            state = readFolded(state, changes);
         }
         return state;
+    }
+
+    /** Applies an incremental section, which may hold the changes of several snapshots. */
+    private G readFolded(G state, ValueReader in) {
+        var changed = readChanges(state, in);
+        while (in.nextSequence()) {
+            changed = readChanges(changed, in);
+        }
+        return changed;
     }
 
     /** Records the types in a key group that was read from a snapshot. */

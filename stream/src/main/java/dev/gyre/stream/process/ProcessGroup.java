@@ -1,5 +1,6 @@
 package dev.gyre.stream.process;
 
+import dev.gyre.stream.state.KeptSection;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.operator.Operator;
@@ -151,5 +152,20 @@ final class ProcessGroup implements GroupState, IncrementalState {
     @Override
     public void resetChanges() {
         changes().resetChanges();
+    }
+
+    @Override
+    public boolean foldsChanges() {
+        return true;
+    }
+
+    @Override
+    public Optional<KeptSection> keepOffHeap(byte[] section) {
+        return store.keepOffHeap(section);
+    }
+
+    @Override
+    public void discard() {
+        content.discard();
     }
 }

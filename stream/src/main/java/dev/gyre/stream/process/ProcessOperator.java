@@ -524,12 +524,21 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
      */
     public final Optional<Object> inspect(
             GroupState group, Object key, int hash, String state, long snapshotWatermark) {
+        return viewOf(group, key, hash, state, snapshotWatermark).contents();
+    }
+
+    /** Returns the value of one entry of a map state; otherwise like {@link #inspect}. */
+    public final Optional<Object> inspectEntry(
+            GroupState group, Object key, int hash, String state, Object mapKey, long snapshotWatermark) {
+        return ((MapView) viewOf(group, key, hash, state, snapshotWatermark)).get(mapKey);
+    }
+
+    private StateView viewOf(GroupState group, Object key, int hash, String state, long snapshotWatermark) {
         var stored = (ProcessGroup) group;
         var reader = new Cursor(stored);
         reader.isEnding = true; // so that reading removes nothing
         reader.moveTo(stored, key, hash, Math.max(stored.watermark, snapshotWatermark));
-        return StateView.of(definition, layout.indexOf(state), reader, layout.types())
-                .contents();
+        return StateView.of(definition, layout.indexOf(state), reader, layout.types());
     }
 
     @Override

@@ -15,6 +15,16 @@ public interface GroupSnapshotOutput {
      */
     boolean reuse(String operator, int group);
 
+    /**
+     * Asks to store an unchanged group that could not be {@linkplain #reuse reused} by {@linkplain
+     * IncrementalState#foldsChanges folding} its changes.
+     *
+     * @return false if that is not possible, and the group must be written again
+     */
+    default boolean reuseFolded(String operator, int group, IncrementalState state) {
+        return false;
+    }
+
     /** Starts a section with the whole state of a group, and returns the writer for it. */
     ValueWriter begin(String operator, int group);
 
@@ -28,6 +38,11 @@ public interface GroupSnapshotOutput {
         return Optional.empty();
     }
 
+    /** Like {@link #beginChanges(String, int)}, for a state that {@linkplain IncrementalState#foldsChanges folds}. */
+    default Optional<ValueWriter> beginFoldingChanges(String operator, int group, IncrementalState state) {
+        return beginChanges(operator, group);
+    }
+
     /**
      * Returns whether the output becomes part of a snapshot. It is false for a trial run that only checks that the
      * state can be serialized, after which changed groups still count as changed.
@@ -36,6 +51,6 @@ public interface GroupSnapshotOutput {
         return true;
     }
 
-    /** Ends the current section and returns its size in bytes. */
+    /** Ends the current section and returns its size in bytes, without any earlier changes that were folded into it. */
     int end();
 }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.state;
 
+import java.util.Optional;
 import dev.gyre.stream.codec.ValueWriter;
 
 /**
@@ -35,4 +36,21 @@ public interface IncrementalState {
 
     /** Marks the current contents as written, so that changes are tracked from here on. */
     void resetChanges();
+
+    /**
+     * Returns whether a snapshot may fold several sections of changes into one, by concatenating them. The state is then
+     * written whole only when its changes have added up, rather than every few snapshots. Snapshots before format 13 have
+     * no such sections.
+     */
+    default boolean foldsChanges() {
+        return false;
+    }
+
+    /**
+     * Keeps a section of this state's changes outside the heap, for folding. The copy must outlive this state. The result
+     * is empty if the backend has no such place.
+     */
+    default Optional<KeptSection> keepOffHeap(byte[] section) {
+        return Optional.empty();
+    }
 }

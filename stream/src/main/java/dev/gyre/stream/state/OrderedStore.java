@@ -116,4 +116,9 @@ public interface OrderedStore extends StoreUpdates, GroupState, IncrementalState
     default void observeChangedTypes(ObservedTypes keys, ObservedTypes states) {
         copyChangesTo(layout().observer(keys, states));
     }
+
+    @Override
+    default boolean foldsChanges() {
+        return true;
+    }
 }
