@@ -86,7 +86,7 @@ class ChangedFunctionTest {
         assertThat(outputOf(job(32, List.of(COUNT, NAMES, LOG), ChangedFunctionTest::show)))
                 .containsOnly("0 one [first, second]");
         run.partition("in", 0, KEYS);
-        assertThat(outputOf(job(2, List.of(COUNT, NAMES, LOG), ChangedFunctionTest::show)))
+        assertThat(outputOf(job(4, List.of(COUNT, NAMES, LOG), ChangedFunctionTest::show)))
                 .containsOnly("0 one [first, second, second]");
     }
 
@@ -114,15 +114,18 @@ class ChangedFunctionTest {
 
     @Test
     void manifestAllowsAnotherTimeToLiveButNotItsRemoval() throws Exception {
-        Function<StateSpec<?>, Job> version = spec -> Job.named("versions", 8, flow -> flow.source("in", new GrowingSource<Long>(() -> 1, List.of("p")))
+        var input = new GrowingSource<Long>(() -> 1, List.of("p"));
+        input.append("p", KEYS);
+        Function<StateSpec<?>, Job> version = spec -> Job.named("versions", 8, flow -> flow.source("in", input)
                 .assignTimestamps(key -> key)
                 .inOrder()
                 .keyBy("key", key -> key)
-                .process("function", new Version(List.of(spec), context -> ""))
+                .process("function", new Version(List.of(spec), context -> { context.setTimer(1_000); return ""; }))
                 .values()
                 .discard());
         var first = version.apply(COUNT.withTimeToLive(Duration.ofHours(1)));
         try (var running = LocalJob.start(first, LocalJob.Settings.workers(1))) {
+            input.awaitRead();
             running.snapshot().get();
 
             assertThat(running.check(version.apply(COUNT.withTimeToLive(Duration.ofHours(2)))).isCompatible()).isTrue();
