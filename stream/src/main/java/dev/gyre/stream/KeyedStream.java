@@ -52,8 +52,8 @@ import java.util.function.Supplier;
  * <p><b>State.</b> Each stateful operator has a name, which must be unique among the job's stateful operators, sources
  * and sinks; a blank or duplicate name causes an {@link IllegalArgumentException}. The state is included in snapshots
  * under that name, is restored after a failure, and migrates with its key when the job is rescaled. Keys and state must
- * be of {@linkplain Job.Flow#types(Class[]) types that the job can serialize}. All state is kept on the Java heap and
- * must fit there.
+ * be of {@linkplain Job.Flow#types(Class[]) types that the job can serialize}. State is kept on the Java heap and
+ * must fit there, unless the job is configured to keep it on disk; see {@code docs/connectors/rocksdb.md}.
  *
  * <p>The general rules of {@link Stream} for order, timestamps, functions and exceptions apply here as well.
  *
@@ -85,7 +85,7 @@ public final class KeyedStream<K, T> {
      * Returns the vertex at which the records have reached the workers that own their keys. The exchange is added on
      * first use, because a join brings its own.
      */
-    private Vertex partitioned() {
+    Vertex partitioned() {
         if (!isExchanged && exchanged.equals(vertex)) {
             exchanged = graph.exchange("exchange by " + keyName, vertex);
         }
@@ -116,7 +116,8 @@ public final class KeyedStream<K, T> {
 
     /**
      * Skips the records for which the next operator's function throws, as {@link Stream#onError()} does. The next
-     * operator may also be a fold, a stateful function or a window. A skipped record leaves the state and the timer of
+     * operator may also be a fold, a stateful function, a process function with one input in arrival order, or a
+     * window. A skipped record leaves the state and the timers of
      * its key unchanged, provided that the state is immutable or can be copied. Nothing that a stateful function
      * emitted for the record is passed on.
      *
@@ -340,7 +341,8 @@ public final class KeyedStream<K, T> {
 
     /**
      * Applies {@code function} to each record together with the state of its key and an event-time timer, and returns
-     * the stream of the values that it emits. This corresponds to Flink's {@code KeyedProcessFunction}.
+     * the stream of the values that it emits. For several timers or states per key, use
+     * {@link #process(String, ProcessFunction)}.
      *
      * <pre>{@code
      * static final class Inactivity implements TimedFunction<String, Order, Long, String> {
@@ -457,11 +459,11 @@ public final class KeyedStream<K, T> {
         return byTime().process(name, broadcast, function, false);
     }
 
-    /** Returns the input for a process function. One with two inputs is an exchange itself. */
+    /** Returns the input for a process function that cannot skip records. One with two inputs is an exchange itself. */
     Vertex processInput(int inputs) {
         if (errors.skips()) {
-            throw new IllegalArgumentException("onError(…) cannot be used before a process function, a table or time"
-                    + " order, because changes to their state cannot be undone: catch the exception in the function");
+            throw new IllegalArgumentException("onError(…) cannot be used before an operator that works in time order or has"
+                    + " a second input: check the records in an earlier map or filter, or catch the exception in the function");
         }
         return inputs == 1 ? partitioned() : vertex;
     }

@@ -175,7 +175,12 @@ public final class TimeOrdered<K, T> {
     /** Adds an operator with one or two inputs, and connects their handlers of late records. */
     static <K, O> KeyedStream<K, O> add(ProcessVertexBuilder builder, List<TimeOrdered<K, ?>> inputs) {
         for (var input : inputs) {
-            builder.input(input.stream.processInput(inputs.size()), input.settings);
+            var stream = input.stream;
+            if (builder.supportsOnError(inputs.size())) {
+                builder.onError(stream.errors()).input(stream.partitioned(), input.settings);
+            } else {
+                builder.input(stream.processInput(inputs.size()), input.settings);
+            }
         }
         var left = inputs.getFirst().stream;
         var all = builder.addTo(left.graph());

@@ -28,7 +28,7 @@
  *
  * <p>A job runs on one or more <em>workers</em>, each of which executes the whole graph on a single thread. Source
  * partitions and keys are divided among the workers. Records move between workers only in an <em>exchange</em>, which
- * {@code keyBy}, {@code numbersBy}, {@code join} and {@code distribute} introduce. The records that one worker sends to
+ * {@code keyBy}, {@code numbersBy}, {@code join}, {@code distribute} and a {@code process} with two inputs introduce. The records that one worker sends to
  * another keep their order; there is no order among records from different workers or partitions.
  *
  * <h2>Functions</h2>
@@ -55,7 +55,8 @@
  * <p>A record may carry a timestamp, in nanoseconds since the epoch. <em>Watermarks</em> travel with the records and
  * report the progress of event time; see {@link dev.gyre.stream.Timestamps}. Some method names call a watermark an
  * <em>epoch</em>, and the current watermark the <em>frontier</em>. When all input has ended, a final watermark of
- * {@link java.lang.Long#MAX_VALUE} fires the open windows and pending timers.
+ * {@link java.lang.Long#MAX_VALUE} fires the open windows and pending timers. To process the records of each key in the
+ * order of their timestamps, see {@link dev.gyre.stream.TimeOrdered}.
  *
  * <h2>Failures</h2>
  *

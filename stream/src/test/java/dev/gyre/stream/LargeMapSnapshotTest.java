@@ -1,5 +1,6 @@
 package dev.gyre.stream;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.api.MapState;
@@ -88,8 +89,10 @@ class LargeMapSnapshotTest {
     private static long snapshotBytes(LocalJob running) throws Exception {
         long before = running.metrics().snapshots().completed();
         running.snapshot().get();
-        var snapshots = running.metrics().snapshots();
-        assertThat(snapshots.completed()).isGreaterThan(before);
+        var snapshots = await().pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> running.metrics().snapshots(), metrics -> metrics.completed() > before);
         return snapshots.lastBytes().orElseThrow();
     }
 }

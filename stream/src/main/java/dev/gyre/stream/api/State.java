@@ -4,10 +4,10 @@ import java.util.Optional;
 
 /**
  * The state of the key whose record is being processed: at most one value, like Flink's {@code ValueState}. To keep
- * several things, use a record or a collection as the value. This object is valid only on the worker's thread, and only
+ * several things, use a record as the value, or a {@link ProcessFunction} with {@link MapState} or {@link ListState}. This object is valid only on the worker's thread, and only
  * during the call to which it was passed.
  *
- * <p>State is held on the heap until it is {@linkplain #clear cleared}. It is included in snapshots under the
+ * <p>State is kept until it is {@linkplain #clear cleared}. It is included in snapshots under the
  * operator's name, and moves with its key in a rescale. Its type must be one that the job can
  * {@linkplain dev.gyre.stream.codec.Types serialize}.
  *

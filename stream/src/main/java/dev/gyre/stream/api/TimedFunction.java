@@ -29,8 +29,8 @@ package dev.gyre.stream.api;
  * <h2>Timers</h2>
  *
  * <p>Unlike in Flink, a key has at most one timer, and setting it replaces the previous one. The timer is included in
- * snapshots and moves with its key in a rescale. To track several deadlines, keep them in the state and set the timer
- * to the earliest.
+ * snapshots and moves with its key in a rescale. To track several deadlines, use a {@link ProcessFunction}, or keep
+ * them in the state and set the timer to the earliest.
  *
  * <p>There are no processing-time timers. A timer fires when the watermark reaches it, and the watermark advances only
  * when records arrive. For the example to raise its alarms even if all input stops, set

@@ -1,5 +1,6 @@
 package dev.gyre.stream.graph;
 
+import dev.gyre.stream.process.GuardedCalls;
 import static dev.gyre.stream.graph.SpecialisedFactory.BACKEND;
 import static dev.gyre.stream.graph.SpecialisedFactory.GROUPS;
 
@@ -20,6 +21,7 @@ public final class ProcessVertexBuilder {
     private final List<Vertex> inputs = new ArrayList<>();
     private final List<ProcessDefinition.Input> settings = new ArrayList<>();
     private boolean isOrdered;
+    private FailedRecordPolicy errors = FailedRecordPolicy.NONE;
     private boolean allowsIdleTimers = true;
     private Declaration declaration = Declaration.of("process function");
 
@@ -63,6 +65,17 @@ public final class ProcessVertexBuilder {
         return this;
     }
 
+    /** Returns whether the operator can skip the records for which its function throws. */
+    public boolean supportsOnError(int inputCount) {
+        return inputCount == 1 && !isOrdered;
+    }
+
+    /** Sets what happens to the records for which the function throws, if that is {@linkplain #supportsOnError supported}. */
+    public ProcessVertexBuilder onError(FailedRecordPolicy policy) {
+        errors = policy;
+        return this;
+    }
+
     /**
      * Adds the operator, and returns its vertex. If an input diverts late records, they are among the output, and have to
      * be separated with {@link TimeOperators#tooLate} and {@link TimeOperators#onTime}.
@@ -71,9 +84,9 @@ public final class ProcessVertexBuilder {
      */
     public Vertex addTo(Graph graph) {
         var factory = new SpecialisedFactory(
-                FunctionCalls.class, declare(graph), FunctionCopies.of(function), GROUPS, BACKEND);
+                errors.skips() ? GuardedCalls.class : FunctionCalls.class, declare(graph), FunctionCopies.of(function), GROUPS, BACKEND);
         if (inputs.size() == 1) {
-            return graph.stateful(name, factory, inputs.getFirst());
+            return errors.guard(graph, factory, guarded -> graph.stateful(name, guarded, inputs.getFirst()));
         }
         Vertex.PortsFactory ports = (site, next) -> {
             var operator = (ProcessOperator) factory.create(site, next);

@@ -12,7 +12,7 @@ import java.util.List;
  * The part of a {@link ProcessOperator} that calls the function and the next operator. Each vertex has a
  * {@linkplain dev.gyre.stream.operator.SpecialisedClass copy} of this class, in which those calls have a single target.
  */
-public final class FunctionCalls extends ProcessOperator {
+public class FunctionCalls extends ProcessOperator {
     private final KeyedProcess<Object, Object> function;
     private final boolean hasTwoInputs;
 

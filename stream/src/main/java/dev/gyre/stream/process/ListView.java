@@ -16,7 +16,7 @@ final class ListView extends StateView implements ListState<Object> {
 
     @Override
     public void add(Object element) {
-        cursor.store.put(column, cursor.group.sequence++, toStored(element));
+        cursor.updates.put(column, cursor.group.sequence++, toStored(element));
     }
 
     @Override
@@ -25,13 +25,13 @@ final class ListView extends StateView implements ListState<Object> {
         if (first == null) {
             return Optional.empty();
         }
-        cursor.store.remove(column, first.getKey());
+        cursor.updates.remove(column, first.getKey());
         return Optional.of(first.getValue());
     }
 
     @Override
     public void clear() {
-        cursor.store.clear(column);
+        cursor.updates.clear(column);
     }
 
     @Override

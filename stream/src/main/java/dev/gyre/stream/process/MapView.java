@@ -20,22 +20,22 @@ final class MapView extends StateView implements MapState<Object, Object> {
 
     @Override
     public Optional<Object> get(Object key) {
-        return Optional.ofNullable(fromStored(cursor.store.get(column, checked(key))));
+        return Optional.ofNullable(read(cursor.store.get(column, checked(key))));
     }
 
     @Override
     public void put(Object key, Object value) {
-        cursor.store.put(column, checked(key), toStored(value));
+        cursor.updates.put(column, checked(key), toStored(value));
     }
 
     @Override
     public void remove(Object key) {
-        cursor.store.remove(column, checked(key));
+        cursor.updates.remove(column, checked(key));
     }
 
     @Override
     public void clear() {
-        cursor.store.clear(column);
+        cursor.updates.clear(column);
     }
 
     @Override

@@ -46,12 +46,6 @@ final class ProcessGroup implements GroupState, IncrementalState {
         this.content = content;
     }
 
-    /** Adds a timer for the selected key. */
-    void addTimer(int column, long time, long tag) {
-        store.addTimer(column, time, tag, null);
-        nextDue = Math.min(nextDue, time);
-    }
-
     /** Buffers a record of the selected key. The tags put the right input first, and each input in order of arrival. */
     void buffer(int column, int side, Object record, long time) {
         store.addTimer(column, time, side == ProcessOperator.RIGHT ? Long.MIN_VALUE + sequence++ : sequence++, record);

@@ -63,7 +63,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     private final boolean firesTimersAtEnd;
     private final StateBackend backend;
     private final StoreLayout layout;
-    private final Cursor cursor;
+    final Cursor cursor;
     private final StateView[] views;
 
     /** By input, the records of the current key and timestamp. */
@@ -113,10 +113,10 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         this.firesTimersAtEnd = function.firesTimersAtEnd();
         this.backend = backend;
         this.layout = definition.layout(types);
-        this.cursor = new Cursor(new ProcessGroup(HeapBackend.INSTANCE.newStore(layout)));
+        this.cursor = new Cursor(new ProcessGroup(HeapBackend.INSTANCE.newStore(layout)), types);
         this.views = new StateView[definition.states().size()];
         for (int column = 0; column < views.length; column++) {
-            views[column] = StateView.of(definition, column, cursor, types);
+            views[column] = StateView.of(definition, column, cursor);
         }
     }
 
@@ -471,7 +471,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         if (call == Call.TIMER) {
             checkNextTimer(time);
         }
-        cursor.group.addTimer(definition.timerColumn(), time, 0);
+        cursor.addTimer(definition.timerColumn(), time, 0);
     }
 
     /** Rejects the timers that would keep the worker busy forever. */
@@ -496,7 +496,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
 
     @Override
     public final void cancelTimer(long time) {
-        cursor.store.removeTimer(definition.timerColumn(), time, 0);
+        cursor.updates.removeTimer(definition.timerColumn(), time, 0);
     }
 
     final long outputTime() {
@@ -535,10 +535,10 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
 
     private StateView viewOf(GroupState group, Object key, int hash, String state, long snapshotWatermark) {
         var stored = (ProcessGroup) group;
-        var reader = new Cursor(stored);
+        var reader = new Cursor(stored, layout.types());
         reader.isEnding = true; // so that reading removes nothing
         reader.moveTo(stored, key, hash, Math.max(stored.watermark, snapshotWatermark));
-        return StateView.of(definition, layout.indexOf(state), reader, layout.types());
+        return StateView.of(definition, layout.indexOf(state), reader);
     }
 
     @Override

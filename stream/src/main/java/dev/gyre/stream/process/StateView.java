@@ -2,7 +2,7 @@ package dev.gyre.stream.process;
 
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.StateSpec;
-import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.codec.Copies;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -37,9 +37,9 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
         this.sweepColumn = definition.sweepColumn();
     }
 
-    static StateView of(ProcessDefinition definition, int column, Cursor cursor, Types types) {
+    static StateView of(ProcessDefinition definition, int column, Cursor cursor) {
         return switch (definition.states().get(column).kind()) {
-            case VALUE -> new ValueView(definition, column, cursor, types);
+            case VALUE -> new ValueView(definition, column, cursor);
             case MAP -> new MapView(definition, column, cursor);
             case LIST -> new ListView(definition, column, cursor);
             case DROPPED -> throw new IllegalArgumentException("a dropped state has no column");
@@ -75,7 +75,7 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
         long step = Math.max(1, timeToLive / 2);
         long offset = (cursor.hash * 0x9e3779b97f4a7c15L) >>> 2; // so that keys are not all swept at once
         long wait = Math.floorMod(offset % step - Math.floorMod(expiry, step), step);
-        cursor.group.addTimer(sweepColumn, EventTime.plus(expiry, wait), sweepTag());
+        cursor.addTimer(sweepColumn, EventTime.plus(expiry, wait), sweepTag());
         return Map.entry(expiry, value);
     }
 
@@ -88,16 +88,22 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
         return (Long) expiring.getKey() <= cursor.time ? null : expiring.getValue();
     }
 
+    /** Like {@link #fromStored}, but copies a mutable value if a change that is made in place might have to be undone. */
+    final @Nullable Object read(@Nullable Object stored) {
+        var value = fromStored(stored);
+        return value != null && cursor.isGuarded() ? Copies.orSame(value, cursor.types) : value;
+    }
+
     /** Finds the nearest entry that has not expired, and removes those on the way so that they are passed only once. */
     final Map.@Nullable Entry<Object, Object> seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
         var entry = cursor.store.seek(column, from, isAscending, isInclusive);
-        while (timeToLive > 0 && entry != null) {
-            var value = fromStored(entry.getValue());
+        while (entry != null && (timeToLive > 0 || cursor.isGuarded())) {
+            var value = read(entry.getValue());
             if (value != null) {
                 return Map.entry(entry.getKey(), value);
             }
             if (!cursor.isEnding) {
-                cursor.store.remove(column, entry.getKey());
+                cursor.updates.remove(column, entry.getKey());
             }
             entry = cursor.store.seek(column, entry.getKey(), isAscending, false);
         }
@@ -157,7 +163,7 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
             if (!hasStarted) {
                 throw new IllegalStateException("next() has not been called");
             }
-            cursor.store.remove(column, Objects.requireNonNull(position));
+            cursor.updates.remove(column, Objects.requireNonNull(position));
         }
     }
 }

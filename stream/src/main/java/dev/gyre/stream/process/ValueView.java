@@ -2,37 +2,33 @@ package dev.gyre.stream.process;
 
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.codec.Copies;
-import dev.gyre.stream.codec.Types;
 import java.util.Optional;
 
 /** The view of a value state. */
 final class ValueView extends StateView implements State<Object> {
-    private final Types types;
-
-    ValueView(ProcessDefinition definition, int column, Cursor cursor, Types types) {
+    ValueView(ProcessDefinition definition, int column, Cursor cursor) {
         super(definition, column, cursor);
-        this.types = types;
     }
 
     @Override
     public Optional<Object> get() {
-        return Optional.ofNullable(fromStored(cursor.store.get(column)));
+        return Optional.ofNullable(read(cursor.store.get(column)));
     }
 
     @Override
     public Object orElse(Object other) {
-        var value = fromStored(cursor.store.get(column));
-        return value == null ? Copies.orSame(other, types) : value;
+        var value = read(cursor.store.get(column));
+        return value == null ? Copies.orSame(other, cursor.types) : value;
     }
 
     @Override
     public void set(Object state) {
-        cursor.store.set(column, toStored(state));
+        cursor.updates.set(column, toStored(state));
     }
 
     @Override
     public void clear() {
-        cursor.store.clear(column);
+        cursor.updates.clear(column);
     }
 
     @Override
