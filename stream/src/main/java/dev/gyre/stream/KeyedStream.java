@@ -462,8 +462,9 @@ public final class KeyedStream<K, T> {
     /** Returns the input for a process function that cannot skip records. One with two inputs is an exchange itself. */
     Vertex processInput(int inputs) {
         if (errors.skips()) {
-            throw new IllegalArgumentException("onError(…) cannot be used before an operator that works in time order or has"
-                    + " a second input: check the records in an earlier map or filter, or catch the exception in the function");
+            throw new IllegalArgumentException(
+                    "onError(…) cannot be used before an operator that works in time order or has"
+                            + " a second input: check the records in an earlier map or filter, or catch the exception in the function");
         }
         return inputs == 1 ? partitioned() : vertex;
     }

@@ -71,7 +71,8 @@ class ChangedFunctionTest {
     private static String show(ProcessContext<Long, String> context) {
         context.state(LOG).add("second");
         return (context.state(COUNT).orElse(-1L) - context.key()) + " "
-                + context.state(NAMES).get(1L).orElse("none") + " " + context.state(LOG).toList();
+                + context.state(NAMES).get(1L).orElse("none") + " "
+                + context.state(LOG).toList();
     }
 
     @Test
@@ -116,19 +117,27 @@ class ChangedFunctionTest {
     void manifestAllowsAnotherTimeToLiveButNotItsRemoval() throws Exception {
         var input = new GrowingSource<Long>(() -> 1, List.of("p"));
         input.append("p", KEYS);
-        Function<StateSpec<?>, Job> version = spec -> Job.named("versions", 8, flow -> flow.source("in", input)
-                .assignTimestamps(key -> key)
-                .inOrder()
-                .keyBy("key", key -> key)
-                .process("function", new Version(List.of(spec), context -> { context.setTimer(1_000); return ""; }))
-                .values()
-                .discard());
+        Function<StateSpec<?>, Job> version = spec -> Job.named(
+                "versions",
+                8,
+                flow -> flow.source("in", input)
+                        .assignTimestamps(key -> key)
+                        .inOrder()
+                        .keyBy("key", key -> key)
+                        .process("function", new Version(List.of(spec), context -> {
+                            context.setTimer(1_000);
+                            return "";
+                        }))
+                        .values()
+                        .discard());
         var first = version.apply(COUNT.withTimeToLive(Duration.ofHours(1)));
         try (var running = LocalJob.start(first, LocalJob.Settings.workers(1))) {
             input.awaitRead();
             running.snapshot().get();
 
-            assertThat(running.check(version.apply(COUNT.withTimeToLive(Duration.ofHours(2)))).isCompatible()).isTrue();
+            assertThat(running.check(version.apply(COUNT.withTimeToLive(Duration.ofHours(2))))
+                            .isCompatible())
+                    .isTrue();
             var report = running.check(version.apply(COUNT));
             assertThat(report.isCompatible()).isFalse();
             assertThat(report.toString()).contains("state \"count\"", "value with a time to live");

@@ -1,7 +1,7 @@
 package dev.gyre.stream;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.api.MapState;
 import dev.gyre.stream.api.ProcessContext;

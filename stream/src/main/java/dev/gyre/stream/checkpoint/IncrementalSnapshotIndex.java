@@ -1,17 +1,17 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.state.IncrementalState;
-import java.util.Optional;
-import java.util.Collection;
 import dev.gyre.stream.control.SnapshotPart;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
+import dev.gyre.stream.state.IncrementalState;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -157,7 +157,8 @@ public final class IncrementalSnapshotIndex {
     }
 
     private static int usableLength(List<SectionRef> chain, SortedSet<String> objects) {
-        return (int) chain.stream().takeWhile(ref -> objects.contains(ref.object())).count();
+        return (int)
+                chain.stream().takeWhile(ref -> objects.contains(ref.object())).count();
     }
 
     private boolean isKeptFrom(List<SectionRef> chain, int from) {
@@ -276,9 +277,8 @@ public final class IncrementalSnapshotIndex {
 
     /** Selects the objects that are worth referring to, among those that the latest part needs. */
     private void chooseUsable() {
-        var candidates = (kept.isEmpty() ? mostSparing() : withinCredit()).stream()
-                .sorted(Comparator.comparingDouble(this::waste))
-                .toList();
+        var candidates = (kept.isEmpty() ? mostSparing() : withinCredit())
+                .stream().sorted(Comparator.comparingDouble(this::waste)).toList();
         double maxWaste =
                 MAX_WASTE * used.values().stream().mapToLong(Long::longValue).sum();
         long wasted = 0;

@@ -60,7 +60,10 @@ final class KeptChanges {
     void retain(Collection<SectionRef> sections) {
         if (!kept.isEmpty()) {
             var needed = new HashSet<>(sections);
-            kept.keySet().stream().filter(each -> !needed.contains(each)).toList().forEach(this::release);
+            kept.keySet().stream()
+                    .filter(each -> !needed.contains(each))
+                    .toList()
+                    .forEach(this::release);
         }
     }
 }

@@ -1,7 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.state.IncrementalState;
-import org.jspecify.annotations.Nullable;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.manifest.Manifest;
@@ -11,6 +9,7 @@ import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SnapshotPartWriter;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.state.GroupSnapshotOutput;
+import dev.gyre.stream.state.IncrementalState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A worker's part of a snapshot while it is being written.
@@ -152,7 +152,8 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
 
     @Override
     public boolean reuseFolded(String operator, int group, IncrementalState state) {
-        var moved = index.foldUnchanged(operator, group, usable, state).map(fold -> new FoldedSection(fold, index, writer));
+        var moved =
+                index.foldUnchanged(operator, group, usable, state).map(fold -> new FoldedSection(fold, index, writer));
         moved.ifPresent(FoldedSection::end);
         return moved.isPresent();
     }

@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesIn;
@@ -13,6 +12,7 @@ import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.state.DisplayText;
 import dev.gyre.stream.state.GroupState;
+import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.StateTypeSignature;
 import java.util.ArrayDeque;

@@ -1,8 +1,8 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
+import dev.gyre.stream.state.IncrementalState;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

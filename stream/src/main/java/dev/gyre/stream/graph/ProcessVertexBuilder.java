@@ -1,6 +1,5 @@
 package dev.gyre.stream.graph;
 
-import dev.gyre.stream.process.GuardedCalls;
 import static dev.gyre.stream.graph.SpecialisedFactory.BACKEND;
 import static dev.gyre.stream.graph.SpecialisedFactory.GROUPS;
 
@@ -9,6 +8,7 @@ import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.SpecialisedClass;
 import dev.gyre.stream.process.FunctionCalls;
+import dev.gyre.stream.process.GuardedCalls;
 import dev.gyre.stream.process.ProcessDefinition;
 import dev.gyre.stream.process.ProcessOperator;
 import java.util.ArrayList;
@@ -84,7 +84,11 @@ public final class ProcessVertexBuilder {
      */
     public Vertex addTo(Graph graph) {
         var factory = new SpecialisedFactory(
-                errors.skips() ? GuardedCalls.class : FunctionCalls.class, declare(graph), FunctionCopies.of(function), GROUPS, BACKEND);
+                errors.skips() ? GuardedCalls.class : FunctionCalls.class,
+                declare(graph),
+                FunctionCopies.of(function),
+                GROUPS,
+                BACKEND);
         if (inputs.size() == 1) {
             return errors.guard(graph, factory, guarded -> graph.stateful(name, guarded, inputs.getFirst()));
         }

@@ -372,7 +372,9 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
      */
     private void write(int group, GroupState state, GroupSnapshotOutput to) {
         if (state instanceof IncrementalState changing && incremental.get(group) && changing.hasFewChanges()) {
-            var changes = changing.foldsChanges() ? to.beginFoldingChanges(name, group, changing) : to.beginChanges(name, group);
+            var changes = changing.foldsChanges()
+                    ? to.beginFoldingChanges(name, group, changing)
+                    : to.beginChanges(name, group);
             if (changes.isPresent()) {
                 changing.observeChangedTypes(keyTypes, stateTypes);
                 checkTypes();

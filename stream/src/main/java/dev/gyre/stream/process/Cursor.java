@@ -1,9 +1,9 @@
 package dev.gyre.stream.process;
 
 import dev.gyre.stream.codec.Types;
-import dev.gyre.stream.state.StoreUpdates;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.OrderedStore;
+import dev.gyre.stream.state.StoreUpdates;
 
 /** The key and the time for which an operator's function is being called. The operator moves it, and the views follow. */
 final class Cursor {
@@ -23,7 +23,7 @@ final class Cursor {
 
     /** Creates a cursor that points to no key of {@code group}. */
     Cursor(ProcessGroup group, Types types) {
- this.types = types;
+        this.types = types;
         this.group = group;
         this.store = group.store;
         this.updates = store;

@@ -1,12 +1,12 @@
 package dev.gyre.stream.process;
 
-import dev.gyre.stream.state.KeptSection;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.GroupStates;
 import dev.gyre.stream.state.IncrementalState;
+import dev.gyre.stream.state.KeptSection;
 import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.OrderedStore;
 import dev.gyre.stream.state.StoreSection;

@@ -1,7 +1,7 @@
 package dev.gyre.stream.state;
 
-import java.util.Optional;
 import dev.gyre.stream.codec.ValueWriter;
+import java.util.Optional;
 
 /**
  * A key group's state that tracks which keys have changed since it was last written, so that a snapshot can write only

@@ -94,7 +94,8 @@ class FoldingTest {
             for (var ref : chain) {
                 read.append(Objects.requireNonNull(objects.get(ref.object())), (int) ref.offset(), ref.length());
             }
-            var whole = Objects.requireNonNull(expected.get(chain.getFirst().section().group()));
+            var whole = Objects.requireNonNull(
+                    expected.get(chain.getFirst().section().group()));
             assertThat(read.buffer()).isEqualTo(whole.buffer());
         }
     }
@@ -143,6 +144,7 @@ class FoldingTest {
         take(1, 24_000_000, group -> 0);
 
         assertThat(sections).hasSize(2);
-        assertThat(index.foldUnchanged(OPERATOR, 0, new TreeSet<>(List.of("s1")), STATE)).isEmpty();
+        assertThat(index.foldUnchanged(OPERATOR, 0, new TreeSet<>(List.of("s1")), STATE))
+                .isEmpty();
     }
 }

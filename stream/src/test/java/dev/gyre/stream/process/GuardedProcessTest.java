@@ -60,7 +60,8 @@ class GuardedProcessTest {
         public void onEnd(ProcessContext<String, String> context) {
             var map = new ArrayList<>();
             context.state(MAP).forEach(map::add);
-            context.emit("" + context.state(MUTABLE).orElse(List.of()) + map + context.state(LIST).toList());
+            context.emit("" + context.state(MUTABLE).orElse(List.of()) + map
+                    + context.state(LIST).toList());
         }
     }
 
@@ -72,7 +73,9 @@ class GuardedProcessTest {
                 .process("careless", new Careless())
                 .sink("out", SeededJob.sink("out")));
 
-        var run = job.newRun(new Random(1)).partition("in", 0, List.of(-1L, 1L, -2L, 2L, -3L)).finish();
+        var run = job.newRun(new Random(1))
+                .partition("in", 0, List.of(-1L, 1L, -2L, 2L, -3L))
+                .finish();
 
         assertThat(run.output("failed")).containsExactly(-1L, -2L, -3L);
         assertThat(run.output("out"))

@@ -79,17 +79,18 @@ class ProcessOperatorTest {
         var function = new Steps();
         var inputs = List.of(new Input(Optional.empty(), late.orElse(Late.DROP)));
         var definition = ProcessDefinition.of("steps", function, inputs, late.isPresent(), hasTimestamps, true);
-        var created = new FunctionCalls(definition, function, GROUPS, HeapBackend.INSTANCE, Types.builtIn(), new Terminal() {
-            @Override
-            public void record(Object key, int hash, Object value, long time) {
-                output.add((value instanceof LateRecord ? "late" : value) + "@" + time);
-            }
+        var created =
+                new FunctionCalls(definition, function, GROUPS, HeapBackend.INSTANCE, Types.builtIn(), new Terminal() {
+                    @Override
+                    public void record(Object key, int hash, Object value, long time) {
+                        output.add((value instanceof LateRecord ? "late" : value) + "@" + time);
+                    }
 
-            @Override
-            public void watermark(long time) {
-                output.add(time == END ? "end" : "watermark " + time);
-            }
-        });
+                    @Override
+                    public void watermark(long time) {
+                        output.add(time == END ? "end" : "watermark " + time);
+                    }
+                });
         for (int group = 0; group < GROUPS; group++) {
             created.open(group);
         }
@@ -251,8 +252,8 @@ class ProcessOperatorTest {
 
     @Test
     void stateExpiresByTheTimeOfTheRecordAndIsRemovedByTheWatermark() {
-        Step show = context -> context.emit(
-                context.state(BRIEF_VALUE).orElse("-") + context.state(BRIEF_LIST).toList());
+        Step show = context -> context.emit(context.state(BRIEF_VALUE).orElse("-")
+                + context.state(BRIEF_LIST).toList());
         at(0, context -> context.state(BRIEF_VALUE).set("v"));
         at(0, context -> context.state(BRIEF_LIST).add("a"));
         at(5, context -> context.state(BRIEF_LIST).add("b"));

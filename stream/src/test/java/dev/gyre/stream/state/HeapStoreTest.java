@@ -1,5 +1,6 @@
 package dev.gyre.stream.state;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.codec.BytesIn;
@@ -42,7 +43,7 @@ class HeapStoreTest {
         final TreeMap<String, Object> entries = new TreeMap<>();
         private Object key = "";
 
-        static TreeMap<String, Object> of(OrderedStore store) {
+        static Map<String, Object> of(OrderedStore store) {
             var model = new Model();
             store.copyTo(model);
             return model.entries;
