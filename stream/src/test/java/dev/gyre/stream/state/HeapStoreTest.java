@@ -1,6 +1,5 @@
 package dev.gyre.stream.state;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.codec.BytesIn;
@@ -14,6 +13,7 @@ import dev.gyre.stream.state.StoreLayout.Column;
 import dev.gyre.stream.state.StoreLayout.Shape;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
