@@ -419,6 +419,10 @@ public final class KeyedStream<K, T> {
      * the values that it emits. This corresponds to Flink's {@code KeyedProcessFunction}. A function may keep values,
      * sorted maps and lists, of which snapshots write only the changed entries, and may set any number of timers.
      *
+     * <pre>{@code
+     * KeyedStream<String, Long> totals = orders.process("total", new Total());
+     * }</pre>
+     *
      * <p>Records are passed to the function in the order of their arrival, including late ones; for the order of their
      * timestamps, use {@link #byTime()}. They need timestamps only if the function uses timers or a time to live.
      *
@@ -490,6 +494,11 @@ public final class KeyedStream<K, T> {
      * Returns the same records, sorted by timestamp within each key. Each record waits in the state until the watermark
      * reaches its timestamp. Late records are dropped, and counted in the job's status. The order lasts until the next
      * {@code keyBy}, so a fold or a stateful function that follows gives the same results however the input interleaves.
+     *
+     * <pre>{@code
+     * var sorted = orders.inTimeOrder("sort", Comparator.comparingLong(Order::id));
+     * KeyedStream<String, Long> balances = sorted.fold("balance", 0L, (sum, one) -> sum + one.cents());
+     * }</pre>
      *
      * @param name the name of the state; unique in the job
      * @param tieBreak orders the records of one key that have equal timestamps

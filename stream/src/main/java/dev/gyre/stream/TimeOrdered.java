@@ -24,6 +24,11 @@ import java.util.function.Function;
  * function is then called for the records and timers of each key in order of time, so its results do not depend on how
  * partitions and inputs interleave, as long as no record is late.
  *
+ * <pre>{@code
+ * Comparator<Order> byId = Comparator.comparingLong(Order::id);
+ * KeyedStream<String, Long> spent = orders.byTime(byId).process("spent", new SpentLastHour());
+ * }</pre>
+ *
  * <p>A record is late if the watermark has already reached its timestamp. By default it is dropped, and counted in the
  * job's status. The end of the input releases all records, but does not advance the watermark: if a durable job later
  * reads more input, that may be earlier than records which the function has seen.
@@ -88,6 +93,11 @@ public final class TimeOrdered<K, T> {
     /**
      * Applies {@code function} to the records of this stream, the left input, and of {@code right}, merged in time order
      * for each key, and returns the stream of the values that it emits. At equal times, right records come first.
+     *
+     * <pre>{@code
+     * KeyedStream<String, Order> unpaid =
+     *         orders.byTime().process("unpaid", payments.byTime(), new Unpaid());
+     * }</pre>
      *
      * @param name the name of the state; unique in the job
      * @throws IllegalArgumentException if records of some source reach this operator without timestamps

@@ -6,6 +6,28 @@ import java.util.List;
  * A function that processes the records of a keyed stream with any number of states and event-time timers for each key,
  * like Flink's {@code KeyedProcessFunction}. See {@code docs/process.md} for a guide.
  *
+ * <pre>{@code
+ * static final class Total implements ProcessFunction<String, Order, Long> {
+ *     private static final StateSpec<State<Long>> TOTAL = StateSpec.value("total");
+ *
+ *     @Override
+ *     public List<StateSpec<?>> states() {
+ *         return List.of(TOTAL);
+ *     }
+ *
+ *     @Override
+ *     public void onRecord(Order order, ProcessContext<String, Long> context) {
+ *         State<Long> total = context.state(TOTAL);
+ *         total.set(total.orElse(0L) + order.cents());
+ *     }
+ *
+ *     @Override
+ *     public void onEnd(ProcessContext<String, Long> context) {
+ *         context.emit(context.state(TOTAL).orElse(0L));
+ *     }
+ * }
+ * }</pre>
+ *
  * @param <K> the type of the keys
  * @param <T> the type of the input records
  * @param <O> the type of the output records

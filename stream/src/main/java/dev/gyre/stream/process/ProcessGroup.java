@@ -157,9 +157,4 @@ final class ProcessGroup implements GroupState, IncrementalState {
     public Optional<KeptSection> keepOffHeap(byte[] section) {
         return store.keepOffHeap(section);
     }
-
-    @Override
-    public void discard() {
-        content.discard();
-    }
 }

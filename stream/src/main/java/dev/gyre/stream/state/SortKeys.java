@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The order of the keys of map state, for all types that {@link dev.gyre.stream.exchange.KeyHash} allows.
  *
- * <p>The order is defined by a byte form: keys compare as their {@linkplain #encode encodings} do, byte by byte and
+ * <p>The order is defined by a byte form: keys compare as their encodings do, byte by byte and
  * unsigned. Only equal keys have equal encodings, and none is a prefix of another, so encodings can be concatenated. They
  * cannot be decoded, and are never part of a snapshot. {@link #compare} gives the same order without encoding the common
  * types.
@@ -121,18 +121,18 @@ public final class SortKeys {
      *
      * @throws IllegalArgumentException if the key, or a part of it, has a type that is not allowed for keys
      */
-    public static byte[] toBytes(@Nullable Object key) {
+    static byte[] toBytes(@Nullable Object key) {
         var out = new BytesOut(32, BytesOut.MAX_BYTES);
         encode(key, out);
         return out.toBytes();
     }
 
     /**
-     * Appends the byte form of a key. Its first byte is neither 0 nor 255.
+     * Appends the byte form of a key. Its first byte is higher than {@link #END}.
      *
      * @throws IllegalArgumentException if the key, or a part of it, has a type that is not allowed for keys
      */
-    public static void encode(@Nullable Object key, BytesOut out) {
+    private static void encode(@Nullable Object key, BytesOut out) {
         switch (key) {
             case null -> out.writeByte(NULL);
             case Long number -> number(LONG, number, out);
@@ -221,7 +221,7 @@ public final class SortKeys {
     }
 
     /** Appends a number in one to nine bytes that sort like it: its sign and length, and then its significant bytes. */
-    public static void encodeLong(long number, BytesOut out) {
+    private static void encodeLong(long number, BytesOut out) {
         int length = (Long.SIZE + 7 - Long.numberOfLeadingZeros(number < 0 ? ~number : number)) / Byte.SIZE;
         out.writeByte(number < 0 ? 0x7f - length : 0x80 + length);
         for (int i = length - 1; i >= 0; i--) {

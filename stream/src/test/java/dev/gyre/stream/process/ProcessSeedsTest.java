@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.KeyedStream;
+import dev.gyre.stream.TimeOrdered;
 import dev.gyre.stream.api.CoProcessFunction;
+import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.ListState;
 import dev.gyre.stream.api.MapState;
 import dev.gyre.stream.api.ProcessContext;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -57,6 +60,13 @@ class ProcessSeedsTest {
         SeededJob.collect(
                 "sums", left.keyLocal("parity", event -> event.id() % 2).process("sum", new WindowSums()));
         SeededJob.collect("difference", left.process("compare", right, new Difference()));
+    });
+
+    private static final SeededJob DIVERTING = new SeededJob(flow -> {
+        flow.types(Event.class);
+        Function<String, TimeOrdered<Long, Event>> input = side ->
+                keyed(flow, side).byTime().lateTo(late -> late.sink("late " + side, SeededJob.sink("late " + side)));
+        SeededJob.collect("delivered", input.apply("left").process("merge", input.apply("right"), new Merge()));
     });
 
     record Event(long key, long time, int id, int number) {}
@@ -135,6 +145,51 @@ class ProcessSeedsTest {
                             key -> List.of((long) ofKey(lefts, key, BY_ID).size()
                                     - ofKey(rights, key, BY_ID).size())));
         });
+    }
+
+    @Test
+    void eachRecordIsEitherDeliveredInOrderOrDivertedToTheLateStreamOfItsInput() {
+        var diverted = new AtomicInteger();
+        SeededJob.forEachSeed(getClass(), random -> {
+            var inputs = Map.of("left", events(random), "right", events(random));
+            var run = DIVERTING.newRun(random);
+            inputs.forEach((side, events) -> run.partition(side, 0, events));
+            run.finish();
+
+            var delivered =
+                    run.<Long, Keyed<String, Event>>outputByKey("delivered").values();
+            assertThat(delivered)
+                    .allSatisfy(own ->
+                            assertThat(own).map(each -> each.value().time).isSorted());
+            inputs.forEach((side, events) -> {
+                var all = new ArrayList<>(run.<Event>output("late " + side));
+                diverted.addAndGet(all.size());
+                delivered.stream()
+                        .flatMap(List::stream)
+                        .filter(each -> each.key().equals(side))
+                        .forEach(each -> all.add(each.value()));
+                assertThat(all.stream().sorted(BY_ID).toList()).isEqualTo(events);
+            });
+        });
+        assertThat(diverted).hasPositiveValue();
+    }
+
+    /** Emits each record with the name of its input. */
+    private static final class Merge implements CoProcessFunction<Long, Event, Event, Keyed<String, Event>> {
+        @Override
+        public List<StateSpec<?>> states() {
+            return List.of();
+        }
+
+        @Override
+        public void onLeft(Event event, ProcessContext<Long, Keyed<String, Event>> context) {
+            context.emit(new Keyed<>("left", event));
+        }
+
+        @Override
+        public void onRight(Event event, ProcessContext<Long, Keyed<String, Event>> context) {
+            context.emit(new Keyed<>("right", event));
+        }
     }
 
     /** Sums the numbers of each ten seconds. */
