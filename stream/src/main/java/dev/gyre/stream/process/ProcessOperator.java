@@ -422,7 +422,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
 
     @Override
     public final long time() {
-        return cursor.time;
+        return definition.hasTimestamps() ? cursor.time : NO_TIME; // a source may have given its records times anyway
     }
 
     @Override

@@ -301,6 +301,14 @@ class ProcessOperatorTest {
     }
 
     @Test
+    void withoutWatermarksTheFunctionSeesNoTimeButItsOutputKeepsThatOfTheSource() {
+        operator = create(Optional.empty(), false);
+        at(7, context -> context.emit(context.time() == Long.MIN_VALUE));
+
+        assertThat(output).containsExactly("true@7");
+    }
+
+    @Test
     void mistakesAreExplained() {
         assertThatThrownBy(() -> at(1, context -> context.state(StateSpec.list("other"))))
                 .hasMessageContaining("uses the state \"other\", which its function does not declare");
