@@ -29,6 +29,7 @@ open module dev.gyre.examples {
     exports dev.gyre.examples.sessions;
     exports dev.gyre.examples.sqlite;
     exports dev.gyre.examples.streamcount;
+    exports dev.gyre.examples.tables;
     exports dev.gyre.examples.txn;
     exports dev.gyre.examples.uniqueids;
     exports dev.gyre.examples.wordcount;

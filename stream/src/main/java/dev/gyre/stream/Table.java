@@ -104,7 +104,7 @@ public final class Table<K, V> {
      *
      * <pre>{@code
      * Table<String, String> statements =
-     *         customers.join("statements", totals, (customer, cents) -> customer.name() + " spent " + cents);
+     *         customers.join("statements", owed, (customer, cents) -> customer.name() + " owes " + cents);
      * }</pre>
      *
      * @param name the name of the state, which has the rows of both tables and of the result

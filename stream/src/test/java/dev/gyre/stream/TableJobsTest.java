@@ -1,0 +1,243 @@
+package dev.gyre.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.gyre.stream.api.Aggregate;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.Source;
+import dev.gyre.stream.api.Trigger;
+import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.metrics.OperatorMetrics;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tables and joins in whole jobs: late records, idle input, failures, state that is left over, and refusals. */
+@Timeout(60)
+class TableJobsTest {
+    private static final Duration TEN = Duration.ofNanos(10);
+    private static final Windows.Aligned TENS = Windows.tumbling(TEN);
+
+    private final BlockingQueue<Object> output = new LinkedBlockingQueue<>();
+    private final Sink<Object> sink = Sinks.forEach(output::add);
+
+    @TempDir
+    Path folder;
+
+    /** The operators under test. The records of both inputs are their own timestamps, and all have one key. */
+    private interface Operators extends BiFunction<KeyedStream<Long, Long>, KeyedStream<Long, Long>, KeyedStream<?, ?>> {}
+
+    private Job job(Source<Long> left, Source<Long> right, Operators operators) {
+        return Job.named("job", flow -> {
+            var lefts = flow.source("left", left).assignTimestamps(time -> time).inOrder();
+            var rights = flow.source("right", right).assignTimestamps(time -> time).inOrder();
+            lefts.union(rights).discard(); // some tests use one input only
+            operators.apply(lefts.keyBy("one", time -> 0L), rights.keyBy("one", time -> 0L))
+                    .map(String::valueOf)
+                    .sink("output", sink);
+        });
+    }
+
+    private Job job(List<Long> left, List<Long> right, Operators operators) {
+        return job(Sources.of(left), Sources.of(right), operators);
+    }
+
+    /** Runs a durable job to its end, and returns the metrics of the operator "it". */
+    private OperatorMetrics run(Job job) throws InterruptedException {
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).durableIn(folder))) {
+            running.awaitComplete();
+            return running.metrics().operators().stream()
+                    .filter(operator -> operator.operator().equals("it"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    /** Runs a job until its watermark is 99, and then again with the given further records. */
+    private OperatorMetrics runLate(List<Long> left, List<Long> right, Operators operators) throws InterruptedException {
+        run(job(List.of(100L), List.of(100L), operators));
+        output.clear();
+        Function<List<Long>, List<Long>> continued = more -> Stream.concat(Stream.of(100L), more.stream()).toList();
+        return run(job(continued.apply(left), continued.apply(right), operators));
+    }
+
+    private void label(String prefix, KeyedStream<Long, Long> late) {
+        late.map(time -> prefix + " " + time).sink(prefix, Sinks.forEach(output::add));
+    }
+
+    private KeyedStream<Long, String> divertingOuterJoin(Joined.Pairs<Long, Long, Long> pairs) {
+        return pairs.lateLeftTo(late -> label("late left", late))
+                .lateRightTo(late -> label("late right", late))
+                .fullOuter("it", (left, right) -> left.orElse(0L) + "+" + right.orElse(0L));
+    }
+
+    @Test
+    void outerIntervalJoinDivertsLateRecordsAndKeepsNothing() throws InterruptedException {
+        var join = runLate(
+                List.of(99L, 105L), List.of(98L), (left, right) -> divertingOuterJoin(left.join(right).within(TEN, TEN)));
+        assertThat(output).containsExactlyInAnyOrder("late left 99", "late right 98", "105+0");
+        assertThat(join.lateRecords()).isEqualTo(2);
+        assertThat(join.stateEntries()).contains(0L);
+    }
+
+    @Test
+    void outerWindowJoinTakesARecordWhileOneOfItsWindowsIsOpenAndKeepsNothing() throws InterruptedException {
+        var windows = Windows.sliding(TEN.multipliedBy(2), TEN);
+        var join = runLate(
+                List.of(95L), List.of(89L, 91L), (left, right) -> divertingOuterJoin(left.join(right).window(windows)));
+        assertThat(output).containsExactlyInAnyOrder("late right 89", "95+91");
+        assertThat(join.stateEntries()).contains(0L);
+    }
+
+    @Test
+    void lateRecordIsJoinedWithTheCurrentRow() throws InterruptedException {
+        var join = runLate(
+                List.of(50L), List.of(), (left, right) -> left.join("it", right.asTable("rows"), (l, r) -> l + "+" + r));
+        assertThat(output).containsExactly("50+100");
+        assertThat(join.lateRecords()).isEqualTo(1);
+    }
+
+    @Test
+    void lateUpdateOfATableCanBeDiverted() throws InterruptedException {
+        runLate(
+                List.of(50L),
+                List.of(),
+                (left, right) -> left.byTime().lateTo(late -> label("late", late)).asTable("it").changes());
+        assertThat(output).containsExactly("late 50");
+    }
+
+    @Test
+    void recordThatIsLateForATriggeredWindowIsCountedOnce() throws InterruptedException {
+        var windows = runLate(
+                List.of(50L),
+                List.of(),
+                (left, right) -> left.window(TENS).aggregate("it", Aggregate.count(), Trigger.everyRecords(1)).changes());
+        assertThat(output).isEmpty();
+        assertThat(windows.lateRecords()).isEqualTo(1);
+        assertThat(windows.stateEntries()).contains(0L);
+    }
+
+    @Test
+    void groupsLeaveNoStateBehind() throws InterruptedException {
+        var ranking = run(job(List.of(1L, 2L, 3L), List.of(), (left, right) -> left.asTable("rows")
+                .filter(time -> time < 3)
+                .groupBy("time", time -> time)
+                .top("it", 1, time -> time)
+                .changes()));
+        assertThat(output).containsExactlyInAnyOrder("+[1]", "-[1]", "+[2]", "-[2]");
+        assertThat(ranking.stateEntries()).contains(0L);
+    }
+
+    @Test
+    void outerJoinSkipsTheResultsThatFail() throws InterruptedException {
+        run(job(List.of(1L, 50L), List.of(2L), (left, right) -> left.join(right)
+                .window(TENS)
+                .onError()
+                .leftOuter("it", (l, r) -> l + "+" + r.orElseThrow())));
+        assertThat(output).containsExactly("1+2");
+    }
+
+    @Test
+    void unboundedJoinDivertsThePairsThatFail() throws InterruptedException {
+        run(job(List.of(6L), List.of(0L, 2L), (left, right) -> left.join(right)
+                .always()
+                .onError(failed -> failed.map(pair -> "failed " + pair.record()).sink("failed", Sinks.forEach(output::add)))
+                .with("it", (l, r) -> l / r)));
+        assertThat(output).containsExactlyInAnyOrder("failed 6=0", "3");
+    }
+
+    @Test
+    void lastUpdateReachesTheEndOfAChainOfTablesWhileTheSourceIsIdle() throws InterruptedException {
+        var updates = new GrowingSource<Long>(() -> 100, List.of("partition"));
+        var job = Job.named("job", flow -> flow.source("updates", updates)
+                .assignTimestamps(time -> time)
+                .idleAfter(Duration.ofMillis(10))
+                .inOrder()
+                .keyBy("time", time -> time)
+                .asTable("rows")
+                .groupBy("all", time -> 0L)
+                .count("count")
+                .changes()
+                .map(change -> change.row())
+                .sink("output", sink));
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+            long count = 0;
+            for (long time : List.of(10L, 20L, 5L, 30L)) {
+                updates.append("partition", List.of(time));
+                assertThat(output.take()).isEqualTo(++count);
+            }
+            assertThat(running.failure()).isEmpty();
+        }
+    }
+
+    @Test
+    void changedProgramIsRefusedIfItWouldMisreadTheState() throws InterruptedException {
+        Function<Integer, Operators> top = limit -> (left, right) ->
+                left.asTable("rows").groupBy("all", time -> 0L).top("it", limit, time -> time).changes();
+        var programs = new ArrayList<Operators>();
+        programs.add(top.apply(3));
+        programs.add((left, right) -> left.asTable("rows").groupBy("all", time -> 0L).bottom("it", 2, time -> time).changes());
+        programs.add((left, right) -> left.asTable("rows").groupBy("all", time -> 0L).count("it").changes());
+        var input = List.of(1L);
+        try (var running = LocalJob.start(job(input, input, top.apply(2)), LocalJob.Settings.workers(1).durableIn(folder))) {
+            running.awaitComplete();
+            assertThat(running.check(job(input, input, top.apply(2))).refusals()).isEmpty();
+            for (var program : programs) {
+                assertThat(running.check(job(input, input, program)).refusals())
+                        .singleElement()
+                        .satisfies(finding -> assertThat(finding.operator()).isEqualTo("it"));
+            }
+        }
+    }
+
+    @Test
+    void whatCannotWorkIsRefusedWhenTheJobIsBuilt() {
+        assertRefused("assignTimestamps(row -> 0)", (timed, untimed) -> timed.join("it", untimed.asTable("rows"), Long::sum));
+        assertRefused("needs event time", (timed, untimed) -> untimed.join("it", timed.asTable("rows"), Long::sum));
+        assertRefused(
+                "needs event time",
+                (timed, untimed) -> timed.asTable("a").join("it", untimed.asTable("b"), Long::sum).changes());
+        assertRefused(
+                "needs event time",
+                (timed, untimed) -> timed.values().union(untimed.values()).keyBy("one", time -> 0L).deduplicate("it"));
+        assertRefused("needs event time", (timed, untimed) -> untimed.byTime(Long::compare).deduplicate("it"));
+        assertRefused("needs event time", (timed, untimed) -> timed.join(untimed).window(TENS).leftOuter("it", (l, r) -> l));
+        assertRefused("join tables", (timed, untimed) -> timed.join(timed).always().leftOuter("it", (l, r) -> l));
+        assertRefused(
+                "no record is late",
+                (timed, untimed) -> timed.join(timed).always().lateLeftTo(late -> label("late", late)).with("it", Long::sum));
+        assertRefused(
+                "cannot divert failed pairs",
+                (timed, untimed) -> timed.join(timed).window(TENS).onError(failed -> {}).leftOuter("it", (l, r) -> l));
+        assertRefused("onError(…) cannot be used", (timed, untimed) -> timed.onError().asTable("it").changes());
+        assertRefused(
+                "both a trigger and an allowed lateness",
+                (timed, untimed) -> timed.window(TENS)
+                        .allowedLateness(TEN)
+                        .aggregate("it", Aggregate.count(), Trigger.every(TEN))
+                        .changes());
+        assertRefused("must not exceed the size", (timed, untimed) -> timed.countWindow("it", 2, 3, Aggregate.count()));
+        assertRefused("more than 1000 windows", (timed, untimed) -> timed.countWindow("it", 1001, 1, Aggregate.count()));
+        assertRefused("must be positive", (timed, untimed) -> timed.deduplicate("it", Duration.ZERO));
+    }
+
+    private static void assertRefused(String message, Operators operators) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Job.named("job", flow -> operators.apply(
+                        flow.source("timed", Sources.of(1L)).assignTimestamps(time -> time).inOrder().keyBy("one", time -> 0L),
+                        flow.source("untimed", Sources.of(1L)).keyBy("one", time -> 0L))))
+                .withMessageContaining(message);
+    }
+}
