@@ -30,7 +30,8 @@ import java.util.function.Predicate;
 
 /**
  * Two keyed streams that are being joined, as returned by {@link KeyedStream#join}. Choose a {@linkplain #window window
- * join}, an {@linkplain #within interval join} or {@linkplain #always no bound in time}, and then supply the join function with {@link Pairs#with}.
+ * join}, an {@linkplain #within interval join} or {@linkplain #always no bound in time}, and then supply the join
+ * function with {@link Pairs#with}.
  *
  * <pre>{@code
  * KeyedStream<Long, Duration> delays = orders.join(payments)
@@ -43,8 +44,8 @@ import java.util.function.Predicate;
  * inputs' watermarks. Records that wait for partners are kept in memory and in snapshots, with no limit on their
  * number, so both record types must be {@linkplain Job.Flow#types(Class[]) serializable}.
  *
- * <p>A job that resumes from a snapshot may narrow the bounds of an inner interval join. Wider bounds and other windows are
- * refused, because the records that they need may have been dropped.
+ * <p>A job that resumes from a snapshot may narrow the bounds of an inner interval join. Wider bounds and other windows
+ * are refused, because the records that they need may have been dropped.
  *
  * @param <K> the type of the keys
  * @param <T> the type of the left input's records
@@ -113,17 +114,18 @@ public final class Joined<K, T, U> {
     }
 
     /**
-     * Pairs every left record with every right record that has the same key, however far apart they are. A pair is emitted as
-     * soon as its second record arrives. The records need no timestamps; if they have some, a pair gets the later of the two.
-     * The pairs are the same in every run, although their order may differ.
+     * Pairs every left record with every right record that has the same key, however far apart they are. A pair is
+     * emitted as soon as its second record arrives. The records need no timestamps; if they have some, a pair gets the
+     * later of the two. The pairs are the same in every run, although their order may differ.
      *
      * <pre>{@code
-     * KeyedStream<Long, Long> paid = orders.join(payments).always().with("paid", (order, payment) -> payment.cents());
+     * KeyedStream<Long, Long> paid =
+     *         orders.join(payments).always().with("paid", (order, payment) -> payment.cents());
      * }</pre>
      *
-     * <p>All records of both inputs are kept forever, and must not be null. None is ever late, and none is ever known to be
-     * without a partner, so the result refuses {@code lateLeftTo}, {@code lateRightTo} and outer joins. For an outer join without
-     * a bound in time, use {@linkplain Table#leftJoin tables}.
+     * <p>All records of both inputs are kept forever, and must not be null. None is ever late, and none is ever known
+     * to be without a partner, so the result refuses {@code lateLeftTo}, {@code lateRightTo} and outer joins. For an
+     * outer join without a bound in time, use {@linkplain Table#leftJoin tables}.
      */
     public Pairs<K, T, U> always() {
         return pairs(new Unbounded());
@@ -265,7 +267,8 @@ public final class Joined<K, T, U> {
         }
 
         /**
-         * Completes the join like {@link #with}, and also applies {@code function} to each left record that has no partner.
+         * Completes the join like {@link #with}, and also applies {@code function} to each left record that has no
+         * partner.
          *
          * <pre>{@code
          * KeyedStream<Long, String> outcomes = orders.join(payments)
@@ -273,15 +276,16 @@ public final class Joined<K, T, U> {
          *         .leftOuter("outcomes", (order, payment) -> payment.isPresent() ? "paid" : "unpaid");
          * }</pre>
          *
-         * <p>Such a result is emitted when the watermark shows that no partner can come, or when the input ends, and is never
-         * revised. Its timestamp is the last that a partner could have had. In sliding windows, a record is emitted for each
-         * window in which it has no partner. Records must not be null.
+         * <p>Such a result is emitted when the watermark shows that no partner can come, or when the input ends, and is
+         * never revised. Its timestamp is the last that a partner could have had. In sliding windows, a record is
+         * emitted for each window in which it has no partner. Records must not be null.
          *
-         * <p>A job that resumes from a snapshot may change one outer join into another, but not into an inner join or back.
+         * <p>A job that resumes from a snapshot may change one outer join into another, but not into an inner join or
+         * back.
          *
          * @param name the name of the state; unique in the job
-         * @throws IllegalArgumentException after {@link Joined#always} or {@link #onError(Consumer)}, and in the cases of
-         *     {@link #with}
+         * @throws IllegalArgumentException after {@link Joined#always} or {@link #onError(Consumer)}, and in the cases
+         *     of {@link #with}
          */
         public <R> KeyedStream<K, R> leftOuter(String name, BiFunction<? super T, Optional<U>, ? extends R> function) {
             return outerJoin(

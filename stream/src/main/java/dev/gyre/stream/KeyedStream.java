@@ -589,16 +589,17 @@ public final class KeyedStream<K, T> {
 
     /**
      * Joins each record with the row that {@code table} has for its key at the record's own time, including changes at
-     * exactly that time. A record without a row produces no output, and a later change of the row does not revise a result.
+     * exactly that time. A record without a row produces no output, and a later change of the row does not revise a
+     * result.
      *
      * <pre>{@code
-     * KeyedStream<String, String> labels =
-     *         orders.join("labels", customers, (order, customer) -> order.id() + " to " + customer.city());
+     * KeyedStream<String, String> labels = orders.join(
+     *         "labels", customers, (order, customer) -> order.id() + " to " + customer.city());
      * }</pre>
      *
-     * <p>Records wait in the state until the watermarks of both inputs have reached them, so a table that rarely changes
-     * needs {@link Timestamps#idleAfter}. Give all rows of a finite table one early timestamp to have it loaded first. A late
-     * record is counted, and joined with the current row; {@link #byTime()} can divert it instead.
+     * <p>Records wait in the state until the watermarks of both inputs have reached them, so a table that rarely
+     * changes needs {@link Timestamps#idleAfter}. Give all rows of a finite table one early timestamp to have it loaded
+     * first. A late record is counted, and joined with the current row; {@link #byTime()} can divert it instead.
      *
      * @param name the name of the state; unique in the job
      * @throws IllegalArgumentException if the stream or the table has no timestamps
@@ -609,8 +610,8 @@ public final class KeyedStream<K, T> {
     }
 
     /**
-     * Joins each record with the row that {@code table} has for its key at the record's own time, or with an empty optional
-     * if there is none; otherwise like {@link #join(String, Table, BiFunction)}.
+     * Joins each record with the row that {@code table} has for its key at the record's own time, or with an empty
+     * optional if there is none; otherwise like {@link #join(String, Table, BiFunction)}.
      */
     public <V, R> KeyedStream<K, R> leftJoin(
             String name, Table<K, V> table, BiFunction<? super T, Optional<V>, ? extends R> function) {
@@ -621,12 +622,14 @@ public final class KeyedStream<K, T> {
      * Returns a table of the last record of each key.
      *
      * <pre>{@code
-     * Table<String, Customer> customers = registrations.keyBy("name", Customer::name).asTable("customers");
+     * Table<String, Customer> customers =
+     *         registrations.keyBy("name", Customer::name).asTable("customers");
      * }</pre>
      *
-     * <p>With timestamps, the last record is the one with the highest. A late record is counted, and replaces the row unless
-     * that is newer. Among equal timestamps, or without any, the last to arrive wins, which is repeatable if those records
-     * come from one partition. {@link #byTime(Comparator)} breaks ties otherwise, and can divert late records.
+     * <p>With timestamps, the last record is the one with the highest. A late record is counted, and replaces the row
+     * unless that is newer. Among equal timestamps, or without any, the last to arrive wins, which is repeatable if
+     * those records come from one partition. {@link #byTime(Comparator)} breaks ties otherwise, and can divert late
+     * records.
      *
      * @param name the name of the state; unique in the job
      */
@@ -635,57 +638,59 @@ public final class KeyedStream<K, T> {
     }
 
     /**
-     * Returns a table in which the last record of each key sets or deletes its row; otherwise like {@link #asTable(String)}.
-     * For a stream of changes, pass {@code Change::after}.
+     * Returns a table in which the last record of each key sets or deletes its row; otherwise like
+     * {@link #asTable(String)}. For a stream of changes, pass {@code Change::after}.
      *
      * <pre>{@code
      * Table<Long, Order> openOrders = updates.keyBy("id", Order::id)
      *         .asTable("open orders", order -> order.isOpen() ? Optional.of(order) : Optional.empty());
      * }</pre>
      *
-     * <p>A deletion is remembered for one day of event time. After that, a late record that is older brings the row back.
+     * <p>A deletion is remembered for one day of event time. After that, a late record that is older brings the row
+     * back.
      *
      * @param name the name of the state; unique in the job
      * @param toRow returns the row that a record stands for, or empty for a deletion
      */
     public <V> Table<K, V> asTable(String name, Function<? super T, Optional<V>> toRow) {
-        return new TableInput<>(this).asTable(name, toRow);
+        return new Table.Input<>(this).asTable(name, toRow);
     }
 
     /**
-     * Returns a table of the aggregate of all records of each key so far. Unlike {@link #fold}, this adds records in time
-     * order if they have timestamps, and its result can be joined and regrouped. Late records are counted, and added when they
-     * arrive. For ties, see {@link #byTime()}.
+     * Returns a table of the aggregate of all records of each key so far. Unlike {@link #fold}, this adds records in
+     * time order if they have timestamps, and its result can be joined and regrouped. Late records are counted, and
+     * added when they arrive. For ties, see {@link #byTime()}.
      *
      * <pre>{@code
      * Table<String, Long> orderCounts = orders.aggregate("orders per customer", Aggregate.count());
      * }</pre>
      *
      * @param name the name of the state; unique in the job
-     * @param aggregate its {@code merge} is never called. The job must be able to serialize its accumulator and its result,
-     *     which must not be null
+     * @param aggregate its {@code merge} is never called. The job must be able to serialize its accumulator and its
+     *     result, which must not be null
      */
     public <A, R> Table<K, R> aggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new TableInput<>(this).aggregate(name, aggregate);
+        return new Table.Input<>(this).aggregate(name, aggregate);
     }
 
     /**
-     * Returns a stream of the first record of each key: the one with the lowest timestamp or, without timestamps, the first to
-     * arrive. Keys are remembered forever. A late record is counted, and passed on if its key is new. For ties, see
-     * {@link #byTime()}; for the last record of each key, {@link #asTable(String)}.
+     * Returns a stream of the first record of each key: the one with the lowest timestamp or, without timestamps, the
+     * first to arrive. Keys are remembered forever. A late record is counted, and passed on if its key is new. For
+     * ties, see {@link #byTime()}; for the last record of each key, {@link #asTable(String)}.
      *
      * @param name the name of the state; unique in the job
      */
     public KeyedStream<K, T> deduplicate(String name) {
-        return new TableInput<>(this).deduplicate(name, Optional.empty());
+        return new Table.Input<>(this).deduplicate(name, Optional.empty());
     }
 
     /**
-     * Passes on a record, and drops the records of its key that follow less than {@code timeToLive} after it; otherwise like
-     * {@link #deduplicate(String)}. Dropped records do not extend that time.
+     * Passes on a record, and drops the records of its key that follow less than {@code timeToLive} after it; otherwise
+     * like {@link #deduplicate(String)}. Dropped records do not extend that time.
      *
      * <pre>{@code
-     * KeyedStream<Long, Order> once = updates.keyBy("id", Order::id).deduplicate("once", Duration.ofHours(1));
+     * KeyedStream<Long, Order> once =
+     *         updates.keyBy("id", Order::id).deduplicate("once", Duration.ofHours(1));
      * }</pre>
      *
      * @param name the name of the state; unique in the job
@@ -696,25 +701,26 @@ public final class KeyedStream<K, T> {
     }
 
     /**
-     * Emits the aggregate of a key's last {@code size} records after every {@code slide} of its records. If the two are equal,
-     * the windows are tumbling. Otherwise they overlap, and the first ones have fewer than {@code size} records.
+     * Emits the aggregate of a key's last {@code size} records after every {@code slide} of its records. If the two are
+     * equal, the windows are tumbling. Otherwise they overlap, and the first ones have fewer than {@code size} records.
      *
      * <pre>{@code
-     * KeyedStream<String, List<Order>> lastThree = orders.countWindow("last three", 3, 1, Aggregate.toList());
+     * KeyedStream<String, List<Order>> lastThree =
+     *         orders.countWindow("last three", 3, 1, Aggregate.toList());
      * }</pre>
      *
-     * <p>Records are counted in time order if they have timestamps, and a result has the timestamp of its last record. Late
-     * records take their place when they arrive. For ties, see {@link #byTime()}. Records after the last full slide stay in
-     * the state when the input ends.
+     * <p>Records are counted in time order if they have timestamps, and a result has the timestamp of its last record.
+     * Late records take their place when they arrive. For ties, see {@link #byTime()}. Records after the last full
+     * slide stay in the state when the input ends.
      *
      * @param name the name of the state; unique in the job
      * @param aggregate its {@code merge} is never called: a record is added to each of its windows
-     * @throws IllegalArgumentException if {@code slide} is not positive or exceeds {@code size}, or if a record would be in
-     *     more than {@value Windows.Aligned#MAX_OVERLAP} windows
+     * @throws IllegalArgumentException if {@code slide} is not positive or exceeds {@code size}, or if a record would
+     *     be in more than {@value Windows.Aligned#MAX_OVERLAP} windows
      */
     public <A, R> KeyedStream<K, R> countWindow(
             String name, int size, int slide, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new TableInput<>(this).countWindow(name, size, slide, aggregate);
+        return new Table.Input<>(this).countWindow(name, size, slide, aggregate);
     }
 
     /**

@@ -196,24 +196,26 @@ public final class Windowed<K, T> {
     }
 
     /**
-     * Aggregates the records of each key and window, with early results whenever {@code trigger} asks for one. The result is a
-     * table with one row for each key and start of a window. Each early result updates that row, and the last update, when the
-     * window closes, is marked as {@linkplain WindowUpdate#isFinal final}. Rows are never deleted.
+     * Aggregates the records of each key and window, with early results whenever {@code trigger} asks for one. The
+     * result is a table with one row for each key and start of a window. Each early result updates that row, and the
+     * last update, when the window closes, is marked as {@linkplain WindowUpdate#isFinal final}. Rows are never
+     * deleted.
      *
      * <pre>{@code
-     * Table<SubKey<String, Long>, WindowUpdate<Long>> today = orders.window(Windows.tumbling(Duration.ofDays(1)))
+     * Table<SubKey<String, Long>, WindowUpdate<Long>> today = orders.window(
+     *                 Windows.tumbling(Duration.ofDays(1)))
      *         .aggregate("orders today", Aggregate.count(), Trigger.every(Duration.ofMinutes(1)));
      * }</pre>
      *
      * <p>Records wait for the watermark and are added in time order, so early results do not depend on how the input
      * interleaves, except for the order of equal timestamps. {@link Aggregate#merge} is never called. A record that the
-     * watermark has passed is counted as late. It is still added to those of its windows that are open, unless {@link #lateTo}
-     * diverts it, but it cannot start a session or move the start of one.
+     * watermark has passed is counted as late. It is still added to those of its windows that are open, unless
+     * {@link #lateTo} diverts it, but it cannot start a session or move the start of one.
      *
      * @param name the name of the state; unique in the job
      * @param <R> the type of the result, which the job must be able to serialize
-     * @throws IllegalArgumentException after {@link #allowedLateness} or {@link KeyedStream#onError()}, and in the cases of
-     *     {@link #aggregate(String, Aggregate)}
+     * @throws IllegalArgumentException after {@link #allowedLateness} or {@link KeyedStream#onError()}, and in the
+     *     cases of {@link #aggregate(String, Aggregate)}
      */
     public <A, R> Table<SubKey<K, Long>, WindowUpdate<R>> aggregate(
             String name, Aggregate<? super T, A, ? extends R> aggregate, Trigger<? super T> trigger) {
@@ -223,7 +225,7 @@ public final class Windowed<K, T> {
                             + " result for a window is final: wait longer with maxOutOfOrderness(…) instead");
         }
         stream.graph().registerType(TriggeredWindows.OpenWindow.class);
-        var input = new TableInput<>(lateHandler.map(stream.byTime()::lateTo).orElseGet(stream::byTime));
+        var input = new Table.Input<>(lateHandler.map(stream.byTime()::lateTo).orElseGet(stream::byTime));
         KeyedStream<K, Change<WindowUpdate<R>>> updates = input.process(
                 name,
                 WindowDeclarations.withTrigger(definition.declaration),

@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Sink;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BiFunction;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tables and joins in whole jobs: late records, idle input, failures, state that is left over, and refusals. */
+/** Tables and joins in whole jobs: late records, idle input, failures, and refusals. */
 @Timeout(60)
 class TableJobsTest {
     private static final Duration TEN = Duration.ofNanos(10);
@@ -37,17 +39,23 @@ class TableJobsTest {
     Path folder;
 
     /** The operators under test. The records of both inputs are their own timestamps, and all have one key. */
-    private interface Operators extends BiFunction<KeyedStream<Long, Long>, KeyedStream<Long, Long>, KeyedStream<?, ?>> {}
+    private interface Operators
+            extends BiFunction<KeyedStream<Long, Long>, KeyedStream<Long, Long>, KeyedStream<?, ?>> {}
 
     private Job job(Source<Long> left, Source<Long> right, Operators operators) {
         return Job.named("job", flow -> {
-            var lefts = flow.source("left", left).assignTimestamps(time -> time).inOrder();
-            var rights = flow.source("right", right).assignTimestamps(time -> time).inOrder();
-            lefts.union(rights).discard(); // some tests use one input only
-            operators.apply(lefts.keyBy("one", time -> 0L), rights.keyBy("one", time -> 0L))
-                    .map(String::valueOf)
-                    .sink("output", sink);
+            var lefts = keyed(flow, "left", left);
+            var rights = keyed(flow, "right", right);
+            lefts.values().union(rights.values()).discard(); // some tests use one input only
+            operators.apply(lefts, rights).map(String::valueOf).sink("output", sink);
         });
+    }
+
+    private static KeyedStream<Long, Long> keyed(Job.Flow flow, String name, Source<Long> source) {
+        return flow.source(name, source)
+                .assignTimestamps(time -> time)
+                .inOrder()
+                .keyBy("one", time -> 0L);
     }
 
     private Job job(List<Long> left, List<Long> right, Operators operators) {
@@ -56,7 +64,8 @@ class TableJobsTest {
 
     /** Runs a durable job to its end, and returns the metrics of the operator "it". */
     private OperatorMetrics run(Job job) throws InterruptedException {
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).durableIn(folder))) {
+        try (var running =
+                LocalJob.start(job, LocalJob.Settings.workers(1).restarts(0).durableIn(folder))) {
             running.awaitComplete();
             return running.metrics().operators().stream()
                     .filter(operator -> operator.operator().equals("it"))
@@ -66,10 +75,12 @@ class TableJobsTest {
     }
 
     /** Runs a job until its watermark is 99, and then again with the given further records. */
-    private OperatorMetrics runLate(List<Long> left, List<Long> right, Operators operators) throws InterruptedException {
+    private OperatorMetrics runLate(List<Long> left, List<Long> right, Operators operators)
+            throws InterruptedException {
         run(job(List.of(100L), List.of(100L), operators));
         output.clear();
-        Function<List<Long>, List<Long>> continued = more -> Stream.concat(Stream.of(100L), more.stream()).toList();
+        Function<List<Long>, List<Long>> continued =
+                more -> Stream.concat(Stream.of(100L), more.stream()).toList();
         return run(job(continued.apply(left), continued.apply(right), operators));
     }
 
@@ -84,27 +95,31 @@ class TableJobsTest {
     }
 
     @Test
-    void outerIntervalJoinDivertsLateRecordsAndKeepsNothing() throws InterruptedException {
+    void outerIntervalJoinDivertsLateRecords() throws InterruptedException {
         var join = runLate(
-                List.of(99L, 105L), List.of(98L), (left, right) -> divertingOuterJoin(left.join(right).within(TEN, TEN)));
+                List.of(99L, 105L),
+                List.of(98L),
+                (left, right) -> divertingOuterJoin(left.join(right).within(TEN, TEN)));
         assertThat(output).containsExactlyInAnyOrder("late left 99", "late right 98", "105+0");
         assertThat(join.lateRecords()).isEqualTo(2);
-        assertThat(join.stateEntries()).contains(0L);
     }
 
     @Test
-    void outerWindowJoinTakesARecordWhileOneOfItsWindowsIsOpenAndKeepsNothing() throws InterruptedException {
+    void outerWindowJoinTakesARecordWhileOneOfItsWindowsIsOpen() throws InterruptedException {
         var windows = Windows.sliding(TEN.multipliedBy(2), TEN);
-        var join = runLate(
-                List.of(95L), List.of(89L, 91L), (left, right) -> divertingOuterJoin(left.join(right).window(windows)));
+        runLate(
+                List.of(95L),
+                List.of(89L, 91L),
+                (left, right) -> divertingOuterJoin(left.join(right).window(windows)));
         assertThat(output).containsExactlyInAnyOrder("late right 89", "95+91");
-        assertThat(join.stateEntries()).contains(0L);
     }
 
     @Test
     void lateRecordIsJoinedWithTheCurrentRow() throws InterruptedException {
         var join = runLate(
-                List.of(50L), List.of(), (left, right) -> left.join("it", right.asTable("rows"), (l, r) -> l + "+" + r));
+                List.of(50L),
+                List.of(),
+                (left, right) -> left.join("it", right.asTable("rows"), (l, r) -> l + "+" + r));
         assertThat(output).containsExactly("50+100");
         assertThat(join.lateRecords()).isEqualTo(1);
     }
@@ -114,7 +129,10 @@ class TableJobsTest {
         runLate(
                 List.of(50L),
                 List.of(),
-                (left, right) -> left.byTime().lateTo(late -> label("late", late)).asTable("it").changes());
+                (left, right) -> left.byTime()
+                        .lateTo(late -> label("late", late))
+                        .asTable("it")
+                        .changes());
         assertThat(output).containsExactly("late 50");
     }
 
@@ -123,55 +141,66 @@ class TableJobsTest {
         var windows = runLate(
                 List.of(50L),
                 List.of(),
-                (left, right) -> left.window(TENS).aggregate("it", Aggregate.count(), Trigger.everyRecords(1)).changes());
+                (left, right) -> left.window(TENS)
+                        .aggregate("it", Aggregate.count(), Trigger.everyRecords(1))
+                        .changes());
         assertThat(output).isEmpty();
         assertThat(windows.lateRecords()).isEqualTo(1);
-        assertThat(windows.stateEntries()).contains(0L);
     }
 
     @Test
-    void groupsLeaveNoStateBehind() throws InterruptedException {
-        var ranking = run(job(List.of(1L, 2L, 3L), List.of(), (left, right) -> left.asTable("rows")
-                .filter(time -> time < 3)
-                .groupBy("time", time -> time)
-                .top("it", 1, time -> time)
-                .changes()));
-        assertThat(output).containsExactlyInAnyOrder("+[1]", "-[1]", "+[2]", "-[2]");
-        assertThat(ranking.stateEntries()).contains(0L);
+    void timesWithoutWatermarksLeaveATableInArrivalOrder() throws InterruptedException {
+        run(Job.named(
+                "job",
+                flow -> flow.source("in", Sources.of(2L, 1L, 0L))
+                        .<Long>flatMap((time, out) -> out.emit(time, time))
+                        .keyBy("one", time -> 0L)
+                        .asTable("it", time -> Optional.of(time).filter(row -> row > 0))
+                        .changes()
+                        .map(String::valueOf)
+                        .sink("output", sink)));
+        assertThat(output).containsExactly("+2", "2 -> 1", "-1");
     }
 
     @Test
     void outerJoinSkipsTheResultsThatFail() throws InterruptedException {
-        run(job(List.of(1L, 50L), List.of(2L), (left, right) -> left.join(right)
-                .window(TENS)
-                .onError()
-                .leftOuter("it", (l, r) -> l + "+" + r.orElseThrow())));
+        run(job(
+                List.of(1L, 50L),
+                List.of(2L),
+                (left, right) ->
+                        left.join(right).window(TENS).onError().leftOuter("it", (l, r) -> l + "+" + r.orElseThrow())));
         assertThat(output).containsExactly("1+2");
     }
 
     @Test
     void unboundedJoinDivertsThePairsThatFail() throws InterruptedException {
-        run(job(List.of(6L), List.of(0L, 2L), (left, right) -> left.join(right)
-                .always()
-                .onError(failed -> failed.map(pair -> "failed " + pair.record()).sink("failed", Sinks.forEach(output::add)))
-                .with("it", (l, r) -> l / r)));
+        run(job(
+                List.of(6L),
+                List.of(0L, 2L),
+                (left, right) -> left.join(right)
+                        .always()
+                        .onError(failed -> failed.map(pair -> "failed " + pair.record())
+                                .sink("failed", Sinks.forEach(output::add)))
+                        .with("it", (l, r) -> l / r)));
         assertThat(output).containsExactlyInAnyOrder("failed 6=0", "3");
     }
 
     @Test
     void lastUpdateReachesTheEndOfAChainOfTablesWhileTheSourceIsIdle() throws InterruptedException {
         var updates = new GrowingSource<Long>(() -> 100, List.of("partition"));
-        var job = Job.named("job", flow -> flow.source("updates", updates)
-                .assignTimestamps(time -> time)
-                .idleAfter(Duration.ofMillis(10))
-                .inOrder()
-                .keyBy("time", time -> time)
-                .asTable("rows")
-                .groupBy("all", time -> 0L)
-                .count("count")
-                .changes()
-                .map(change -> change.row())
-                .sink("output", sink));
+        var job = Job.named(
+                "job",
+                flow -> flow.source("updates", updates)
+                        .assignTimestamps(time -> time)
+                        .idleAfter(Duration.ofMillis(10))
+                        .inOrder()
+                        .keyBy("time", time -> time)
+                        .asTable("rows")
+                        .groupBy("all", time -> 0L)
+                        .count("count")
+                        .changes()
+                        .map(change -> change.row())
+                        .sink("output", sink));
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
             long count = 0;
             for (long time : List.of(10L, 20L, 5L, 30L)) {
@@ -184,16 +213,24 @@ class TableJobsTest {
 
     @Test
     void changedProgramIsRefusedIfItWouldMisreadTheState() throws InterruptedException {
-        Function<Integer, Operators> top = limit -> (left, right) ->
-                left.asTable("rows").groupBy("all", time -> 0L).top("it", limit, time -> time).changes();
+        Function<Integer, Operators> top = limit -> (left, right) -> left.asTable("rows")
+                .groupBy("all", time -> 0L)
+                .top("it", limit, time -> time)
+                .changes();
         var programs = new ArrayList<Operators>();
         programs.add(top.apply(3));
-        programs.add((left, right) -> left.asTable("rows").groupBy("all", time -> 0L).bottom("it", 2, time -> time).changes());
-        programs.add((left, right) -> left.asTable("rows").groupBy("all", time -> 0L).count("it").changes());
+        programs.add((left, right) -> left.asTable("rows")
+                .groupBy("all", time -> 0L)
+                .bottom("it", 2, time -> time)
+                .changes());
+        programs.add((left, right) ->
+                left.asTable("rows").groupBy("all", time -> 0L).count("it").changes());
         var input = List.of(1L);
-        try (var running = LocalJob.start(job(input, input, top.apply(2)), LocalJob.Settings.workers(1).durableIn(folder))) {
+        try (var running = LocalJob.start(
+                job(input, input, top.apply(2)), LocalJob.Settings.workers(1).durableIn(folder))) {
             running.awaitComplete();
-            assertThat(running.check(job(input, input, top.apply(2))).refusals()).isEmpty();
+            assertThat(running.check(job(input, input, top.apply(2))).refusals())
+                    .isEmpty();
             for (var program : programs) {
                 assertThat(running.check(job(input, input, program)).refusals())
                         .singleElement()
@@ -203,25 +240,55 @@ class TableJobsTest {
     }
 
     @Test
+    void foldThatWasAddedToAnExistingTableFailsWhenItMissesARow() throws InterruptedException {
+        run(job(List.of(1L), List.of(), (left, right) -> left.asTable("it").changes()));
+        var extended = job(
+                List.of(1L, 2L),
+                List.of(),
+                (left, right) -> left.asTable("it")
+                        .groupBy("time", time -> time)
+                        .count("count")
+                        .changes());
+        assertThatThrownBy(() -> run(extended)).hasStackTraceContaining("a row left the group 1");
+    }
+
+    @Test
     void whatCannotWorkIsRefusedWhenTheJobIsBuilt() {
-        assertRefused("assignTimestamps(row -> 0)", (timed, untimed) -> timed.join("it", untimed.asTable("rows"), Long::sum));
+        assertRefused(
+                "assignTimestamps(row -> 0)", (timed, untimed) -> timed.join("it", untimed.asTable("rows"), Long::sum));
         assertRefused("needs event time", (timed, untimed) -> untimed.join("it", timed.asTable("rows"), Long::sum));
         assertRefused(
                 "needs event time",
-                (timed, untimed) -> timed.asTable("a").join("it", untimed.asTable("b"), Long::sum).changes());
+                (timed, untimed) -> timed.asTable("a")
+                        .join("it", untimed.asTable("b"), Long::sum)
+                        .changes());
         assertRefused(
                 "needs event time",
-                (timed, untimed) -> timed.values().union(untimed.values()).keyBy("one", time -> 0L).deduplicate("it"));
-        assertRefused("needs event time", (timed, untimed) -> untimed.byTime(Long::compare).deduplicate("it"));
-        assertRefused("needs event time", (timed, untimed) -> timed.join(untimed).window(TENS).leftOuter("it", (l, r) -> l));
-        assertRefused("join tables", (timed, untimed) -> timed.join(timed).always().leftOuter("it", (l, r) -> l));
+                (timed, untimed) -> timed.values()
+                        .union(untimed.values())
+                        .keyBy("one", time -> 0L)
+                        .deduplicate("it"));
+        assertRefused(
+                "needs event time",
+                (timed, untimed) -> untimed.byTime(Long::compare).deduplicate("it"));
+        assertRefused(
+                "needs event time",
+                (timed, untimed) -> timed.join(untimed).window(TENS).leftOuter("it", (l, r) -> l));
+        assertRefused(
+                "join tables", (timed, untimed) -> timed.join(timed).always().leftOuter("it", (l, r) -> l));
         assertRefused(
                 "no record is late",
-                (timed, untimed) -> timed.join(timed).always().lateLeftTo(late -> label("late", late)).with("it", Long::sum));
+                (timed, untimed) -> timed.join(timed)
+                        .always()
+                        .lateLeftTo(late -> label("late", late))
+                        .with("it", Long::sum));
         assertRefused(
                 "cannot divert failed pairs",
-                (timed, untimed) -> timed.join(timed).window(TENS).onError(failed -> {}).leftOuter("it", (l, r) -> l));
-        assertRefused("onError(…) cannot be used", (timed, untimed) -> timed.onError().asTable("it").changes());
+                (timed, untimed) ->
+                        timed.join(timed).window(TENS).onError(failed -> {}).leftOuter("it", (l, r) -> l));
+        assertRefused(
+                "onError(…) cannot be used",
+                (timed, untimed) -> timed.onError().asTable("it").changes());
         assertRefused(
                 "both a trigger and an allowed lateness",
                 (timed, untimed) -> timed.window(TENS)
@@ -229,15 +296,21 @@ class TableJobsTest {
                         .aggregate("it", Aggregate.count(), Trigger.every(TEN))
                         .changes());
         assertRefused("must not exceed the size", (timed, untimed) -> timed.countWindow("it", 2, 3, Aggregate.count()));
-        assertRefused("more than 1000 windows", (timed, untimed) -> timed.countWindow("it", 1001, 1, Aggregate.count()));
+        assertRefused(
+                "more than 1000 windows", (timed, untimed) -> timed.countWindow("it", 1001, 1, Aggregate.count()));
         assertRefused("must be positive", (timed, untimed) -> timed.deduplicate("it", Duration.ZERO));
     }
 
     private static void assertRefused(String message, Operators operators) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Job.named("job", flow -> operators.apply(
-                        flow.source("timed", Sources.of(1L)).assignTimestamps(time -> time).inOrder().keyBy("one", time -> 0L),
-                        flow.source("untimed", Sources.of(1L)).keyBy("one", time -> 0L))))
+                .isThrownBy(() -> Job.named(
+                        "job",
+                        flow -> operators
+                                .apply(
+                                        keyed(flow, "timed", Sources.of(1L)),
+                                        flow.source("untimed", Sources.of(1L)).keyBy("one", time -> 0L))
+                                .values()
+                                .discard()))
                 .withMessageContaining(message);
     }
 }

@@ -43,12 +43,15 @@ class TablesExamplesTest {
 
     private static Table<String, Customer> customers(Job.Flow flow) {
         var registrations = registrations(flow);
-        Table<String, Customer> customers = registrations.keyBy("name", Customer::name).asTable("customers");
+        Table<String, Customer> customers =
+                registrations.keyBy("name", Customer::name).asTable("customers");
         return customers;
     }
 
     private static Stream<Order> updates(Job.Flow flow) {
-        return flow.source("updates", Sources.of(ORDERS)).assignMillis(order -> 1000 * order.second()).inOrder();
+        return flow.source("updates", Sources.of(ORDERS))
+                .assignMillis(order -> 1000 * order.second())
+                .inOrder();
     }
 
     private static KeyedStream<String, Order> byCustomer(Job.Flow flow) {
@@ -85,7 +88,8 @@ class TablesExamplesTest {
     void customerWhoMovesIsCountedInTheNewCity() throws InterruptedException {
         assertThat(run(flow -> {
                     var customers = customers(flow);
-                    Table<String, Long> perCity = customers.groupBy("city", Customer::city).count("customers per city");
+                    Table<String, Long> perCity =
+                            customers.groupBy("city", Customer::city).count("customers per city");
                     Stream<String> lines = perCity.changes().entries().map(city -> city.key() + ": " + city.value());
                     return lines;
                 }))
@@ -97,8 +101,8 @@ class TablesExamplesTest {
         assertThat(run(flow -> {
                     var customers = customers(flow);
                     var orders = byCustomer(flow);
-                    KeyedStream<String, String> labels =
-                            orders.join("labels", customers, (order, customer) -> order.id() + " to " + customer.city());
+                    KeyedStream<String, String> labels = orders.join(
+                            "labels", customers, (order, customer) -> order.id() + " to " + customer.city());
                     return labels.values();
                 }))
                 .containsExactly("1 to Oslo", "2 to Rome", "1 to Rome");
@@ -108,9 +112,13 @@ class TablesExamplesTest {
     void finiteTableWithOneEarlyTimestampIsLoadedFirst() throws InterruptedException {
         assertThat(run(flow -> {
                     var file = flow.source("file", Sources.of(CUSTOMERS));
-                    Table<String, Customer> customers =
-                            file.assignTimestamps(row -> 0).inOrder().keyBy("name", Customer::name).asTable("customers");
-                    return byCustomer(flow).join("cities", customers, (order, customer) -> customer.city()).values();
+                    Table<String, Customer> customers = file.assignTimestamps(row -> 0)
+                            .inOrder()
+                            .keyBy("name", Customer::name)
+                            .asTable("customers");
+                    return byCustomer(flow)
+                            .join("cities", customers, (order, customer) -> customer.city())
+                            .values();
                 }))
                 .containsExactly("Rome", "Rome", "Rome");
     }
@@ -136,7 +144,10 @@ class TablesExamplesTest {
                     var customers = customers(flow);
                     var openOrders = openOrders(flow);
                     Table<Long, String> deliveries = openOrders.join(
-                            "deliveries", customers, Order::customer, (order, customer) -> order.id() + " to " + customer.city());
+                            "deliveries",
+                            customers,
+                            Order::customer,
+                            (order, customer) -> order.id() + " to " + customer.city());
                     return deliveries.changes().values();
                 }))
                 .containsExactlyInAnyOrder("+1 to Oslo", "1 to Oslo -> 1 to Rome", "+2 to Rome", "-1 to Rome");
@@ -171,7 +182,8 @@ class TablesExamplesTest {
     void repeatedOrderIsDropped() throws InterruptedException {
         assertThat(run(flow -> {
                     var updates = updates(flow);
-                    KeyedStream<Long, Order> once = updates.keyBy("id", Order::id).deduplicate("once", Duration.ofHours(1));
+                    KeyedStream<Long, Order> once =
+                            updates.keyBy("id", Order::id).deduplicate("once", Duration.ofHours(1));
                     return once.map(Order::second).values();
                 }))
                 .containsExactlyInAnyOrder("10", "40");
@@ -197,7 +209,8 @@ class TablesExamplesTest {
     void countWindowSlidesByOneOrder() throws InterruptedException {
         assertThat(run(flow -> {
                     var orders = byCustomer(flow);
-                    KeyedStream<String, List<Order>> lastThree = orders.countWindow("last three", 3, 1, Aggregate.toList());
+                    KeyedStream<String, List<Order>> lastThree =
+                            orders.countWindow("last three", 3, 1, Aggregate.toList());
                     return lastThree.map(TablesExamplesTest::ids).values();
                 }))
                 .containsExactly("[1]", "[1, 2]", "[1, 2, 1]");
@@ -207,9 +220,13 @@ class TablesExamplesTest {
     void dayIsReportedEveryMinuteAndAtItsEnd() throws InterruptedException {
         assertThat(run(flow -> {
                     var orders = byCustomer(flow);
-                    Table<SubKey<String, Long>, WindowUpdate<Long>> today = orders.window(Windows.tumbling(Duration.ofDays(1)))
+                    Table<SubKey<String, Long>, WindowUpdate<Long>> today = orders.window(
+                                    Windows.tumbling(Duration.ofDays(1)))
                             .aggregate("orders today", Aggregate.count(), Trigger.every(Duration.ofMinutes(1)));
-                    return today.changes().map(change -> change.row().value() + " " + change.row().isFinal()).values();
+                    return today.changes()
+                            .map(change ->
+                                    change.row().value() + " " + change.row().isFinal())
+                            .values();
                 }))
                 .containsExactly("2 false", "3 false", "3 true");
     }
@@ -231,8 +248,10 @@ class TablesExamplesTest {
     void unboundedJoinNeedsNoTimestamps() throws InterruptedException {
         assertThat(run(flow -> {
                     var orders = flow.source("orders", Sources.of(ORDERS)).keyBy("id", Order::id);
-                    var payments = flow.source("payments", Sources.of(new Payment(0, 2, 250))).keyBy("order", Payment::order);
-                    KeyedStream<Long, Long> paid = orders.join(payments).always().with("paid", (order, payment) -> payment.cents());
+                    var payments = flow.source("payments", Sources.of(new Payment(0, 2, 250)))
+                            .keyBy("order", Payment::order);
+                    KeyedStream<Long, Long> paid =
+                            orders.join(payments).always().with("paid", (order, payment) -> payment.cents());
                     return paid.values();
                 }))
                 .containsExactly("250");

@@ -29,8 +29,12 @@ public final class Enrichment {
                     .assignMillis(Order::millis)
                     .inOrder()
                     .keyBy("item", Order::item)
-                    .leftJoin("billed", prices, (order, price) -> order.quantity() + " " + order.item() + ": "
-                            + price.map(each -> each.cents() * order.quantity() + " cents").orElse("no price"))
+                    .leftJoin(
+                            "billed",
+                            prices,
+                            (order, price) -> order.quantity() + " " + order.item() + ": "
+                                    + price.map(each -> each.cents() * order.quantity() + " cents")
+                                            .orElse("no price"))
                     .sink("bills", bills);
         });
     }

@@ -32,7 +32,9 @@ public final class Leaderboard {
                     .mapWithKey(Standing::new)
                     .groupBy("board", standing -> "all")
                     .top("leaders", 3, Standing::points)
-                    .map(leaders -> leaders.stream().map(one -> one.player() + " " + one.points()).toList())
+                    .map(leaders -> leaders.stream()
+                            .map(one -> one.player() + " " + one.points())
+                            .toList())
                     .changes()
                     .map(change -> String.join(", ", change.row()))
                     .sink("boards", boards);

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The result of {@link Aggregate#top}. Its accumulator is an immutable list, which is cheap to snapshot and to emit. */
+/**
+ * The result of {@link Aggregate#top}. Its accumulator is an immutable list, which is cheap to snapshot and to emit.
+ */
 record TopAggregate<T>(int limit, Comparator<? super T> order) implements Aggregate<T, List<T>, List<T>> {
     TopAggregate {
         if (limit <= 0) {
@@ -26,9 +28,9 @@ record TopAggregate<T>(int limit, Comparator<? super T> order) implements Aggreg
         if (rank >= limit) {
             return top;
         }
-        var extended = new ArrayList<>(top);
+        var extended = new ArrayList<>(top.subList(0, Math.min(top.size(), limit - 1)));
         extended.add(rank, record);
-        return List.copyOf(result(extended));
+        return List.copyOf(extended);
     }
 
     @Override
@@ -42,6 +44,7 @@ record TopAggregate<T>(int limit, Comparator<? super T> order) implements Aggreg
 
     @Override
     public List<T> result(List<T> top) {
+        // A stored accumulator is longer if the program has lowered the limit.
         return top.size() > limit ? List.copyOf(top.subList(0, limit)) : top;
     }
 }

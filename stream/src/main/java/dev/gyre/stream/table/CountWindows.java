@@ -10,8 +10,8 @@ import dev.gyre.stream.api.Windows;
 import java.util.List;
 
 /**
- * Aggregates the last {@code size} records of a key after every {@code slide} records. It keeps one accumulator for each
- * open window, under the number of the record that completes it, and never merges or stores records.
+ * Aggregates the last {@code size} records of a key after every {@code slide} records. It keeps one accumulator for
+ * each open window, under the number of the record that completes it, and never merges or stores records.
  */
 public record CountWindows<K, T, A, R>(int size, int slide, Aggregate<? super T, A, ? extends R> aggregate)
         implements ProcessFunction<K, T, R> {

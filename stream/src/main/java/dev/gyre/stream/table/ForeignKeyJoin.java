@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * The first half of a many-to-one join of tables. It runs under the foreign key, where it keeps the right row and all left
- * rows that refer to it. Its results travel back to the keys of the left rows, where {@link Collector} receives them.
+ * The first half of a many-to-one join of tables. It runs under the foreign key, where it keeps the right row and all
+ * left rows that refer to it. Its results travel back to the keys of the left rows, where {@link Collector} receives
+ * them.
  *
  * @param function returns the joined row, or empty if there is none
  */
@@ -64,13 +65,14 @@ public record ForeignKeyJoin<F, L, R, V>(BiFunction<L, Optional<R>, Optional<V>>
     }
 
     private void emit(Object key, Optional<V> row, ProcessContext<F, Match<V>> context) {
-        context.emit(new Match<>(key, context.key(), row), Rows.effectiveTime(context));
+        Rows.emit(new Match<>(key, context.key(), row), context);
     }
 
     /**
-     * The second half of the join. When a row's foreign key changes, the withdrawal of the old match and the new match come
-     * from different workers, in either order. Matches are therefore kept by foreign key, so that a withdrawal removes only
-     * its own. In time order both arrive in one call; otherwise a row may briefly have two matches or none.
+     * The second half of the join. When a row's foreign key changes, the withdrawal of the old match and the new match
+     * come from different workers, in either order. Matches are therefore kept by foreign key, so that a withdrawal
+     * removes only its own. In time order both arrive in one call; otherwise a row may briefly have two matches or
+     * none.
      */
     public record Collector<K, V>() implements TableFunction<K, Match<V>, V> {
         private static final StateSpec<MapState<Object, Object>> MATCHES = StateSpec.map("matches");

@@ -39,6 +39,12 @@ public record GroupFold<G, V, S>(
                 rows++;
             }
         }
+        if (rows < 0) {
+            throw new IllegalStateException(
+                    "a row left the group " + context.key() + ", which it had never entered: this"
+                            + " operator was added to an existing table, or the grouping function has changed. Rename the table"
+                            + " and the operators after it, and read its input again");
+        }
         Rows.store(rows == 0 ? Optional.empty() : Optional.of(rows), size);
         Rows.publish(rows == 0 ? Optional.empty() : Rows.of(aggregate), context);
     }

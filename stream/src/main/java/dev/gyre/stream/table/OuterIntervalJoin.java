@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A full outer join of each left record with the right records from {@code before} earlier to {@code after} later. A pair
- * is emitted when its second record arrives. A record without a partner is emitted by its timer, at the last time that a
- * partner could have had.
+ * A full outer join of each left record with the right records from {@code before} earlier to {@code after} later. A
+ * pair is emitted when its second record arrives. A record without a partner is emitted by its timer, at the last time
+ * that a partner could have had.
  */
 public record OuterIntervalJoin<K, L, R>(long before, long after) implements CoProcessFunction<K, L, R, Pair<L, R>> {
     /** A record for which partners may still arrive. */

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Maintains the best rows of each group. All rows are kept, sorted by score and then by key, because any of them may move
- * up when others leave. A change reads at most the first {@code limit} of them, and none if it is behind the last.
+ * Maintains the best rows of each group. All rows are kept, sorted by score and then by key, because any of them may
+ * move up when others leave. A change reads at most the first {@code limit} of them, and none if it is behind the last.
  *
  * @param isHighestFirst whether high scores are the best; rows of equal score are always in ascending order of key
  */

@@ -24,8 +24,17 @@ final class Rows {
         State<V> state = state(context);
         Change.between(state.get(), row).ifPresent(change -> {
             store(row, state);
-            context.emit(change, effectiveTime(context));
+            emit(change, context);
         });
+    }
+
+    /** Emits a consequence of the current record at its {@linkplain #effectiveTime effective time}. */
+    static <O> void emit(O value, ProcessContext<?, O> context) {
+        if (isLate(context)) {
+            context.emit(value, effectiveTime(context));
+        } else {
+            context.emit(value);
+        }
     }
 
     /** Sets or clears a state. */
@@ -34,8 +43,8 @@ final class Rows {
     }
 
     /**
-     * Returns the time at which the current record takes effect. For a late record this is just after the watermark. With
-     * its own timestamp, its change could be sorted before an earlier change of the same row downstream.
+     * Returns the time at which the current record takes effect. For a late record this is just after the watermark.
+     * With its own timestamp, its change could be sorted before an earlier change of the same row downstream.
      */
     static long effectiveTime(ProcessContext<?, ?> context) {
         return isLate(context) ? context.watermark() + 1 : context.time();

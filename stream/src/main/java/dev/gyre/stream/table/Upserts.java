@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Turns records into a table in which the record with the highest timestamp determines the row of its key. The timestamp
- * is stored as the row's version, so that a late record replaces an older row but not a newer one.
+ * Turns records into a table in which the record with the highest timestamp determines the row of its key. The
+ * timestamp is stored as the row's version, so that a late record replaces an older row but not a newer one.
  *
  * @param toRow returns the row that a record stands for, or empty for a deletion
  */

@@ -2,6 +2,9 @@ package dev.gyre.stream.table;
 
 import static dev.gyre.stream.table.Event.SECOND;
 
+import dev.gyre.stream.api.CoProcessFunction;
+import dev.gyre.stream.api.ProcessContext;
+import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.seeded.SeededJob;
 import dev.gyre.stream.seeded.SeededRun;
@@ -28,7 +31,9 @@ class JoinSeedsTest {
         SeededJob.collect(
                 "enriched or not",
                 left.leftJoin(
-                        "may enrich", table, (event, row) -> List.of(event.id(), row.map(Row::number).orElse(NONE))));
+                        "may enrich",
+                        table,
+                        (event, row) -> List.of(event.id(), row.map(Row::number).orElse(NONE))));
         var join = left.join(right);
         SeededJob.collect("all", join.always().with("always", (l, r) -> List.of(l.id(), r.id())));
         var near = join.within(Duration.ofSeconds(1), Duration.ofSeconds(3));
@@ -42,7 +47,43 @@ class JoinSeedsTest {
                 "tumbling right",
                 join.window(Windows.tumbling(Duration.ofSeconds(4)))
                         .rightOuter("tumbling windows", (l, r) -> ids(l, Optional.of(r))));
+        var windows = Windows.sliding(Duration.ofSeconds(5), Duration.ofSeconds(2));
+        left.process("tidy windows", right, new Tidy(new OuterWindowJoin<>(windows)))
+                .values()
+                .discard();
+        left.process("tidy interval", right, new Tidy(new OuterIntervalJoin<>(SECOND, 3 * SECOND)))
+                .values()
+                .discard();
     });
+
+    /** Fails the run if an outer join has records left when all its timers have fired. */
+    private record Tidy(CoProcessFunction<Long, Event, Event, Pair<Event, Event>> join)
+            implements CoProcessFunction<Long, Event, Event, Pair<Event, Event>> {
+        @Override
+        public List<StateSpec<?>> states() {
+            return join.states();
+        }
+
+        @Override
+        public void onLeft(Event event, ProcessContext<Long, Pair<Event, Event>> context) {
+            join.onLeft(event, context);
+        }
+
+        @Override
+        public void onRight(Event event, ProcessContext<Long, Pair<Event, Event>> context) {
+            join.onRight(event, context);
+        }
+
+        @Override
+        public void onTimer(long time, ProcessContext<Long, Pair<Event, Event>> context) {
+            join.onTimer(time, context);
+        }
+
+        @Override
+        public void onEnd(ProcessContext<Long, Pair<Event, Event>> context) {
+            throw new AssertionError(join + " still has records of the key " + context.key());
+        }
+    }
 
     private static List<Integer> ids(Optional<Event> left, Optional<Event> right) {
         return List.of(left.map(Event::id).orElse(NONE), right.map(Event::id).orElse(NONE));
@@ -64,7 +105,8 @@ class JoinSeedsTest {
             addPairs(lefts, rights, (l, r) -> true, JoinSeedsTest::later, all);
             all.assertInAnyOrderIn(run, "all");
 
-            BiPredicate<Event, Event> isNear = (l, r) -> l.time() - SECOND <= r.time() && r.time() <= l.time() + 3 * SECOND;
+            BiPredicate<Event, Event> isNear =
+                    (l, r) -> l.time() - SECOND <= r.time() && r.time() <= l.time() + 3 * SECOND;
             var near = new Outputs();
             addPairs(lefts, rights, isNear, JoinSeedsTest::later, near);
             addUnmatched(true, lefts, rights, isNear, l -> l.time() + 3 * SECOND, near);
@@ -97,7 +139,8 @@ class JoinSeedsTest {
         return Math.max(left.time(), right.time());
     }
 
-    private static Outputs inWindows(int size, int slide, boolean keepsLeft, List<Event> allLefts, List<Event> allRights) {
+    private static Outputs inWindows(
+            int size, int slide, boolean keepsLeft, List<Event> allLefts, List<Event> allRights) {
         var outputs = new Outputs();
         for (long second = -20; second < 60; second += slide) {
             long start = second * SECOND;

@@ -10,6 +10,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.testing.Message;
 import dev.gyre.stream.testing.OperatorKit;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -24,9 +25,11 @@ class LateRecordsTest {
     private static final class Script {
         private final OperatorKit<String, Object> kit;
         private final long key;
+        private final List<Message> received = new ArrayList<>();
 
         Script(Function<KeyedStream<Long, String>, KeyedStream<?, ?>> operator) {
-            kit = OperatorKit.<Long, String, Object>keyed(in -> operator.apply(in).map(String::valueOf));
+            kit = OperatorKit.<Long, String, Object>keyed(
+                    in -> operator.apply(in).map(String::valueOf));
             key = kit.keyOf(0, 0);
         }
 
@@ -37,7 +40,7 @@ class LateRecordsTest {
 
         Script watermark(long time) {
             kit.epoch(time);
-            kit.run();
+            received.addAll(kit.run());
             return this;
         }
 
@@ -48,8 +51,8 @@ class LateRecordsTest {
         }
 
         List<String> output() {
-            kit.run();
-            return kit.received().stream()
+            received.addAll(kit.run());
+            return received.stream()
                     .filter(Message.Data.class::isInstance)
                     .map(Message.Data.class::cast)
                     .map(data -> data.value() + "@" + data.time())
@@ -110,15 +113,21 @@ class LateRecordsTest {
 
     @Test
     void lateRecordCountsOnlyInOpenWindows() {
-        var windows = early(Windows.tumbling(Duration.ofNanos(100))).send("a", 110).watermark(150);
+        var windows =
+                early(Windows.tumbling(Duration.ofNanos(100))).send("a", 110).watermark(150);
         windows.send("open", 120).send("closed", 90).watermark(199);
         assertThat(windows.output()).containsExactly("[a]@110", "[a, open]@151", "[a, open] final@199");
     }
 
     @Test
     void lateRecordCanExtendASessionButNotStartOne() {
-        var sessions = early(Windows.session(Duration.ofNanos(100))).send("a", 110).watermark(150);
-        sessions.send("inside", 120).send("before", 100).watermark(230).send("after", 225).watermark(999);
+        var sessions =
+                early(Windows.session(Duration.ofNanos(100))).send("a", 110).watermark(150);
+        sessions.send("inside", 120)
+                .send("before", 100)
+                .watermark(230)
+                .send("after", 225)
+                .watermark(999);
         assertThat(sessions.output()).containsExactly("[a]@110", "[a, inside]@151", "[a, inside] final@219");
     }
 }
