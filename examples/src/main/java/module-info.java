@@ -13,6 +13,7 @@ open module dev.gyre.examples {
     exports dev.gyre.examples.broadcast;
     exports dev.gyre.examples.counter;
     exports dev.gyre.examples.echo;
+    exports dev.gyre.examples.fraud;
     exports dev.gyre.examples.gset;
     exports dev.gyre.examples.kafka;
     exports dev.gyre.examples.kv;
