@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.Types;
@@ -134,6 +135,11 @@ public final class RestoredState {
      */
     public boolean needs(Section keyGroup, Assignment assignment, int worker) {
         return keyGroups.needs(keyGroup, assignment, worker);
+    }
+
+    /** Has this worker read the maps of all broadcasts, whoever has stored them. Call this before {@link #needs}. */
+    public void readBroadcastsOf(Plan plan) {
+        Broadcasts.stateNames(plan).forEach(keyGroups::readEverywhere);
     }
 
     /** Re-keys all state, because the snapshot has another number of key groups. Call this before {@link #needs}. */

@@ -7,7 +7,6 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.control.Decision;
-import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.manifest.Compatibility;
 import dev.gyre.stream.snapshot.Section;
@@ -53,7 +52,7 @@ public final class StateRestorer {
         this.workerId = workerId;
         this.started = started;
         this.restored = new RestoredState(types);
-        Broadcasts.stateNames(plan).forEach(restored.keyGroups()::readEverywhere);
+        restored.readBroadcastsOf(plan);
         started.snapshot().ifPresent(snapshot -> restored.finished(snapshot.finished()));
         if (isFromEarlierRun) {
             restored.markFromEarlierRun();

@@ -43,12 +43,10 @@ public final class CallTimers {
         }
     }
 
-    /** Runs the timers that are due, each as of its own deadline. */
-    void runDue(long atNanos) {
-        while (nextDeadline() <= atNanos) {
-            var due = byDeadline.pollFirstEntry();
-            offerTo(due.getKey(), () -> due.getValue().forEach(Runnable::run));
-        }
+    /** Runs the timers of the {@link #nextDeadline}, as of that time. */
+    void runNext() {
+        var due = byDeadline.pollFirstEntry();
+        offerTo(due.getKey(), () -> due.getValue().forEach(Runnable::run));
     }
 
     /** Returns when the next timer is due, or {@link Long#MAX_VALUE} if there is none. */

@@ -84,8 +84,12 @@ final class OutstandingCalls {
     /** Gives their outcomes to the calls that have ended, and starts others. Returns whether it did either. */
     boolean advance(long nowNanos) {
         int before = started.size();
-        timers.runDue(nowNanos);
         takeAnswers(); // before the timeouts: the worker may have been busy while an answer came in time
+        for (long due = timers.nextDeadline(); due <= nowNanos; due = timers.nextDeadline()) {
+            timeOut(due - 1);
+            timers.runNext();
+            takeAnswers();
+        }
         timeOut(nowNanos);
         if (!mayStart()) {
             return started.size() < before;

@@ -1,5 +1,6 @@
 package dev.gyre.stream.seeded;
 
+import dev.gyre.stream.worker.WorkerHost;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.exchange.Assignment;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Generation {
     private static final int MAX_WORKERS = 3;
+
+    /** How far wall clocks differ, which is about the length of a generation. They also start anew in each. */
+    private static final long MAX_SKEW_NANOS = 200_000_000;
 
     private final SeededJob job;
     private final long number;
@@ -71,7 +75,7 @@ final class Generation {
         for (int id : workers) {
             var node = new Node(id, 0);
             nodes.add(node);
-            var worker = node.start(assignment, Optional.empty(), stored.restore(job.job.types(), assignment, id));
+            var worker = node.start(assignment, Optional.empty(), stored.restore(job.plan, job.job.types(), assignment, id));
             owners.forEach((source, places) -> {
                 places.forEach((partition, owner) -> {
                     if (owner == id) {
@@ -194,7 +198,9 @@ final class Generation {
         Worker start(Assignment first, Optional<RescaleInstruction> joining, RestoredState restored) {
             var settings = new SnapshotSettings(job.job.types(), this::objectName, portionBytes, true);
             isReady = joining.isPresent();
-            worker = new Worker(job.plan, new WorkerSetup(id, number, first, joining, restored, settings), this);
+            long skewNanos = random.nextLong(MAX_SKEW_NANOS);
+            var host = new WorkerHost(() -> nowNanos + skewNanos, () -> () -> {});
+            worker = new Worker(job.plan, new WorkerSetup(id, number, first, joining, restored, settings), this, host);
             return worker;
         }
 

@@ -1,5 +1,6 @@
 package dev.gyre.stream.seeded;
 
+import dev.gyre.stream.api.Source;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.KeyedStream;
 import dev.gyre.stream.Stream;
@@ -63,7 +64,12 @@ public final class SeededJob {
 
     /** Adds a source whose records have no timestamps. */
     public static <T> Stream<T> source(Job.Flow flow, String name) {
-        return flow.source(name, new SeededSource<T>(name));
+        return flow.source(name, new SeededSource<T>(name, SeededSource.BRIEF));
+    }
+
+    /** Returns a source whose partitions are silent for {@code pause} between their bursts, and so can become idle. */
+    public static <T> Source<T> pausingSource(String name, Duration pause) {
+        return new SeededSource<>(name, pause);
     }
 
     /** Returns a transactional sink for {@link SeededRun#output}. */

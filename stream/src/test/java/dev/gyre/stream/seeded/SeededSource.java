@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** A source of the current run's input. It emits a few records at a time, so that there are many watermarks. */
-record SeededSource<T>(String name) implements Source<T> {
+record SeededSource<T>(String name, Duration pause) implements Source<T> {
+    /** The wait after a burst. If the pause is longer, every other poll finds nothing, and waits that long. */
+    static final Duration BRIEF = Duration.ofMillis(1);
+
     @Override
     public List<String> partitions() {
         return List.copyOf(SeededRun.current().input(name).keySet());
@@ -21,14 +24,19 @@ record SeededSource<T>(String name) implements Source<T> {
         int burst = 1 + run.random.nextInt(6);
         return new Partition<>() {
             private int next = (Integer) position.orElse(0);
+            private boolean isQuiet;
 
             @Override
             @SuppressWarnings("unchecked") // the test gives each source records of its type
             public Polled poll(Output<T> out, int max) {
+                isQuiet = !isQuiet && pause.compareTo(BRIEF) > 0;
+                if (isQuiet) {
+                    return Polled.later(pause);
+                }
                 for (int i = 0; i < Math.min(max, burst) && next < records.size(); i++) {
                     out.emit((T) records.get(next++));
                 }
-                return next < records.size() ? Polled.later(Duration.ofMillis(1)) : Polled.FINISHED;
+                return next < records.size() ? Polled.later(BRIEF) : Polled.FINISHED;
             }
 
             @Override

@@ -1,5 +1,6 @@
 package dev.gyre.stream.seeded;
 
+import dev.gyre.stream.graph.Plan;
 import dev.gyre.core.Promise;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.codec.Types;
@@ -57,8 +58,9 @@ final class StoredState {
         now(store.list()).stream().filter(name -> !needed.contains(name)).forEach(name -> now(store.delete(name)));
     }
 
-    RestoredState restore(Types types, Assignment assignment, int worker) {
+    RestoredState restore(Plan plan, Types types, Assignment assignment, int worker) {
         var restored = new RestoredState(types);
+        restored.readBroadcastsOf(plan);
         if (isFromEarlierRun) {
             restored.markFromEarlierRun();
         }
