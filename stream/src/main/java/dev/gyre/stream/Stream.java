@@ -196,8 +196,7 @@ public final class Stream<T> {
      * of the results in the order of the records.
      *
      * <pre>{@code
-     * Stream<Invoice> invoices = orders.mapAsync(
-     *         "invoices", 100, Duration.ofSeconds(5), order -> billing.invoice(order));
+     * Stream<Invoice> invoices = orders.mapAsync("invoices", 100, Duration.ofSeconds(5), billing::invoice);
      * }</pre>
      *
      * <p><b>Order.</b> The records of one source partition keep their order, also through restarts and rescales, and so do

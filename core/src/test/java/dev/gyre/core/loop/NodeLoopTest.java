@@ -3,12 +3,12 @@ package dev.gyre.core.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.EventSender;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Network;
-import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
@@ -60,6 +60,24 @@ class NodeLoopTest {
         seen.add(event);
         if (event instanceof Event.Received<Msg, String>(var message) && message.payload() instanceof Msg.Ask(int n)) {
             network.reply(message, new Msg.Answer(n + 1));
+        }
+    }
+
+    @Test
+    void runsOfATriggerBeforeItsTaskBeginsLeadToOneRunOfTheTask() {
+        var runs = new AtomicInteger();
+        var triggers = new ArrayList<Runnable>();
+        var node = node(context -> {
+            triggers.add(context.crossThreadTrigger(runs::incrementAndGet));
+            return (event, network) -> {};
+        });
+
+        for (int round = 1; round <= 2; round++) {
+            triggers.getFirst().run();
+            triggers.getFirst().run();
+            assertThat(port.later).hasSize(1);
+            node.perform(port.later.removeFirst());
+            assertThat(runs).hasValue(round);
         }
     }
 

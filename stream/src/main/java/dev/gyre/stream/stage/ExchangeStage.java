@@ -165,13 +165,17 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
 
     /** Returns when the stage needs a step even if nothing arrives, or {@link Long#MAX_VALUE} if it does not. */
     public long wakeAt() {
+        return timersDueAt();
+    }
+
+    private long timersDueAt() {
         long due = silence.dueNanos();
         boolean isSilent = due < Long.MAX_VALUE && intake.isIdle() && !intake.isRescaling() && !isEnded && !isLeaving;
         return isSilent && chain.isReady() ? due : Long.MAX_VALUE;
     }
 
     private boolean areTimersDue(LongSupplier clock) {
-        long due = wakeAt();
+        long due = timersDueAt();
         return due < Long.MAX_VALUE && due <= clock.getAsLong();
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <pre>{@code
  * Billing billing = order -> SimulatedCalls.answerAfter(
- *         Duration.ofMillis(order.id() % 40), () -> new Invoice(order.id(), order.cents()));
+ *         Duration.ofMillis(order.cents() / 20), () -> new Invoice(order.id(), order.cents()));
  * }</pre>
  */
 public final class SimulatedCalls {

@@ -57,11 +57,12 @@ class LookupSeedsTest {
 
     private static final SeededJob KEYED = new SeededJob(flow -> {
         flow.types(Request.class);
-        var results = SeededJob.source(flow, "in", Request::time)
-                .keyBy("key", Request::key)
+        var requests = SeededJob.source(flow, "in", Request::time);
+        var results = requests.keyBy("key", Request::key)
                 .onError(failed -> SeededJob.collect("failed", failed.map(LookupSeedsTest::describe)))
                 .mapAsync("lookup", 4, TIMEOUT, LookupSeedsTest::call);
-        SeededJob.collect("out", results);
+        var ahead = requests.filter(request -> false); // its watermarks do not wait for the calls
+        SeededJob.collect("out", results.values().union(ahead).keyBy("key", Request::key));
         var counts = results.window(Windows.tumbling(WINDOW)).count("count");
         SeededJob.collect("counts", counts.map(WindowResult::value));
     });
