@@ -118,7 +118,10 @@ class SideInputExamplesTest {
             var keyed = job(flow -> timedOrders(flow)
                     .mapAsync("invoices", 1, Duration.ofDays(1), CompletableFuture::completedFuture)
                     .values());
-            assertThat(running.check(keyed).refusals()).singleElement().asString().contains("invoices", "order");
+            assertThat(running.check(keyed).refusals())
+                    .singleElement()
+                    .asString()
+                    .contains("invoices", "order");
         }
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(3).durableIn(folder))) {
             running.resume().join();
@@ -197,7 +200,8 @@ class SideInputExamplesTest {
 
     @Test
     void programWithoutTheBroadcastIsRefusedByItsName(@TempDir Path folder) throws InterruptedException {
-        try (var running = LocalJob.start(alerting(LIMITS), LocalJob.Settings.workers(2).durableIn(folder))) {
+        try (var running =
+                LocalJob.start(alerting(LIMITS), LocalJob.Settings.workers(2).durableIn(folder))) {
             running.await();
 
             assertThat(running.check(alerting(LIMITS)).isCompatible()).isTrue();
@@ -215,7 +219,9 @@ class SideInputExamplesTest {
             Broadcast<String, Customer> table =
                     customers.broadcast("customers", Customer::id).whenComplete();
             KeyedStream<String, Optional<Customer>> buyers = orders.process(
-                    "buyers", table, (order, byId, context) -> context.emit(Optional.ofNullable(byId.get(order.customer()))));
+                    "buyers",
+                    table,
+                    (order, byId, context) -> context.emit(Optional.ofNullable(byId.get(order.customer()))));
             return buyers.values().map(buyer -> buyer.orElseThrow().country());
         }));
 
@@ -239,7 +245,9 @@ class SideInputExamplesTest {
         run(rates());
         long latest = EventTime.of(Instant.now().plusSeconds(11));
 
-        assertThat(results).isNotEmpty().allSatisfy(end -> assertThat((Long) end).isBetween(before, latest));
+        assertThat(results)
+                .isNotEmpty()
+                .allSatisfy(end -> assertThat((Long) end).isBetween(before, latest));
     }
 
     private Job advancing() {

@@ -17,8 +17,8 @@ class FraudTest {
         var beforeChange = new Payment(20, "ann", 30_000);
         var afterChange = new Payment(25, "bob", 30_000);
         var withoutProbe = new Payment(30, "ann", 90_000);
-        var payments =
-                List.of(new Payment(10, "ann", 50), new Payment(10, "bob", 50), beforeChange, afterChange, withoutProbe);
+        var payments = List.of(
+                new Payment(10, "ann", 50), new Payment(10, "bob", 50), beforeChange, afterChange, withoutProbe);
         var alerts = new CopyOnWriteArrayList<Object>();
 
         var job = Fraud.job(payments, rules, Sinks.collecting(alerts));

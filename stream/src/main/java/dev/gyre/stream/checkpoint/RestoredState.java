@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.Types;
@@ -9,6 +8,7 @@ import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.IntakeKind;
+import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.Operator;

@@ -56,6 +56,9 @@ final class ControlEntryPlanner {
     /** The first final snapshot that this leader has seen since the input ended, or 0. */
     private long firstFinal;
 
+    /** The generation of that snapshot. A later one may be restored from it, and so has to end again. */
+    private long firstFinalGeneration;
+
     private EntryGate gate = EntryGate.OPEN;
     private Optional<String> clusterId = Optional.empty();
     /** For each snapshot that is being copied to a savepoint, the time until which it is retained. */
@@ -407,7 +410,10 @@ final class ControlEntryPlanner {
                 return Optional.of(snapshot());
             }
             long last = state.lastCommitted().orElseThrow().snapshot();
-            firstFinal = firstFinal == 0 ? last : firstFinal;
+            if (firstFinal == 0 || firstFinalGeneration != state.generation()) {
+                firstFinal = last;
+                firstFinalGeneration = state.generation();
+            }
             if (repeatsFinalSnapshot && last == firstFinal && heard.haveShown(last)) {
                 return Optional.of(snapshot());
             }

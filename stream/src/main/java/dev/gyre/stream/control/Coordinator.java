@@ -82,7 +82,10 @@ public final class Coordinator {
         planner.passThrough(gate);
     }
 
-    /** Makes the job take its final snapshot twice, because the commit of the first may release more output. */
+    /**
+     * Makes the job take its final snapshot twice, because output may follow the first: its commit may release some, or it
+     * may have begun before the last lookups were answered.
+     */
     public void repeatFinalSnapshot() {
         planner.repeatFinalSnapshot();
     }

@@ -13,7 +13,7 @@ public final class KeyOrder {
 
     /** Adds a gate if the sink needs one and its records have keys, and returns the vertex that the sink should read. */
     public static Vertex before(Graph graph, String sinkName, Sink<?> sink, Vertex input) {
-        if (!sink.needsOrderPerKey() || !(rootOf(input).part() instanceof Vertex.Part.Exchanges)) {
+        if (!sink.needsOrderPerKey() || !(input.root().part() instanceof Vertex.Part.Exchanges)) {
             return input;
         }
         var name = "order of " + sinkName;
@@ -21,10 +21,6 @@ public final class KeyOrder {
         graph.declare(name, GATE);
         return graph.stateful(
                 name, (site, next) -> new KeyOrderGate(name, sinkName, site.groups(), site.types(), next), input);
-    }
-
-    private static Vertex rootOf(Vertex vertex) {
-        return vertex.part().isRoot() ? vertex : rootOf(vertex.inputs().getFirst());
     }
 
     /** Returns whether a plan has a gate. */

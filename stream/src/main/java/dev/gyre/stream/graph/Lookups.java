@@ -42,6 +42,12 @@ public record Lookups(String name, int maxCalls, Duration timeout, Function<?, ?
         }
     }
 
+    /** Returns whether {@code plan} has a lookup. */
+    public static boolean areIn(Plan plan) {
+        return plan.vertices().stream()
+                .anyMatch(vertex -> vertex.part() instanceof Vertex.Part.Applies(Factory unused));
+    }
+
     /** Adds the lookup for records with keys, which need not have been exchanged, and returns its results. */
     public Vertex addKeyed(Graph graph, Vertex input) {
         return add(graph, input, "by key");

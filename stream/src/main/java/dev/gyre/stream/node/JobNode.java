@@ -39,6 +39,7 @@ import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.Solicitation;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.KeyOrder;
+import dev.gyre.stream.graph.Lookups;
 import dev.gyre.stream.lookup.StateQueries;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.snapshot.SnapshotStores;
@@ -157,7 +158,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.startupMembership = new StartupMembership(node, settings);
         this.coordinator = new Coordinator(state, settings.control(), startupMembership.together());
         coordinator.nameCluster(node.random().nextLong());
-        if (KeyOrder.isKeptIn(settings.plan())) {
+        if (KeyOrder.isKeptIn(settings.plan()) || Lookups.areIn(settings.plan())) {
             coordinator.repeatFinalSnapshot();
         }
         this.jobLog = new JobLog(log, node.nodeId(), this::nodes, state, settings.startsTogether());

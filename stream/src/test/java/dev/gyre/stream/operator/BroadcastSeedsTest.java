@@ -85,7 +85,8 @@ class BroadcastSeedsTest {
                 .broadcast("rules", Rule::name)
                 .removeIf(Rule::isRemoval);
         var events = SeededJob.<Event>source(flow, "events").keyBy("key", Event::key);
-        events.<Long, Rule, String>process("report", rules, (event, map, context) -> context.emit(event.time + " " + map))
+        events.<Long, Rule, String>process(
+                        "report", rules, (event, map, context) -> context.emit(event.time + " " + map))
                 .sink("out", SeededJob.sink("out"));
     });
 
@@ -185,7 +186,8 @@ class BroadcastSeedsTest {
             var run = ON_ARRIVAL.newRun(random).partition("rules", 0, List.of());
             rules.forEach(rule -> run.partition("rules", (int) rule.name % 3, List.of(rule)));
             run.partition("events", 0, events(random, 1, SECONDS / 2)).finish();
-            var probes = LongStream.range(0, 20).mapToObj(key -> new Event(key, 0)).toList();
+            var probes =
+                    LongStream.range(0, 20).mapToObj(key -> new Event(key, 0)).toList();
             run.resumeAs(ON_ARRIVAL).partition("events", 0, probes).finish();
 
             assertThat(run.<String>output("out"))

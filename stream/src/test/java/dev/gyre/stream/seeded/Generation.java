@@ -1,6 +1,5 @@
 package dev.gyre.stream.seeded;
 
-import dev.gyre.stream.worker.WorkerHost;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.exchange.Assignment;
@@ -10,6 +9,7 @@ import dev.gyre.stream.transport.JobFrameCodec;
 import dev.gyre.stream.worker.RescaleInstruction;
 import dev.gyre.stream.worker.SnapshotKind;
 import dev.gyre.stream.worker.Worker;
+import dev.gyre.stream.worker.WorkerHost;
 import dev.gyre.stream.worker.WorkerOutput;
 import dev.gyre.stream.worker.WorkerSetup;
 import java.nio.ByteBuffer;
@@ -75,7 +75,8 @@ final class Generation {
         for (int id : workers) {
             var node = new Node(id, 0);
             nodes.add(node);
-            var worker = node.start(assignment, Optional.empty(), stored.restore(job.plan, job.job.types(), assignment, id));
+            var worker =
+                    node.start(assignment, Optional.empty(), stored.restore(job.plan, job.job.types(), assignment, id));
             owners.forEach((source, places) -> {
                 places.forEach((partition, owner) -> {
                     if (owner == id) {

@@ -1,6 +1,5 @@
 package dev.gyre.stream.seeded;
 
-import dev.gyre.stream.api.Source;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.KeyedStream;
 import dev.gyre.stream.Stream;
@@ -8,6 +7,7 @@ import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.ProcessFunction;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.graph.Plan;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package dev.gyre.stream.seeded;
 
-import dev.gyre.stream.graph.Plan;
 import dev.gyre.core.Promise;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SnapshotPart;

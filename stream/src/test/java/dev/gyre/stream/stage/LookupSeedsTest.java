@@ -109,7 +109,10 @@ class LookupSeedsTest {
     }
 
     private static <T> Map<Long, List<T>> group(
-            List<Request> requests, Predicate<Request> filter, Function<Request, Long> key, Function<Request, T> value) {
+            List<Request> requests,
+            Predicate<Request> filter,
+            Function<Request, Long> key,
+            Function<Request, T> value) {
         return requests.stream()
                 .filter(filter)
                 .collect(Collectors.groupingBy(key, TreeMap::new, Collectors.mapping(value, Collectors.toList())));

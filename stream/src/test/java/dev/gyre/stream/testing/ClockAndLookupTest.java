@@ -97,7 +97,8 @@ class ClockAndLookupTest {
     }
 
     /** Runs a job on two of three nodes until a virtual second. */
-    private SimulatedJob simulate(int seconds, Consumer<Job.Flow> definition, Consumer<SimulationRun<JobMessage>> script) {
+    private SimulatedJob simulate(
+            int seconds, Consumer<Job.Flow> definition, Consumer<SimulationRun<JobMessage>> script) {
         var job = new SimulatedJob(() -> Job.named("job", 8, definition), InputPace.unlimited());
         Simulation.of(JobMessage.class, job::startNode)
                 .faults(FaultPlan.NONE)
@@ -112,13 +113,15 @@ class ClockAndLookupTest {
     }
 
     private void askAt(int second, Request request, SimulationRun<JobMessage> run) {
-        run.after(Duration.ofSeconds(second), () -> run.client()
-                .call("n0", new JobMessage.Asked(request), Duration.ofSeconds(1))
-                .whenDone(outcome -> {
-                    if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(var answer))) {
-                        answers.add(answer);
-                    }
-                }));
+        run.after(
+                Duration.ofSeconds(second),
+                () -> run.client()
+                        .call("n0", new JobMessage.Asked(request), Duration.ofSeconds(1))
+                        .whenDone(outcome -> {
+                            if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(var answer))) {
+                                answers.add(answer);
+                            }
+                        }));
     }
 
     private void assertFired(long windowEnd, double fromSecond, double toSecond) {
@@ -143,13 +146,17 @@ class ClockAndLookupTest {
     @Test
     void workersThatInheritATimeAheadOfTheirClocksContinueAtHalfSpeed() {
         var source = new Scripted(List.of(List.of(new Due(8, 0))));
-        simulate(16, flow -> countIn(Duration.ofSeconds(10), flow.source("in", source).assignArrivalTime()), run -> {
-            run.after(Duration.ZERO, () -> {
-                run.inject(new Fault.Clock("n0", Duration.ofSeconds(100), 1));
-                run.inject(new Fault.Clock("n1", Duration.ofSeconds(100), 1));
-            });
-            askAt(6, new Request.RescaleOnto("to the slow clock", List.of(2)), run);
-        });
+        simulate(
+                16,
+                flow -> countIn(
+                        Duration.ofSeconds(10), flow.source("in", source).assignArrivalTime()),
+                run -> {
+                    run.after(Duration.ZERO, () -> {
+                        run.inject(new Fault.Clock("n0", Duration.ofSeconds(100), 1));
+                        run.inject(new Fault.Clock("n1", Duration.ofSeconds(100), 1));
+                    });
+                    askAt(6, new Request.RescaleOnto("to the slow clock", List.of(2)), run);
+                });
 
         assertThat(firedAt).hasSize(1);
         assertFired(START + 110 * SECOND, 13.5, 14.1); // the four seconds from 106 to 110 take eight
