@@ -10,7 +10,8 @@ import java.util.function.Predicate;
  * {@link KeyedStream#process(String, Broadcast, BroadcastFunction)} passes it to a function.
  *
  * <pre>{@code
- * Broadcast<String, Limit> limits = limitChanges.broadcast("limits", Limit::name).removeIf(Limit::isRevoked);
+ * Broadcast<String, Limit> limits =
+ *         limitChanges.broadcast("limits", Limit::name).removeIf(Limit::isRevoked);
  * KeyedStream<String, String> alerts = orders.process("alerts", limits, (order, current, context) -> {
  *     for (Limit limit : current.values()) {
  *         if (order.cents() > limit.cents()) {

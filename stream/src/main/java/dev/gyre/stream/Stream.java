@@ -520,7 +520,8 @@ public final class Stream<T> {
      * {@link Broadcast}. Each record replaces the value of its key.
      *
      * <pre>{@code
-     * Broadcast<String, Limit> limits = limitChanges.broadcast("limits", Limit::name).removeIf(Limit::isRevoked);
+     * Broadcast<String, Limit> limits =
+     *         limitChanges.broadcast("limits", Limit::name).removeIf(Limit::isRevoked);
      * }</pre>
      *
      * @param name a part of the name under which the map is stored

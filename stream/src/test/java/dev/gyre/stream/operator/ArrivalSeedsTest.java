@@ -34,7 +34,7 @@ class ArrivalSeedsTest {
     }
 
     private static void check(Random random) {
-        long first = PARTITIONS + random.nextInt(120);
+        long first = PARTITIONS + random.nextLong(120);
         long all = first + random.nextInt(30);
         var run = JOB.newRun(random);
         append(run, 0, first);
