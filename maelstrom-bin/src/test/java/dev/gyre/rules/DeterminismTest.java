@@ -31,6 +31,7 @@ class DeterminismTest {
         "dev.gyre.stream.local..", // lets the threads of an application wait for a LocalJob
         "dev.gyre.stream.connector..", // the threads on which connectors wait for other systems
         "dev.gyre.stream.writeahead..", // waits for the destinations of sinks so that no worker has to
+        "dev.gyre.rocksdb..", // keeps working files, which the threads of a process share
         "dev.gyre.s3..", // waits for object stores, on the background threads of a node
         "dev.gyre.jdbc..", // waits for databases so that no worker has to
         "dev.gyre.orders..", // starts servers, and customers who order by the clock

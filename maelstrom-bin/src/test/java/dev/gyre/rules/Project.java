@@ -23,6 +23,7 @@ final class Project {
             "connectors/jdbc",
             "connectors/formats",
             "connectors/s3",
+            "connectors/rocksdb",
             "connectors/flink",
             "connectors/orders",
             "examples",

@@ -343,6 +343,7 @@ public final class ClusterJob {
         JobNode createNode(
                 NodeContext<JobMessage, JobNode.Signal> node, RaftGroups<?> groups, MembershipAdminService membership) {
             job.checkInitialValues();
+            job.warnOfSnapshotsInMemory(settings.snapshotFolder());
             var nodeSettings = new JobSettings(
                     job.plan(),
                     job.types(),

@@ -1,5 +1,6 @@
 package dev.gyre.stream;
 
+import org.slf4j.LoggerFactory;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.FailedRecord;
@@ -175,6 +176,17 @@ public final class Job {
     public Job stateIn(StateStorage storage) {
         var stored = plan.withDisk(storage.open(types));
         return new Job(name, stored, types, initialValues, savepoint, whyMissing, snapshotLocation, autoscaler);
+    }
+
+    /** Logs a warning if the state is on disk, but the snapshots are not. */
+    void warnOfSnapshotsInMemory(Optional<Path> folderOfSettings) {
+        if (plan.disk().isPresent() && snapshotLocation.isEmpty() && folderOfSettings.isEmpty()) {
+            LoggerFactory.getLogger(Job.class)
+                    .warn(
+                            "job \"{}\" keeps its state on disk, but its snapshots in memory, where the state then has to"
+                                    + " fit: name a folder or a bucket with snapshotsIn",
+                            name);
+        }
     }
 
     /** Returns this job with the storage of state that the environment names, or unchanged if it names none. */

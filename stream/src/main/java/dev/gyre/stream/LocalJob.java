@@ -279,6 +279,7 @@ public final class LocalJob implements AutoCloseable {
 
     private LocalJob(Job job, Settings settings, boolean isInBucket) {
         this.job = job;
+        job.warnOfSnapshotsInMemory(settings.snapshots);
         directory = settings.snapshots.map(DirectorySnapshots::new);
         var memory = new MemorySnapshots();
         stores = loop -> directory.map(folder -> folder.store(loop)).orElseGet(() -> memory.store(loop));

@@ -1,5 +1,8 @@
 package dev.gyre.rocksdb;
 
+import org.rocksdb.DataBlockIndexType;
+import org.rocksdb.CompactionOptionsUniversal;
+import org.rocksdb.CompactionStyle;
 import dev.gyre.core.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,6 +46,12 @@ final class Database implements AutoCloseable {
 
     /** One write buffer is filled while the others are flushed. Together they take half of the native memory. */
     private static final int WRITE_BUFFERS = 3;
+
+    /** The number of sorted runs at which some are merged. A read asks the filter of each. */
+    private static final int SORTED_RUNS = 5;
+
+    /** A value of this size is kept apart from its key, so that most compactions need not copy it. */
+    private static final int MIN_BLOB_BYTES = 512;
 
     /** A batch is written early at this size, since it is a copy outside of every budget. */
     private static final int MAX_BATCH_BYTES = 1 << 20;
@@ -107,10 +116,21 @@ final class Database implements AutoCloseable {
                 .setFilterPolicy(own(new BloomFilter(10)))
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
+                .setMetadataBlockSize(16 << 10)
+                .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
-                .setPinTopLevelIndexAndFilter(true);
+                .setPinL0FilterAndIndexBlocksInCache(true)
+.setPinTopLevelIndexAndFilter(true);
+        // Nearly every read is followed by a write, so compaction is chosen for few writes, at the price of disk space.
         return own(new Options())
+                .setCompactionStyle(CompactionStyle.UNIVERSAL)
+                .setCompactionOptionsUniversal(own(new CompactionOptionsUniversal().setMaxSizeAmplificationPercent(100)))
+                .setLevel0FileNumCompactionTrigger(SORTED_RUNS)
+                .setEnableBlobFiles(true)
+                .setMinBlobSize(MIN_BLOB_BYTES)
+                .setEnableBlobGarbageCollection(true)
+                .setBlobGarbageCollectionAgeCutoff(0.5)
                 .setCreateIfMissing(true)
                 .setTableFormatConfig(tables)
                 .setWriteBufferSize(bufferBytes)

@@ -1,5 +1,8 @@
 package dev.gyre.rocksdb;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.Simulation;
@@ -172,5 +175,21 @@ class DiskJobTest {
 
         assertThat(output.stream().sorted().toList()).isEqualTo(expected());
         assertThat(folder.resolve("state")).isEmptyDirectory();
+    }
+
+    @Test
+    void jobWithTheDefaultBudgetsCompletesAndLeavesNoFiles() throws IOException, InterruptedException {
+        var output = new ConcurrentLinkedQueue<String>();
+        var job = job(Sources.range(0, RECORDS), Sinks.collecting(output));
+        var ssd = folder.resolve("ssd");
+        var snapshots = Files.createDirectory(folder.resolve("snapshots"));
+
+        Job large = job.stateIn(StateStorage.rocksDb().in(ssd)).snapshotsIn(SnapshotLocation.of(snapshots));
+        try (var running = LocalJob.start(large, LocalJob.Settings.workers(2))) {
+            running.awaitComplete();
+        }
+
+        assertThat(output.stream().sorted().toList()).isEqualTo(expected());
+        assertThat(ssd).isEmptyDirectory();
     }
 }

@@ -54,7 +54,7 @@ final class LargeStateJob {
         var source = new GatedSource(VISITS * program.keys, () -> read(folder.resolve(LIMIT)));
         var settings = ClusterJob.Settings.workers(1)
                 .snapshotsIn(folder.resolve("snapshots"))
-                .snapshotEvery(Duration.ofMillis(Math.clamp(program.keys / 500, 200, 5_000)))
+                .snapshotEvery(Duration.ofMillis(Math.clamp(program.keys / 500, 500, 5_000)))
                 .heartbeatTimeout(Duration.ofSeconds(20));
         ClusterJob.run(
                 node -> program.job(source, folder.resolve(RESULT)),
@@ -64,7 +64,8 @@ final class LargeStateJob {
     }
 
     private Job job(GatedSource source, Path result) {
-        return Job.named("large state", flow -> {
+        int groups = (int) Math.min(Long.highestOneBit(keys / 400), 1024); // fewer make a small run cheaper
+        return Job.named("large state", groups, flow -> {
             var numbers = flow.types(Visit.class).source("numbers", source);
             var inTable = numbers.filter(number -> keyOf(number) % 2 == 0)
                     .keyBy("even key", this::keyOf)

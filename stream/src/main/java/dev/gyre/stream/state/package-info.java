@@ -7,7 +7,8 @@
  * is either a {@link dev.gyre.stream.state.StateTable} itself, as for a fold, or contains several, such as one per open
  * window.
  *
- * <p>Operators obtain every table from a {@link dev.gyre.stream.state.StateBackend}. The only backend is
+ * <p>Operators obtain every table from a {@link dev.gyre.stream.state.StateBackend}. That of {@code gyre-rocksdb} is
+ * opened through {@link dev.gyre.stream.state.DiskState}. The default is
  * {@link dev.gyre.stream.state.HeapBackend}, which chooses among three hash tables:
  *
  * <ul>
