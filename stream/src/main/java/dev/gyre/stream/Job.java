@@ -1,6 +1,5 @@
 package dev.gyre.stream;
 
-import org.slf4j.LoggerFactory;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.FailedRecord;
@@ -28,6 +27,7 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 
 /**
  * A dataflow program: a graph that leads from sources through operators to sinks. A job only describes the computation.

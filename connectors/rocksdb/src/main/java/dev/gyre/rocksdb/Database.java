@@ -1,8 +1,5 @@
 package dev.gyre.rocksdb;
 
-import org.rocksdb.DataBlockIndexType;
-import org.rocksdb.CompactionOptionsUniversal;
-import org.rocksdb.CompactionStyle;
 import dev.gyre.core.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,7 +12,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.CompactionOptionsUniversal;
+import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
+import org.rocksdb.DataBlockIndexType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
@@ -121,11 +121,12 @@ final class Database implements AutoCloseable {
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
-.setPinTopLevelIndexAndFilter(true);
+                .setPinTopLevelIndexAndFilter(true);
         // Nearly every read is followed by a write, so compaction is chosen for few writes, at the price of disk space.
         return own(new Options())
                 .setCompactionStyle(CompactionStyle.UNIVERSAL)
-                .setCompactionOptionsUniversal(own(new CompactionOptionsUniversal().setMaxSizeAmplificationPercent(100)))
+                .setCompactionOptionsUniversal(
+                        own(new CompactionOptionsUniversal().setMaxSizeAmplificationPercent(100)))
                 .setLevel0FileNumCompactionTrigger(SORTED_RUNS)
                 .setEnableBlobFiles(true)
                 .setMinBlobSize(MIN_BLOB_BYTES)

@@ -3,6 +3,7 @@ package dev.gyre.rocksdb;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.IncrementalState;
+import dev.gyre.stream.state.KeptSection;
 import dev.gyre.stream.state.ObservedTypes;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -244,6 +245,33 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
     }
 
     @Override
+    public final boolean foldsChanges() {
+        return true;
+    }
+
+    @Override
+    public final Optional<KeptSection> keepOffHeap(byte[] section) {
+        return Optional.of(new KeptChunk(database, database.append(section)));
+    }
+
+    private record KeptChunk(Database database, LogFiles.Chunk chunk) implements KeptSection {
+        @Override
+        public byte[] bytes() {
+            return database.read(chunk);
+        }
+
+        @Override
+        public void release() {
+            database.release(chunk);
+        }
+    }
+
+    @Override
+    public final long estimateFullBytes() {
+        return storedBytes - storedRows * Database.RANGE_BYTES;
+    }
+
+    @Override
     public final void recordFullSize(int bytes) {}
 
     @Override
@@ -283,6 +311,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
         private final Database.View view = database.newView();
         private final long entries = DiskRows.this.entryCount();
         private final boolean isAsWritten = DiskRows.this.isAsWritten();
+        private final long fullBytes = DiskRows.this.estimateFullBytes();
         private final @Nullable ChangeLog changes;
 
         Frozen(@Nullable ChangeLog changes) {
@@ -328,6 +357,21 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
         @Override
         public void writeChanges(ValueWriter out) {
             writeLog(Optional.ofNullable(changes).orElseThrow(), out);
+        }
+
+        @Override
+        public boolean foldsChanges() {
+            return true;
+        }
+
+        @Override
+        public Optional<KeptSection> keepOffHeap(byte[] section) {
+            return DiskRows.this.keepOffHeap(section);
+        }
+
+        @Override
+        public long estimateFullBytes() {
+            return fullBytes;
         }
 
         @Override

@@ -11,8 +11,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files in which the {@link ChangeLog}s of all key groups keep their chunks. A chunk is written once, and read at most
- * once by the next snapshot, so RocksDB would sort and compact it for nothing. A file is deleted when its last chunk is
+ * The files in which the {@link ChangeLog}s of all key groups keep their chunks. Snapshots also keep the sections there that
+ * they may fold. A chunk is written once and rarely read twice, so RocksDB would sort and compact it for nothing. A file is deleted when its last chunk is
  * released. This class is thread-safe.
  */
 final class LogFiles implements Closeable {

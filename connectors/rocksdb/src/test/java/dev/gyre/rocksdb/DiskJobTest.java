@@ -1,8 +1,5 @@
 package dev.gyre.rocksdb;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import dev.gyre.stream.snapshot.SnapshotLocation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.Simulation;
@@ -22,7 +19,10 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.testing.JobKit;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;

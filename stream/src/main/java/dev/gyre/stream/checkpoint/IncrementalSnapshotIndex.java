@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,9 @@ public final class IncrementalSnapshotIndex {
     /** For each such object, the weight of the others that have been given up so that it could stay. */
     private final TreeMap<String, Long> credits = new TreeMap<>();
 
+    /** For the groups that know it, how much they have grown since they were written whole. That much is not waste. */
+    private final Map<Section, Long> growth = new HashMap<>();
+
     private KeptChanges kept = new KeptChanges();
     private SortedSet<String> usable = new TreeSet<>();
     private long latestSnapshot;
@@ -106,6 +110,7 @@ public final class IncrementalSnapshotIndex {
 
     /** Records that a key group was written whole, which starts a new chain. */
     void written(SectionRef section) {
+        growth.remove(section.section());
         setChain(List.of(), section);
     }
 
@@ -134,9 +139,12 @@ public final class IncrementalSnapshotIndex {
         }
         long changes = chain.stream().skip(1).mapToLong(SectionRef::length).sum();
         double share = 1 - 0.5 * (group % TURNS) / TURNS;
-        if (changes > share * MAX_WASTE * chain.getFirst().length()) {
+        long whole = chain.getFirst().length();
+        long grown = Math.max(0, state.estimateFullBytes() - whole);
+        if (changes - grown > share * MAX_WASTE * (whole + grown)) {
             return Optional.empty();
         }
+        growth.compute(chain.getFirst().section(), (section, before) -> grown > 0 ? grown : null);
         boolean isLastSmall = chain.size() > 1 && size(chain.getLast().object()) <= SMALL_OBJECT_BYTES;
         return fold(chain, Math.min(usableLength(chain, objects), chain.size() - (isLastSmall ? 1 : 0)), state);
     }
@@ -256,12 +264,15 @@ public final class IncrementalSnapshotIndex {
         if (chain.getFirst().section().group() == Section.NO_GROUP) {
             return;
         }
-        long whole = chain.getFirst().length();
-        used.merge(chain.getFirst().object(), whole, Long::sum);
+        long whole =
+                chain.getFirst().length() + growth.getOrDefault(chain.getFirst().section(), 0L);
+        long unaccounted = whole;
         for (int i = 0; i < chain.size(); i++) {
             var ref = chain.get(i);
             weights.merge(ref.object(), !kept.isEmpty() && isKeptFrom(chain, i) ? ref.length() : whole, Long::sum);
-            used.putIfAbsent(ref.object(), 0L);
+            long inUse = Math.min(ref.length(), unaccounted);
+            unaccounted -= inUse;
+            used.merge(ref.object(), inUse, Long::sum);
             spared.merge(ref.object(), whole, Long::sum);
         }
     }

@@ -157,4 +157,9 @@ final class ProcessGroup implements GroupState, IncrementalState {
     public Optional<KeptSection> keepOffHeap(byte[] section) {
         return store.keepOffHeap(section);
     }
+
+    @Override
+    public long estimateFullBytes() {
+        return changes().estimateFullBytes();
+    }
 }

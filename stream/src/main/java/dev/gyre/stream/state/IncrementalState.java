@@ -53,4 +53,12 @@ public interface IncrementalState {
     default Optional<KeptSection> keepOffHeap(byte[] section) {
         return Optional.empty();
     }
+
+    /**
+     * Returns roughly how many bytes a full section would have now, or 0 if that is not known. Changes that have made a
+     * {@linkplain #foldsChanges folding} state larger then do not count towards writing it whole.
+     */
+    default long estimateFullBytes() {
+        return 0;
+    }
 }
