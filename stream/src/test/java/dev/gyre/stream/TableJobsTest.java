@@ -163,6 +163,19 @@ class TableJobsTest {
     }
 
     @Test
+    void allTriggeredWindowsOfARecordCloseWhenTheInputEnds() throws InterruptedException {
+        var windows = Windows.sliding(TEN.multipliedBy(Windows.Aligned.MAX_OVERLAP), TEN);
+        run(job(
+                List.of(1L),
+                List.of(),
+                (left, right) -> left.window(windows)
+                        .aggregate("it", Aggregate.count(), Trigger.everyRecords(1))
+                        .changes()
+                        .filter(change -> change.row().isFinal())));
+        assertThat(output).hasSize(Windows.Aligned.MAX_OVERLAP);
+    }
+
+    @Test
     void outerJoinSkipsTheResultsThatFail() throws InterruptedException {
         run(job(
                 List.of(1L, 50L),

@@ -78,7 +78,11 @@ public record TriggeredWindows<K, T, A, R>(
                 aggregate.add(old.accumulator(), record),
                 old.emitted());
         windows.put(range.start(), window);
-        if (stored.isEmpty() || window.timer() < old.timer()) {
+        boolean hasGrown = window.last() != old.last();
+        if (hasGrown) {
+            context.cancelTimer(old.timer()); // only a session grows, and its key has no other window
+        }
+        if (stored.isEmpty() || hasGrown || window.timer() != old.timer()) {
             context.setTimer(window.timer());
         }
     }
@@ -92,14 +96,13 @@ public record TriggeredWindows<K, T, A, R>(
             if (window.last() <= time) {
                 emit(start, window, true, context);
                 windows.remove(start);
-                continue;
-            }
-            if (window.dueAt() <= time) {
+            } else if (window.dueAt() <= time) {
                 var emitted = Optional.of(emit(start, window, false, context));
-                window = new OpenWindow<>(window.last(), window.count(), Trigger.NEVER, window.accumulator(), emitted);
-                windows.put(start, window);
+                windows.put(
+                        start,
+                        new OpenWindow<>(window.last(), window.count(), Trigger.NEVER, window.accumulator(), emitted));
+                context.setTimer(window.last());
             }
-            context.setTimer(window.timer()); // also for a session that has outgrown its timer
         }
     }
 
