@@ -62,8 +62,9 @@ public final class Broadcast<B, V> {
 
     /**
      * Makes all records wait until this stream has ended, and then see the complete map. Use it for a table that is read
-     * from a file or a query. This stream needs no timestamps, but the other one does, if only from
-     * {@link Stream#assignArrivalTime()}: its records wait in the state, in time order.
+     * from a file or a query. Neither stream needs timestamps. The function gets the records of each key in the order of
+     * their arrival, unless you call {@link KeyedStream#byTime()}. Records that come before the end wait on the heap, and
+     * are stored under the name "input of <i>function</i>".
      */
     public Broadcast<B, V> whenComplete() {
         return new Broadcast<>(definition.awaitingEnd());

@@ -460,8 +460,7 @@ public final class KeyedStream<K, T> {
      * {@link #byTime()} lets you change. State and timers are as in {@link #process(String, ProcessFunction)}.
      *
      * @param name the name of the keyed state; unique in the job
-     * @throws IllegalArgumentException if the name is blank or taken, if {@code onError} was called just before, or if the
-     *     broadcast is read {@linkplain Broadcast#whenComplete when complete} and this stream has no timestamps
+     * @throws IllegalArgumentException if the name is blank or taken, or if {@code onError} was called just before
      */
     public <B, V, O> KeyedStream<K, O> process(
             String name, Broadcast<B, V> broadcast, BroadcastFunction<K, T, B, V, O> function) {

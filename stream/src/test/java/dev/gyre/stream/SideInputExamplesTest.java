@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -214,7 +215,7 @@ class SideInputExamplesTest {
     void ordersWaitForACompleteTable() throws InterruptedException {
         var rows = List.of(new Customer("ann", "NO"), new Customer("bob", "PE"));
         run(job(flow -> {
-            var orders = orders(flow).assignArrivalTime().keyBy("customer", Order::customer);
+            var orders = orders(flow).keyBy("customer", Order::customer);
             var customers = flow.source("customers", Sources.of(rows));
             Broadcast<String, Customer> table =
                     customers.broadcast("customers", Customer::id).whenComplete();
@@ -226,6 +227,32 @@ class SideInputExamplesTest {
         }));
 
         assertThat(results).containsExactlyInAnyOrder("NO", "PE", "NO");
+    }
+
+    @Test
+    void recordsWithoutTimestampsPassOnceTheTableIsCompleteAlthoughTheirSourceGoesOn() throws InterruptedException {
+        var seen = new CountDownLatch(1);
+        var job = job(flow -> {
+            var table = flow.source("table", Sources.range(0, 100))
+                    .broadcast("table", row -> row)
+                    .whenComplete();
+            return flow.source("endless", Sources.range(0, Long.MAX_VALUE))
+                    .keyBy("number", number -> number % 10)
+                    .process("sizes", table, (number, rows, context) -> {
+                        if (rows.containsKey(99L)) {
+                            seen.countDown();
+                        } else {
+                            context.emit(number);
+                        }
+                    })
+                    .values();
+        });
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+            seen.await();
+            assertThat(running.failure()).isEmpty();
+        }
+
+        assertThat(results).isEmpty();
     }
 
     private Job rates() {

@@ -21,7 +21,7 @@ public interface BroadcastFunction<K, T, B, V, O> {
     /**
      * Processes a record.
      *
-     * @param broadcast the map as of the record's timestamp, if both streams have timestamps
+     * @param broadcast the map as of the record's timestamp, if both streams have timestamps and it is not read when complete
      */
     void onRecord(T record, Map<B, V> broadcast, ProcessContext<K, O> context);
 

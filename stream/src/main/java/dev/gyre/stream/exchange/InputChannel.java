@@ -15,8 +15,8 @@ final class InputChannel {
     /** Whether the sender has been idle at any time since the last marker. */
     boolean wasIdle;
 
-    /** Whether the sender counts as having sent the final watermark from the start. */
-    boolean isUntimed;
+    /** The watermark that the sender counts as having sent, whatever it does send. */
+    long assumed = NONE;
 
     boolean isEnded;
     boolean isSuspended;
@@ -32,6 +32,11 @@ final class InputChannel {
         this.sender = sender;
     }
 
+    void assume(long time) {
+        assumed = time;
+        watermark = Math.max(watermark, time);
+    }
+
     /** Returns whether this input's watermark holds back the merged one. */
     boolean hasTime() {
         return !isIdle && !isSuspended && !isJoining && !isAtEnd();
@@ -42,7 +47,7 @@ final class InputChannel {
      * rescale may give the sender a partition.
      */
     boolean isAtEnd() {
-        return isEnded || isUntimed || watermark == Long.MAX_VALUE;
+        return isEnded || watermark == Long.MAX_VALUE;
     }
 
     /** Returns whether alignment treats this input as if it had delivered every barrier. */

@@ -3,7 +3,7 @@ package dev.gyre.stream.exchange;
 import dev.gyre.core.InvariantViolation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.BitSet;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -34,7 +34,10 @@ public final class Intake {
     private final Grants grants;
     private final List<InputChannel> inputs = new ArrayList<>();
     private final WatermarkMerger watermarks = new WatermarkMerger(inputs);
-    private final BitSet untimedEdges = new BitSet();
+
+    /** By edge, the watermark that its senders count as having sent. */
+    private final long[] assumed;
+
     private final ArrayDeque<Item> output = new ArrayDeque<>();
     private @Nullable RescaleBuffer hold;
     private final BarrierAlignment barriers = new BarrierAlignment(inputs);
@@ -68,6 +71,8 @@ public final class Intake {
         this.edges = edges;
         this.kind = kind;
         this.grants = grants;
+        this.assumed = new long[edges];
+        Arrays.fill(assumed, InputChannel.NONE);
         for (int edge = 0; edge < edges; edge++) {
             for (int sender : senders) {
                 inputs.add(new InputChannel(edge, sender));
@@ -85,12 +90,12 @@ public final class Intake {
     }
 
     /**
-     * Declares that the senders on {@code edge} never hold back the watermark. They must send none but the final one, and
-     * some other edge must have watermarks.
+     * Makes every sender on {@code edge} count as having sent the watermark {@code time}, even after a marker. With
+     * {@link Long#MAX_VALUE}, the edge never holds back the watermark; there must then be another edge.
      */
-    public void ignoreTime(int edge) {
-        untimedEdges.set(edge);
-        inputs.forEach(input -> input.isUntimed = untimedEdges.get(input.edge));
+    public void assumeWatermark(int edge, long time) {
+        assumed[edge] = time;
+        inputs.forEach(input -> input.assume(assumed[input.edge]));
     }
 
     /**
@@ -323,7 +328,7 @@ public final class Intake {
                 if (!has(edge, worker) && !rescale.from().workers().contains(worker)) {
                     var joiner = new InputChannel(edge, worker);
                     joiner.isJoining = true;
-                    joiner.isUntimed = untimedEdges.get(edge);
+                    joiner.assume(assumed[edge]);
                     inputs.add(joiner);
                 }
             }

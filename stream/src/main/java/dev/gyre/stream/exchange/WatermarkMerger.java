@@ -126,7 +126,7 @@ final class WatermarkMerger {
             input.isJoining = false;
             input.isIdle = false;
             input.wasIdle = false;
-            input.watermark = merged;
+            input.watermark = Math.max(merged, input.assumed);
         }
     }
 }

@@ -2,6 +2,7 @@ package dev.gyre.stream.graph;
 
 import dev.gyre.stream.api.BroadcastFunction;
 import dev.gyre.stream.manifest.Declaration;
+import dev.gyre.stream.operator.BroadcastGate;
 import dev.gyre.stream.operator.BroadcastMode;
 import dev.gyre.stream.operator.BroadcastReader;
 import dev.gyre.stream.operator.BroadcastReplica;
@@ -14,12 +15,16 @@ import java.util.function.Predicate;
 
 /**
  * A broadcast in a graph, which adds two vertices for each function that reads it: an exchange of the keyed records and the
- * updates, which holds the map, and after it the process function.
+ * updates, which holds the map, and after it the process function. If the records have to wait for the end of the updates, and
+ * do not wait for time order anyway, a gate goes between the two.
  *
  * @param updates the updates, partitioned by their keys in the map
  * @param awaitsEnd whether the keyed records wait for the end of the updates
  */
 public record Broadcasts(String name, Vertex updates, Predicate<?> isRemoval, boolean awaitsEnd) {
+    /** The index of the keyed records among the inputs of the exchange. */
+    public static final int RECORDS = 0;
+
     /** The index of the updates among the inputs of the exchange. */
     public static final int UPDATES = 1;
 
@@ -31,7 +36,7 @@ public record Broadcasts(String name, Vertex updates, Predicate<?> isRemoval, bo
         @SuppressWarnings("unchecked") // the typed streams guarantee that the records fit
         public List<Operator> create(Vertex.Site site, Operator next) {
             var removes = (Predicate<Object>) isRemoval.forWorker(site.worker());
-            var reader = next instanceof ProcessOperator process
+            var reader = (next instanceof BroadcastGate gate ? gate.guarded() : next) instanceof ProcessOperator process
                     ? (BroadcastReader) process.function()
                     : new BroadcastReader(NO_FUNCTION, mode); // a diagram creates each operator on its own
             var replica = new BroadcastReplica(name, site.groups(), reader, removes, next);
@@ -86,14 +91,21 @@ public record Broadcasts(String name, Vertex updates, Predicate<?> isRemoval, bo
         graph.declare(stateName, Declaration.of("broadcast state").free("mode", mode));
         var ports = new Ports(stateName, mode, FunctionCopies.of(isRemoval));
         var replica = graph.join(stateName, ports, records, updates);
+        boolean isOrdered = needsOrder || mode == BroadcastMode.BY_TIME;
+        var input = awaitsEnd && !isOrdered ? addGate(graph, "input of " + reader, replica) : replica;
         var operators = new ProcessVertexBuilder(reader, new BroadcastReader(function, mode))
-                .input(replica, settings)
-                .ordered(mode != BroadcastMode.ON_ARRIVAL)
+                .input(input, settings)
+                .ordered(isOrdered)
                 .perWorker(graph);
         var functions = FunctionCopies.of(function);
         Vertex.OperatorFactory factory = (site, next) ->
                 operators.create(new BroadcastReader(functions.forWorker(site.worker()), mode), site, next);
-        return graph.stateful(reader, factory, replica);
+        return graph.stateful(reader, factory, input);
+    }
+
+    private static Vertex addGate(Graph graph, String name, Vertex input) {
+        graph.declare(name, Declaration.of("records that wait for a broadcast"));
+        return graph.stateful(name, (site, next) -> new BroadcastGate(name, site.groups(), next), input);
     }
 
     private BroadcastMode modeFor(Vertex records, boolean needsOrder) {

@@ -149,6 +149,6 @@ public final class EventTimeChecks {
     private static List<Vertex> timeInputs(Vertex vertex) {
         return Broadcasts.modeOf(vertex).orElse(BroadcastMode.BY_TIME) == BroadcastMode.BY_TIME
                 ? vertex.inputs()
-                : vertex.inputs().subList(0, Broadcasts.UPDATES);
+                : List.of(vertex.inputs().get(Broadcasts.RECORDS));
     }
 }

@@ -187,6 +187,11 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
     }
 
     @Override
+    public long currentWatermark(long inputWatermark) {
+        return inputWatermark == BroadcastGate.OPENING ? NO_TIME : inputWatermark;
+    }
+
+    @Override
     public long lateRecords() {
         return late;
     }

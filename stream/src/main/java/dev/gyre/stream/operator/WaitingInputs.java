@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 
 /**
- * The records of one key group whose results an {@link AsyncLookup} has not emitted yet, in the order of their arrival.
+ * The records of one key group that wait in an {@link AsyncLookup} or a {@link BroadcastGate}, in the order of their arrival.
  * They are written as their number, and then for each its key or null, its hash if it has no key, its timestamp and its
  * value.
  */

@@ -17,6 +17,7 @@ import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.ArrivalStamper;
+import dev.gyre.stream.operator.BroadcastGate;
 import dev.gyre.stream.operator.BroadcastOutlet;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.FailedRecordSkipper;
@@ -154,6 +155,14 @@ public record OperatorChain(
                 .filter(ArrivalStamper.class::isInstance)
                 .map(ArrivalStamper.class::cast)
                 .toList();
+    }
+
+    /** Returns the name of the operator that holds records back until a broadcast is complete, if there is one. */
+    public Optional<String> broadcastGate() {
+        return keyedOperators.stream()
+                .filter(BroadcastGate.class::isInstance)
+                .map(KeyedStateOperator::name)
+                .findFirst();
     }
 
     /** Returns the operators with timers, from upstream to downstream. */

@@ -16,6 +16,7 @@ import dev.gyre.stream.stage.StageListener;
 import dev.gyre.stream.stage.Stages;
 import dev.gyre.stream.transport.ExchangeChannels;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 
 /** Builds the stages of a new worker from the job's plan, and connects them to their edges. */
@@ -68,6 +69,10 @@ record StageBuilder(
      * watermark for the stage, each key group still has its own.
      */
     private OptionalLong restoredWatermark(Plan plan, Plan.StagePlan stage, OperatorChain chain) {
+        var gate = chain.broadcastGate();
+        if (gate.isPresent()) { // any watermark opens it, so one from before it was added must not count
+            return setup.restored().watermark(List.of(gate.get()));
+        }
         var byName = setup.restored().watermark(chain.timedOperatorNames());
         long namesakes = plan.stages().stream()
                 .filter(other -> other.root().name().equals(stage.root().name()))

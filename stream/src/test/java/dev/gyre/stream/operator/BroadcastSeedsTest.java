@@ -1,5 +1,8 @@
 package dev.gyre.stream.operator;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
@@ -56,6 +59,10 @@ class BroadcastSeedsTest {
         }
     }
 
+    private static void describe(Event event, Map<Long, Rule> rules, ProcessContext<Long, String> context) {
+        context.emit(event.time + " " + rules);
+    }
+
     private static void byTime(Job.Flow flow) {
         flow.types(Event.class, Rule.class);
         var rules = SeededJob.source(flow, "rules", Rule::time)
@@ -76,7 +83,10 @@ class BroadcastSeedsTest {
                 .removeIf(Rule::isRemoval)
                 .whenComplete();
         var events = SeededJob.source(flow, "events", Event::time).keyBy("key", Event::key);
-        SeededJob.collect("out", events.process("report", rules, new Reporter()));
+        SeededJob.collect("out", events.byTime().process("report", rules, new Reporter()));
+        SeededJob.collect("timed", events.process("describe timed", rules, BroadcastSeedsTest::describe));
+        var untimed = SeededJob.<Event>source(flow, "untimed").keyBy("key", Event::key);
+        SeededJob.collect("in order", untimed.process("describe untimed", rules, BroadcastSeedsTest::describe));
     });
 
     private static final SeededJob ON_ARRIVAL = new SeededJob(flow -> {
@@ -85,9 +95,7 @@ class BroadcastSeedsTest {
                 .broadcast("rules", Rule::name)
                 .removeIf(Rule::isRemoval);
         var events = SeededJob.<Event>source(flow, "events").keyBy("key", Event::key);
-        events.<Long, Rule, String>process(
-                        "report", rules, (event, map, context) -> context.emit(event.time + " " + map))
-                .sink("out", SeededJob.sink("out"));
+        events.process("report", rules, BroadcastSeedsTest::describe).sink("out", SeededJob.sink("out"));
     });
 
     /** Returns updates in time order, no two of which have the same name and time. */
@@ -169,12 +177,17 @@ class BroadcastSeedsTest {
     void recordsWaitForACompleteBroadcast() {
         SeededJob.forEachSeed(getClass(), random -> {
             var rules = rules(random, 0, SECONDS);
-            var events = events(random, 0, SECONDS / 2);
+            var events = events(random, 0, SECONDS);
             var run = WHEN_COMPLETE.newRun(random).partition("rules", 0, List.of());
             rules.forEach(rule -> run.partition("rules", (int) rule.name % 2, List.of(rule)));
-            run.input("events", events, Event::time).finish();
+            run.partition("events", 0, events).partition("untimed", 0, events).finish();
 
+            var described = events.stream()
+                    .collect(groupingBy(
+                            Event::key, mapping(event -> event.time + " " + asOf(Long.MAX_VALUE, rules), toList())));
             assertThat(run.outputByKey("out")).isEqualTo(reports(events, rules, Long.MAX_VALUE));
+            assertThat(run.outputByKey("timed")).isEqualTo(described);
+            assertThat(run.outputByKey("in order")).isEqualTo(described);
         });
     }
 
