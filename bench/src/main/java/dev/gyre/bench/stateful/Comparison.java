@@ -1,6 +1,7 @@
 package dev.gyre.bench.stateful;
 
 import dev.gyre.bench.stateful.Runs.Result;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.stream.Stream;
 final class Comparison {
     private static final double TARGET = 2;
 
+    private final PrintStream out;
     private final List<Contender> contenders;
     private final List<Workload> workloads;
     private final Map<Contender, Result> results = new EnumMap<>(Contender.class);
@@ -18,16 +20,17 @@ final class Comparison {
     private int finished;
     private boolean hasWrongResults;
 
-    Comparison(List<Contender> contenders, List<Workload> workloads) {
+    Comparison(List<Contender> contenders, List<Workload> workloads, PrintStream out) {
+        this.out = out;
         this.contenders = contenders;
         this.workloads = workloads;
     }
 
     void printHeader() {
-        System.out.printf("%-7s %11s", "", "records");
+        out.printf("%-7s %11s", "", "records");
         contenders.forEach(
-                contender -> System.out.printf(" %13s %7s %6s %6s", contender + ", 1/s", "seconds", "finish", "CPU s"));
-        System.out.println(contenders.size() > 1 ? "   ratio" : "");
+                contender -> out.printf(" %13s %7s %6s %6s", contender + ", 1/s", "seconds", "finish", "CPU s"));
+        out.println(contenders.size() > 1 ? "   ratio" : "");
     }
 
     /** Adds a contender's result of the current workload. */
@@ -43,9 +46,9 @@ final class Comparison {
                 .toList();
         if (digests.size() > 1) {
             hasWrongResults = true;
-            System.out.println("!!! WRONG: the results of " + workload.name() + " differ");
-            expected.ifPresent(digest -> System.out.println("  expected: " + digest));
-            results.forEach((name, each) -> System.out.println("  " + name + ": " + each.digest()));
+            out.println("!!! WRONG: the results of " + workload.name() + " differ");
+            expected.ifPresent(digest -> out.println("  expected: " + digest));
+            results.forEach((name, each) -> out.println("  " + name + ": " + each.digest()));
         } else {
             var check = expected.isPresent() ? "correct" : contenders.size() > 1 ? "equal" : "unchecked";
             var remark = "%,d rows, %s%s".formatted(result.digest().rows(), check, isNoisy() ? "; machine busy" : "");
@@ -64,30 +67,29 @@ final class Comparison {
         var phases = results.values().stream()
                 .map(result -> result.phases().get(index))
                 .toList();
-        System.out.printf(
-                "%-7s %,11d", phases.getFirst().name(), phases.getFirst().records());
+        out.printf("%-7s %,11d", phases.getFirst().name(), phases.getFirst().records());
         for (var result : results.values()) {
             var phase = result.phases().get(index);
             var finish = isLast ? "%.1f".formatted(result.finishSeconds()) : "";
-            System.out.printf(
+            out.printf(
                     " %,13.0f %7.1f %6s %6.1f",
                     phase.rate(), phase.span().seconds(), finish, phase.span().cpuSeconds());
         }
         if (phases.size() > 1) {
             ratios.add(phases.getFirst().rate() / phases.getLast().rate());
-            System.out.printf(" %7.2f", ratios.getLast());
+            out.printf(" %7.2f", ratios.getLast());
         }
-        System.out.println("   " + remark);
+        out.println("   " + remark);
     }
 
     /** Prints the summary, and returns whether every workload has run with correct results. */
     boolean finish() {
         if (finished < workloads.size()) {
-            System.out.println("!!! FAILED: " + workloads.get(finished).name() + " has not run to its end");
+            out.println("!!! FAILED: " + workloads.get(finished).name() + " has not run to its end");
             return false;
         }
         if (!ratios.isEmpty() && !hasWrongResults) {
-            System.out.printf(
+            out.printf(
                     "gyre / flink = %.2f (geometric mean); target %.0f, reached in %d of %d rows%n",
                     Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow()),
                     TARGET,

@@ -42,7 +42,7 @@ public final class StatefulBench extends AbstractBenchCommand {
             names = "--events",
             description = "Events per query; one without state gets " + STATELESS_FACTOR
                     + " times as many (default: ${DEFAULT-VALUE}).")
-    private long events = 4_000_000;
+    private long events = 5_000_000;
 
     @Option(names = "--nexmark-heap", description = "Heap for Nexmark (default: ${DEFAULT-VALUE}).")
     private String nexmarkHeap = "4g";
@@ -120,7 +120,7 @@ public final class StatefulBench extends AbstractBenchCommand {
                                 workloads,
                                 scratch.next().toAbsolutePath().toString())))
                 .toList();
-        var comparison = new Comparison(ordered, workloads);
+        var comparison = new Comparison(ordered, workloads, System.out);
         comparison.printHeader();
         ChildJvm.inTurn(commands, PATIENCE, (report, index) -> {
             if (report instanceof Runs.Result result) {

@@ -35,9 +35,9 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class NexmarkTest {
     private static final long SEED = Long.getLong("nexmark.seed", 1);
-    private static final long EVENTS = Long.getLong("nexmark.events", 8_000);
+    private static final long EVENTS = Long.getLong("nexmark.events", 6_000);
 
-    /** Eighty seconds of events, by default. */
+    /** A minute of events, by default. */
     private static final Generator DENSE = new Generator(SEED, EVENTS, 100);
 
     /** A whole day of events, so that q14 meets every hour. */

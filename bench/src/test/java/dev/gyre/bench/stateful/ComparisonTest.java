@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.bench.nexmark.queries.Query;
 import dev.gyre.stream.api.Change;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +22,8 @@ class ComparisonTest {
     /** Returns whether a run passes in which the contenders report these digests. */
     private static boolean passes(Workload workload, Digest... digests) {
         var contenders = List.of(Contender.values());
-        var comparison = new Comparison(contenders, List.of(workload));
+        var comparison =
+                new Comparison(contenders, List.of(workload), new PrintStream(OutputStream.nullOutputStream()));
         var phases = List.of(new Workload.Phase(workload.name(), 100, new Meter.Span(1, 2)));
         for (int i = 0; i < digests.length; i++) {
             comparison.add(contenders.get(i), new Runs.Result(phases, 0, digests[i], 0));
