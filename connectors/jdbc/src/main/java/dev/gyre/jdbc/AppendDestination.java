@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A table that receives each row exactly once, in one transaction with the writer's mark in the {@link CommitTable}.
+ * A table that receives each row or deletion exactly once, in one transaction with the writer's mark in the {@link CommitTable}.
  *
  * <p>A batch may come from an earlier version of the program. If it has the same table and columns, in any order, it is
  * written with the current statement. Otherwise it is written as that program would have.
@@ -85,7 +85,12 @@ final class AppendDestination implements Destination<Row> {
         int[] order =
                 used.columns().stream().mapToInt(stored.columns()::indexOf).toArray();
         var rows = new ArrayList<Row>();
-        for (var values : SerializedRows.decode(piece)) {
+        for (var row : SerializedRows.decode(piece, stored)) {
+            var values = row.values();
+            if (row.isDeletion()) {
+                rows.add(row);
+                continue;
+            }
             if (values.size() != order.length) {
                 throw new PermanentFailure(
                         sink,
@@ -174,7 +179,7 @@ final class AppendDestination implements Destination<Row> {
                 && parts.get(2) instanceof List<?> list) {
             var pieces = list.stream().map(byte[].class::cast).toList();
             int rows = pieces.stream()
-                    .mapToInt(piece -> SerializedRows.decode(piece).size())
+                    .mapToInt(piece -> SerializedRows.decode(piece, layout).size())
                     .sum();
             return Optional.of(new StoredBatch(name, snapshot, target(), List.of(), rows, pieces));
         }

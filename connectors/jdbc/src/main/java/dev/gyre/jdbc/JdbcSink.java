@@ -1,5 +1,7 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.stream.api.Change;
+import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>{@linkplain #upserts Upserts} keep one row per key and are written within milliseconds. {@linkplain #appends
- * Appends} add every row exactly once, when its snapshot is committed.
+ * Appends} add every row exactly once, when its snapshot is committed. {@linkplain #changes Changes} keep a copy of a
+ * job's table: each is applied exactly once and in order, when its snapshot is committed.
  *
  * <p><b>Values</b> may be numbers, strings, characters, booleans, {@code Instant}, {@code OffsetDateTime},
  * {@code ZonedDateTime}, {@code LocalDateTime}, {@code LocalDate}, {@code LocalTime}, the dates and times of
@@ -109,6 +112,54 @@ public final class JdbcSink<T> implements Sink<T> {
     }
 
     /**
+     * Returns a sink that applies the {@linkplain dev.gyre.stream.Table#changes changes of a table}. It upserts the row of
+     * an insertion or an update, and deletes that of a deletion.
+     *
+     * <pre>{@code
+     * var rows = JdbcSink.upserts(database, "stock", "item", Stock::item).column("n", Stock::count);
+     * stock.changes().sink("stock", JdbcSink.changes(rows));
+     * }</pre>
+     *
+     * <p>Each change is applied exactly once, when its snapshot is committed, in the way that {@link #appends} describes.
+     * The changes of a key are applied in order, also through recoveries and rescales, so a row never returns to an older
+     * value. This requires that the key columns identify the key of the stream, and that the job can serialize the rows. An
+     * update that alters a key column throws when it is written.
+     *
+     * @param rows a sink of {@link #upserts} that describes the table. All its settings apply
+     * @throws IllegalArgumentException if {@code rows} is another kind of sink
+     */
+    public static <V> JdbcSink<Change<V>> changes(JdbcSink<V> rows) {
+        return rows.ofChanges(Function.identity(), Change::insert);
+    }
+
+    /**
+     * Returns a sink like {@link #changes} for rows that do not contain their key. It takes the
+     * {@linkplain dev.gyre.stream.KeyedStream#entries entries} of a table's changes.
+     *
+     * <pre>{@code
+     * var rows = JdbcSink.<Keyed<String, Long>>upserts(database, "stock", "item", Keyed::key)
+     *         .column("n", Keyed::value);
+     * counts.changes().entries().sink("stock", JdbcSink.keyedChanges(rows));
+     * }</pre>
+     *
+     * @param rows a sink of {@link #upserts} that describes the table. All its settings apply
+     * @throws IllegalArgumentException if {@code rows} is another kind of sink
+     */
+    public static <K, V> JdbcSink<Keyed<K, Change<V>>> keyedChanges(JdbcSink<Keyed<K, V>> rows) {
+        return rows.ofChanges(
+                entry -> entry.value().map(row -> new Keyed<>(entry.key(), row)),
+                row -> new Keyed<>(row.key(), Change.insert(row.value())));
+    }
+
+    private <C> JdbcSink<C> ofChanges(Function<C, Change<T>> change, Function<T, C> inserting) {
+        if (isAppending() || mapper.isOfChanges()) {
+            throw new IllegalArgumentException(
+                    "a sink of changes needs a sink of upserts(…) that describes its rows, but got " + this);
+        }
+        return new JdbcSink<>(database, mapper.ofChanges(change, inserting), options, deadLetters);
+    }
+
+    /**
      * Returns a sink with an additional key column, whose value must not be null.
      *
      * @throws IllegalArgumentException if this sink appends, or already has a column of that name
@@ -137,7 +188,7 @@ public final class JdbcSink<T> implements Sink<T> {
 
     /**
      * Returns a sink that writes each row with the given statement instead of a generated one. The statement is executed
-     * for every record, in order: exactly once for appends, and at least once for upserts. A statement that must not be
+     * for every record, in order: exactly once for appends and changes, and at least once for upserts. A statement that must not be
      * repeated, such as one that adds to a total, therefore belongs in a sink of appends, which stores it in snapshots.
      *
      * @param sql an {@code INSERT}, {@code UPDATE}, {@code DELETE} or other statement without a result, with one
@@ -158,12 +209,16 @@ public final class JdbcSink<T> implements Sink<T> {
      *         .deleteWhen(update -> update.count() == 0);
      * }</pre>
      *
-     * @throws IllegalArgumentException if this sink appends
+     * @throws IllegalArgumentException if this sink appends or applies changes
      */
     public JdbcSink<T> deleteWhen(Predicate<? super T> isDeletion) {
         if (isAppending()) {
             throw new IllegalArgumentException("a sink that appends to " + table()
                     + " has no key to delete by: use upserts(…), or a DELETE in statement(…)");
+        }
+        if (mapper.isOfChanges()) {
+            throw new IllegalArgumentException(
+                    "the " + this + " have their own deletions: call deleteWhen(…) on the sink that describes the rows");
         }
         return with(mapper.withDeletions(isDeletion));
     }
@@ -224,13 +279,26 @@ public final class JdbcSink<T> implements Sink<T> {
         return mapper.layout().keys() == 0;
     }
 
+    private String mode() {
+        if (isAppending()) {
+            return "appends";
+        }
+        return mapper.isOfChanges() ? "changes" : "upserts";
+    }
+
+    /** Returns whether this is a sink of {@linkplain #changes changes}. */
+    @Override
+    public boolean needsOrderPerKey() {
+        return mapper.isOfChanges();
+    }
+
     /**
-     * Returns the kind of connector and the mode, because only a sink of appends can write the rows that wait in a
+     * Returns the kind of connector and the mode, because only a sink of the same mode can write the rows that wait in a
      * snapshot. Those rows name their table and columns, so everything else may change.
      */
     @Override
     public Map<String, String> snapshotIdentity() {
-        return Map.of("connector", "jdbc", "mode", isAppending() ? "appends" : "upserts");
+        return Map.of("connector", "jdbc", "mode", mode());
     }
 
     @Override
@@ -243,7 +311,7 @@ public final class JdbcSink<T> implements Sink<T> {
         var sink = environment.name();
         var output = new TableOutput(
                 mapper.layout(), deadLetters.map(name -> new DeadLetterTable(table().beside(name), sink)));
-        if (isAppending()) {
+        if (isAppending() || mapper.isOfChanges()) {
             var destination = new AppendDestination(sink, database, output);
             return WriteAheadWriter.open(context, environment, options, new SerializedRows<>(mapper), destination);
         }
@@ -259,6 +327,6 @@ public final class JdbcSink<T> implements Sink<T> {
     /** Returns a description of this sink for messages. */
     @Override
     public String toString() {
-        return (isAppending() ? "appends to " : "upserts of ") + table();
+        return mode() + (isAppending() ? " to " : " of ") + table();
     }
 }

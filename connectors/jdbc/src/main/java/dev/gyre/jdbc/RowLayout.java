@@ -26,25 +26,32 @@ record RowLayout(TableName table, List<String> columns, int keys, Optional<Strin
         }
     }
 
-    /** Returns the form in which a batch of appends stores its layout: schema, table, statement and columns. */
+    /**
+     * Returns the form in which a batch stores its layout: schema, table, statement and columns. If there are key columns,
+     * their number and an empty string, which no table has as its name, come first.
+     */
     List<String> toStored() {
-        var stored = new ArrayList<>(List.of(table.schema().orElse(""), table.name(), statement.orElse("")));
+        var stored = new ArrayList<>(keys == 0 ? List.<String>of() : List.of(String.valueOf(keys), ""));
+        stored.addAll(List.of(table.schema().orElse(""), table.name(), statement.orElse("")));
         stored.addAll(columns);
         return stored;
     }
 
-    static RowLayout ofStored(List<String> stored) {
+    static RowLayout ofStored(List<String> all) {
+        int keys = all.get(1).isEmpty() ? Integer.parseInt(all.getFirst()) : 0;
+        var stored = keys == 0 ? all : all.subList(2, all.size());
         var table = new TableName(unlessEmpty(stored.get(0)), stored.get(1));
-        return new RowLayout(table, stored.subList(3, stored.size()), 0, unlessEmpty(stored.get(2)));
+        return new RowLayout(table, stored.subList(3, stored.size()), keys, unlessEmpty(stored.get(2)));
     }
 
     private static Optional<String> unlessEmpty(String text) {
         return text.isEmpty() ? Optional.empty() : Optional.of(text);
     }
 
-    /** Returns whether both layouts have the same table and the same columns, in any order. */
+    /** Returns whether both layouts have the same table, the same key, and the same other columns in any order. */
     boolean hasColumnsOf(RowLayout other) {
         return table.equals(other.table)
+                && columns.subList(0, keys).equals(other.columns.subList(0, other.keys))
                 && columns.size() == other.columns.size()
                 && columns.containsAll(other.columns);
     }

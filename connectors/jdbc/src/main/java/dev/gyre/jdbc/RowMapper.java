@@ -1,5 +1,6 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.stream.api.Change;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,14 +13,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param functions compute the values of the layout's columns, in order
  * @param isDeletion tests whether a record deletes the row of its key
+ * @param replaced present only for a mapper of changes. It returns a record with the row that an update replaces
  */
 record RowMapper<T>(
         RowLayout layout,
         List<Function<? super T, ? extends @Nullable Object>> functions,
-        Optional<Predicate<? super T>> isDeletion) {
+        Optional<Predicate<? super T>> isDeletion,
+        Optional<Function<T, Optional<T>>> replaced) {
     /** Returns a mapper without columns. */
     static <T> RowMapper<T> of(TableName table) {
-        return new RowMapper<>(new RowLayout(table, List.of(), 0, Optional.empty()), List.of(), Optional.empty());
+        return new RowMapper<>(new RowLayout(table, List.of(), 0, Optional.empty()), List.of(), Optional.empty(), Optional.empty());
     }
 
     RowMapper<T> withColumn(String name, Function<? super T, ? extends @Nullable Object> value, boolean isKey) {
@@ -29,33 +32,69 @@ record RowMapper<T>(
         names.add(index, name);
         values.add(index, value);
         int keys = layout.keys() + (isKey ? 1 : 0);
-        return new RowMapper<>(new RowLayout(layout.table(), names, keys, layout.statement()), values, isDeletion);
+        return new RowMapper<>(new RowLayout(layout.table(), names, keys, layout.statement()), values, isDeletion, replaced);
     }
 
     RowMapper<T> withTable(TableName table) {
         return new RowMapper<>(
-                new RowLayout(table, layout.columns(), layout.keys(), layout.statement()), functions, isDeletion);
+                new RowLayout(table, layout.columns(), layout.keys(), layout.statement()), functions, isDeletion, replaced);
     }
 
     RowMapper<T> withStatement(String sql) {
         return new RowMapper<>(
                 new RowLayout(layout.table(), layout.columns(), layout.keys(), Optional.of(sql)),
                 functions,
-                isDeletion);
+                isDeletion, replaced);
     }
 
     RowMapper<T> withDeletions(Predicate<? super T> predicate) {
-        return new RowMapper<>(layout, functions, Optional.of(predicate));
+        return new RowMapper<>(layout, functions, Optional.of(predicate), replaced);
+    }
+
+    /**
+     * Returns a mapper of the changes to this mapper's records.
+     *
+     * @param change returns the change that a record stands for
+     * @param inserting is the inverse of {@code change} for an insertion
+     */
+    <C> RowMapper<C> ofChanges(Function<C, Change<T>> change, Function<T, C> inserting) {
+        var ofRows = new ArrayList<Function<? super C, ? extends @Nullable Object>>();
+        for (var function : functions) {
+            Function<C, @Nullable Object> ofRow = record -> function.apply(change.apply(record).row());
+            ofRows.add(ofRow);
+        }
+        Predicate<C> deletes = record -> change.apply(record)
+                .after()
+                .map(row -> isDeletion.isPresent() && isDeletion.get().test(row))
+                .orElse(true);
+        Function<C, Optional<C>> before = record -> change.apply(record).before().map(inserting);
+        return new RowMapper<>(layout, ofRows, Optional.of(deletes), Optional.of(before));
+    }
+
+    boolean isOfChanges() {
+        return replaced.isPresent();
     }
 
     /**
      * Returns the row for a record.
      *
-     * @throws IllegalArgumentException if a value has an unsupported type, or a key column is null
+     * @throws IllegalArgumentException if a value has an unsupported type, a key column is null, or a change alters the key
      */
     Row row(T record) {
         boolean deletes = isDeletion.isPresent() && isDeletion.get().test(record);
-        int size = deletes ? layout.keys() : functions.size();
+        var row = new Row(layout, values(record, deletes ? layout.keys() : functions.size()), deletes);
+        var before = replaced.flatMap(function -> function.apply(record))
+                .map(earlier -> new Row(layout, values(earlier, layout.keys()), true));
+        if (before.isPresent() && !before.get().key().equals(row.key())) {
+            throw new IllegalArgumentException("a change moves a row of " + layout.table() + " from the key "
+                    + before.get().key() + " to " + row.key() + ", which would leave the old row behind: use the key of"
+                    + " the stream as the key of the table");
+        }
+        return row;
+    }
+
+    /** Returns the values of the first {@code size} columns. */
+    private List<@Nullable Object> values(T record, int size) {
         var values = new ArrayList<@Nullable Object>(size);
         for (int i = 0; i < size; i++) {
             var column = layout.columns().get(i);
@@ -66,6 +105,6 @@ record RowMapper<T>(
             }
             values.add(value);
         }
-        return new Row(layout, values, deletes);
+        return values;
     }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.jdbc;
 
+import java.util.Optional;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Types;
@@ -11,7 +12,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A buffer of rows in the encoding of snapshots, which takes a tenth of the memory of objects. Not thread-safe. */
+/**
+ * A buffer of rows in the encoding of snapshots, which takes a tenth of the memory of objects. A row is the list of its
+ * values, and a deletion is the list of its key's values in an {@code Optional}. Not thread-safe.
+ */
 final class SerializedRows<T> implements RecordBuffer<T> {
     /** The size at which a piece is completed. A piece is decoded as a whole, and is then many times as large. */
     private static final int PIECE_BYTES = 1 << 17;
@@ -30,7 +34,8 @@ final class SerializedRows<T> implements RecordBuffer<T> {
 
     @Override
     public void add(T value, long time) {
-        values.write(mapper.row(value).values());
+        var row = mapper.row(value);
+        values.write(row.isDeletion() ? Optional.of(row.values()) : row.values());
         if (out.size() >= PIECE_BYTES) {
             cut();
         }
@@ -64,14 +69,17 @@ final class SerializedRows<T> implements RecordBuffer<T> {
         return mapper.layout().toStored();
     }
 
-    /** Returns the values of each row in one of the pieces that {@link #take} has returned. */
+    /** Returns the rows in one of the pieces that {@link #take} has returned for {@code layout}. */
     @SuppressWarnings("unchecked") // only rows are written
-    static List<List<@Nullable Object>> decode(byte[] piece) {
+    static List<Row> decode(byte[] piece, RowLayout layout) {
         var in = new BytesIn(piece, WHAT);
         var reader = new ValueReader(Types.builtIn(), in);
-        var rows = new ArrayList<List<@Nullable Object>>();
+        var rows = new ArrayList<Row>();
         while (in.remaining() > 0) {
-            rows.add((List<@Nullable Object>) Objects.requireNonNull(reader.read()));
+            var stored = Objects.requireNonNull(reader.read());
+            rows.add(stored instanceof Optional<?> key
+                    ? new Row(layout, (List<@Nullable Object>) key.orElseThrow(), true)
+                    : new Row(layout, (List<@Nullable Object>) stored, false));
         }
         return rows;
     }

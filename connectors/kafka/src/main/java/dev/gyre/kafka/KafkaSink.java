@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
@@ -35,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * A job that has failed continues when it is restarted with one of these.
  *
  * <p><b>Order.</b> Records with the same key are written in the order in which the job emitted them, and records of one
- * snapshot follow those of earlier snapshots. There is one exception: in the snapshot during which a rescale moves a
- * key to another worker, the key's records from the two workers may be written in either order.
+ * snapshot follow those of earlier snapshots. There is one exception, unless the sink writes {@link #changes} or has
+ * {@link #inKeyOrder}: in the snapshot during which a rescale moves a key to another worker, the key's records from the two
+ * workers may be written in either order.
  *
  * <p><b>Timestamps.</b> A record without a timestamp of its own gets its event time, but none in the future; see
  * {@link #timestamps}.
@@ -98,6 +100,33 @@ public final class KafkaSink<T> implements Sink<T> {
     }
 
     /**
+     * Returns a sink that writes the {@linkplain dev.gyre.stream.Table#changes changes of a table}, as a compacted topic
+     * expects them. An insertion or an update becomes a record with the new row, and a deletion becomes a tombstone, which
+     * is a record without a value. The sink keeps the records {@linkplain #inKeyOrder in key order}.
+     *
+     * <pre>{@code
+     * var sink = KafkaSink.changes(servers, topic, StringSerializer::new, LongSerializer::new);
+     * counts.changes().entries().sink("counts", sink);
+     * }</pre>
+     *
+     * @param servers the brokers to contact first, in the format of {@code bootstrap.servers}
+     * @param topic the topic to write to, which must exist
+     * @param keys creates a key serializer for each worker
+     * @param values creates a serializer of rows for each worker
+     */
+    @SuppressWarnings("NullAway") // Kafka represents a missing value as null
+    public static <K, V> KafkaSink<Keyed<K, Change<V>>> changes(
+            String servers,
+            String topic,
+            Supplier<? extends Serializer<K>> keys,
+            Supplier<? extends Serializer<V>> values) {
+        Function<Keyed<K, Change<V>>, ProducerRecord<K, V>> toRecord = entry ->
+                new ProducerRecord<>(topic, entry.key(), entry.value().after().orElse(null));
+        return KafkaSink.<K, V, Keyed<K, Change<V>>>records(servers, topic, keys, values, toRecord)
+                .inKeyOrder();
+    }
+
+    /**
      * Returns a sink that writes the Kafka record that {@code function} creates for each record of the job. Use it to
      * set headers, a timestamp or a partition, or to write to several topics. A null key or value is written as null,
      * without a call to the serializer.
@@ -152,6 +181,21 @@ public final class KafkaSink<T> implements Sink<T> {
      */
     public KafkaSink<T> atLeastOnce() {
         return new KafkaSink<>(settings.atLeastOnce(), converters);
+    }
+
+    /**
+     * Returns a sink that writes the records of each key in order even while a rescale moves the key. The key is that of
+     * the last {@code keyBy} before the sink, and the job must be able to serialize the records. The records of a key that
+     * has moved are committed one snapshot later than the others. This has no effect with {@link #atLeastOnce}.
+     */
+    public KafkaSink<T> inKeyOrder() {
+        return new KafkaSink<>(settings.inKeyOrder(), converters);
+    }
+
+    /** Returns whether this sink is exactly-once and keeps its records {@linkplain #inKeyOrder in key order}. */
+    @Override
+    public boolean needsOrderPerKey() {
+        return settings.isExact() && settings.isInKeyOrder();
     }
 
     /**

@@ -16,6 +16,7 @@ record SinkSettings(
         String topic,
         String prefix,
         boolean isExact,
+boolean isInKeyOrder,
         Unknown unknown,
         RecordTime time,
         Optional<String> deadLetters,
@@ -27,6 +28,7 @@ record SinkSettings(
                 topic,
                 "gyre-" + topic,
                 true,
+false,
                 Unknown.REFUSE,
                 RecordTime.EVENT_TIME_UP_TO_NOW,
                 Optional.empty(),
@@ -34,32 +36,36 @@ record SinkSettings(
     }
 
     SinkSettings withProperties(ClientProperties changed) {
-        return new SinkSettings(changed, topic, prefix, isExact, unknown, time, deadLetters, options);
+        return new SinkSettings(changed, topic, prefix, isExact, isInKeyOrder, unknown, time, deadLetters, options);
     }
 
     SinkSettings withPrefix(String start) {
-        return new SinkSettings(properties, topic, start, isExact, unknown, time, deadLetters, options);
+        return new SinkSettings(properties, topic, start, isExact, isInKeyOrder, unknown, time, deadLetters, options);
     }
 
     SinkSettings atLeastOnce() {
-        return new SinkSettings(properties, topic, prefix, false, unknown, time, deadLetters, options);
+        return new SinkSettings(properties, topic, prefix, false, isInKeyOrder, unknown, time, deadLetters, options);
+    }
+
+    SinkSettings inKeyOrder() {
+        return new SinkSettings(properties, topic, prefix, isExact, true, unknown, time, deadLetters, options);
     }
 
     SinkSettings withUnknown(Unknown policy) {
-        return new SinkSettings(properties, topic, prefix, isExact, policy, time, deadLetters, options);
+        return new SinkSettings(properties, topic, prefix, isExact, isInKeyOrder, policy, time, deadLetters, options);
     }
 
     SinkSettings withTime(RecordTime choice) {
-        return new SinkSettings(properties, topic, prefix, isExact, unknown, choice, deadLetters, options);
+        return new SinkSettings(properties, topic, prefix, isExact, isInKeyOrder, unknown, choice, deadLetters, options);
     }
 
     SinkSettings withDeadLetters(String to) {
         return new SinkSettings(
-                properties, topic, prefix, isExact, unknown, time, Optional.of(to), options.withDeadLetters());
+                properties, topic, prefix, isExact, isInKeyOrder, unknown, time, Optional.of(to), options.withDeadLetters());
     }
 
     SinkSettings withOptions(WriteAheadOptions<ProducerRecord<byte[], byte[]>> changed) {
-        return new SinkSettings(properties, topic, prefix, isExact, unknown, time, deadLetters, changed);
+        return new SinkSettings(properties, topic, prefix, isExact, isInKeyOrder, unknown, time, deadLetters, changed);
     }
 
     /** Returns the topics that must exist when a writer opens. */
