@@ -1,5 +1,6 @@
 package dev.gyre.flink;
 
+import java.util.ArrayList;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.hosted.HostedSourceStage;
 import java.time.Duration;
@@ -60,12 +61,13 @@ public final class FlinkJobs {
      * @param environment the environment, with its parallelism already set
      * @throws IllegalArgumentException if the definition is not serializable, the job starts from a Gyre savepoint or
      *     has more than 32,768 key groups, the parallelism exceeds the number of key groups, or operator chaining is
-     *     disabled
+     *     disabled; or, naming the operator, if the job has broadcast state, an asynchronous lookup or clock time
      */
     public static void add(JobDefinition definition, StreamExecutionEnvironment environment) {
         var shared = PerProcessJob.of(definition);
         var jobs = new FlinkJobs(shared, environment);
         jobs.check();
+        jobs.warnOfIgnoredSettings();
         jobs.job.plan().stages().forEach(stage -> jobs.add(new JobStage(shared, stage.index())));
     }
 
@@ -88,6 +90,18 @@ public final class FlinkJobs {
             throw refused(
                     "operator chaining is disabled, but a source must share a task with the operators that follow it");
         }
+    }
+
+    /** These settings do not affect results, so one program can have them and still run on both engines. */
+    private void warnOfIgnoredSettings() {
+        var warnings = new ArrayList<String>();
+        if (job.plan().disk().isPresent()) {
+            warnings.add("stateIn has no effect on Flink, where all state is on the heap of the task managers");
+        }
+        if (!job.plan().program().queryable().isEmpty()) {
+            warnings.add("queryable has no effect on Flink, where state cannot be queried");
+        }
+        new WarningLog(job.name()).update(warnings, System.nanoTime());
     }
 
     private void add(JobStage stage) {

@@ -1,5 +1,6 @@
 package dev.gyre.flink;
 
+import dev.gyre.stream.graph.WorkerFeatures;
 import dev.gyre.stream.Job;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -44,7 +45,8 @@ final class PerProcessJob implements Serializable {
     /**
      * Builds a job in the process that submits it.
      *
-     * @throws IllegalArgumentException if the definition is not serializable, or the job starts from a savepoint
+     * @throws IllegalArgumentException if the definition is not serializable, or the job starts from a savepoint or has
+     *     an operator that only Gyre's own workers can run
      */
     static PerProcessJob of(JobDefinition definition) {
         try {
@@ -63,6 +65,12 @@ final class PerProcessJob implements Serializable {
             throw new IllegalArgumentException("job \"" + job.name()
                     + "\" starts from a Gyre savepoint, which Flink cannot read. Remove startingFrom,"
                     + " and convert the savepoint with FlinkSavepoints.add");
+        }
+        var unsupported = WorkerFeatures.unsupportedByHosts(job.plan());
+        if (!unsupported.isEmpty()) {
+            throw new IllegalArgumentException("job \"" + job.name() + "\" cannot run on Flink: "
+                    + String.join("; ", unsupported)
+                    + ". Only Gyre's own workers support this: run the job as a LocalJob or a ClusterJob");
         }
         return new PerProcessJob(definition, job);
     }

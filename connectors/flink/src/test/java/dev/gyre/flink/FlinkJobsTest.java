@@ -1,5 +1,9 @@
 package dev.gyre.flink;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import dev.gyre.stream.io.Sources;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,7 +37,7 @@ class FlinkJobsTest {
     private Path folder;
 
     static Stream<Lines> samples() {
-        return Stream.<Lines[]>of(Sample.values(), NexmarkQuery.values()).flatMap(Stream::of);
+        return Stream.<Lines[]>of(Sample.values(), NexmarkQuery.values(), new Lines[] {new TableSample()}).flatMap(Stream::of);
     }
 
     /** Runs all samples in one Flink dataflow, so that a task manager has to be killed only once. */
@@ -138,6 +142,39 @@ class FlinkJobsTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("Path")
                 .hasMessageContaining("strings and numbers");
+    }
+
+    @Test
+    void refusesOperatorsThatNeedGyresWorkersByName() {
+        JobDefinition job = () -> Job.named("prices", flow -> {
+            var rules = flow.source("rules", Sources.range(0, 1)).broadcast("limits", rule -> rule);
+            flow.source("orders", Sources.range(0, 1))
+                    .mapAsync("price", 1, Duration.ofSeconds(1), CompletableFuture::completedFuture)
+                    .keyBy("order", order -> order)
+                    .<Long, Long, Long>process("check", rules, (order, limits, context) -> context.emit(order))
+                    .values()
+                    .discard();
+            flow.source("visits", Sources.range(0, 1)).assignArrivalTime().discard();
+            flow.source("ticks", Sources.range(0, 1))
+                    .assignTimestamps(tick -> tick)
+                    .advanceWhenIdle(Duration.ofSeconds(1))
+                    .inOrder()
+                    .discard();
+        });
+        var environment = FlinkCluster.environment(1);
+
+        List.<ThrowingCallable>of(
+                        () -> FlinkJobs.add(job, environment),
+                        () -> FlinkSavepoints.add(job, folder, "unused", environment))
+                .forEach(call -> assertThatThrownBy(call)
+                        .isInstanceOf(IllegalArgumentException.class)
+                        .hasMessageContainingAll(
+                                "job \"prices\" cannot run on Flink",
+                                "\"price\" is an asynchronous lookup",
+                                "\"limits for check\" is broadcast state",
+                                "\"visits\" are stamped on arrival",
+                                "\"ticks\" advances by the clock"));
+        assertThat(environment.getTransformations()).isEmpty();
     }
 
     @Test

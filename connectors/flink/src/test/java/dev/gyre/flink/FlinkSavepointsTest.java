@@ -148,6 +148,31 @@ class FlinkSavepointsTest {
         assertThat(FlinkJobsTest.lines(Path.of(out))).isEqualTo(FlinkJobsTest.lines(unbroken));
     }
 
+    /** Buffered records, timers, maps and rows carry over, from three workers to two subtasks. */
+    @Test
+    void tablesAndProcessFunctionsResumeOnFlink() throws Exception {
+        var gate = "tables that move";
+        var out = folder.resolve("moved").toString();
+        JobDefinition job = () -> new TableSample().job(gate, out);
+        var saved = suspended(job::get, gate, GatedSource.FEW);
+        var savepoint = folder.resolve("savepoint").toUri().toString();
+        var writing = FlinkCluster.environment(1);
+        writing.getCheckpointConfig().disableCheckpointing();
+        FlinkSavepoints.add(job, saved, savepoint, writing);
+        flink.awaitEnd(flink.start(writing.getStreamGraph()));
+
+        Gate.of(gate).openTo(100);
+        var graph = FlinkCluster.graph(job, 2);
+        graph.setSavepointRestoreSettings(SavepointRestoreSettings.forPath(savepoint));
+        flink.awaitEnd(flink.start(graph));
+
+        var unbroken = folder.resolve("unbroken");
+        try (var local = LocalJob.start(new TableSample().job("open", unbroken.toString()), LocalJob.Settings.workers(1))) {
+            local.await();
+        }
+        assertThat(FlinkJobsTest.lines(Path.of(out))).isEqualTo(FlinkJobsTest.lines(unbroken));
+    }
+
     /** The output of the records before the savepoint is only in the archive, and must not be written again. */
     @ParameterizedTest
     @ValueSource(strings = {"released/7/savepoint.zip", "released/8/checkpoint.zip"})
