@@ -1,9 +1,9 @@
 package dev.gyre.flink;
 
-import java.util.ArrayList;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.hosted.HostedSourceStage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.TreeMap;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;

@@ -1,7 +1,7 @@
 package dev.gyre.flink;
 
-import dev.gyre.stream.graph.WorkerFeatures;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.graph.WorkerFeatures;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.Serial;

@@ -1,22 +1,22 @@
 package dev.gyre.flink;
 
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import dev.gyre.stream.io.Sources;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.io.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,8 @@ class FlinkJobsTest {
     private Path folder;
 
     static Stream<Lines> samples() {
-        return Stream.<Lines[]>of(Sample.values(), NexmarkQuery.values(), new Lines[] {new TableSample()}).flatMap(Stream::of);
+        return Stream.<Lines[]>of(Sample.values(), NexmarkQuery.values(), new Lines[] {new TableSample()})
+                .flatMap(Stream::of);
     }
 
     /** Runs all samples in one Flink dataflow, so that a task manager has to be killed only once. */

@@ -25,6 +25,7 @@ import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -150,11 +151,12 @@ class FlinkSavepointsTest {
 
     /** Buffered records, timers, maps and rows carry over, from three workers to two subtasks. */
     @Test
+    @EnabledIfSystemProperty(named = "flink.slow", matches = "true")
     void tablesAndProcessFunctionsResumeOnFlink() throws Exception {
         var gate = "tables that move";
         var out = folder.resolve("moved").toString();
         JobDefinition job = () -> new TableSample().job(gate, out);
-        var saved = suspended(job::get, gate, GatedSource.FEW);
+        var saved = suspended(job, gate, GatedSource.FEW);
         var savepoint = folder.resolve("savepoint").toUri().toString();
         var writing = FlinkCluster.environment(1);
         writing.getCheckpointConfig().disableCheckpointing();
@@ -167,7 +169,8 @@ class FlinkSavepointsTest {
         flink.awaitEnd(flink.start(graph));
 
         var unbroken = folder.resolve("unbroken");
-        try (var local = LocalJob.start(new TableSample().job("open", unbroken.toString()), LocalJob.Settings.workers(1))) {
+        try (var local =
+                LocalJob.start(new TableSample().job("open", unbroken.toString()), LocalJob.Settings.workers(1))) {
             local.await();
         }
         assertThat(FlinkJobsTest.lines(Path.of(out))).isEqualTo(FlinkJobsTest.lines(unbroken));

@@ -49,7 +49,8 @@ record TableSample() implements Lines {
 
         @Override
         public void onTimer(long time, ProcessContext<String, String> context) {
-            context.emit(time + " " + context.state(VIEWS).first() + " " + context.state(ORDERS).toList());
+            context.emit(time + " " + context.state(VIEWS).first() + " "
+                    + context.state(ORDERS).toList());
         }
 
         @Override
@@ -101,9 +102,16 @@ record TableSample() implements Lines {
             var viewers = lastViews.groupBy("page", Click::page).count("viewers");
             List.of(
                             lines("report", views.byTime().process("report", orders.byTime(), new Report())),
-                            lines("enriched", orders.leftJoin("enriched", lastViews, (order, view) -> order + " " + view)),
+                            lines(
+                                    "enriched",
+                                    orders.leftJoin("enriched", lastViews, (order, view) -> order + " " + view)),
                             lines("viewers", viewers.changes()),
-                            lines("top", lastViews.groupBy("all", view -> 0).top("top", 2, Click::millis).changes()),
+                            lines(
+                                    "top",
+                                    lastViews
+                                            .groupBy("all", view -> 0)
+                                            .top("top", 2, Click::millis)
+                                            .changes()),
                             lines("first", orders.deduplicate("first", Duration.ofSeconds(1))),
                             lines("fives", views.countWindow("fives", 5, 5, Aggregate.toList())),
                             lines(

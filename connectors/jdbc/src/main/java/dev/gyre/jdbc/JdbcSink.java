@@ -217,8 +217,8 @@ public final class JdbcSink<T> implements Sink<T> {
                     + " has no key to delete by: use upserts(…), or a DELETE in statement(…)");
         }
         if (mapper.isOfChanges()) {
-            throw new IllegalArgumentException(
-                    "the " + this + " have their own deletions: call deleteWhen(…) on the sink that describes the rows");
+            throw new IllegalArgumentException("the " + this
+                    + " have their own deletions: call deleteWhen(…) on the sink that describes the rows");
         }
         return with(mapper.withDeletions(isDeletion));
     }

@@ -22,7 +22,8 @@ record RowMapper<T>(
         Optional<Function<T, Optional<T>>> replaced) {
     /** Returns a mapper without columns. */
     static <T> RowMapper<T> of(TableName table) {
-        return new RowMapper<>(new RowLayout(table, List.of(), 0, Optional.empty()), List.of(), Optional.empty(), Optional.empty());
+        return new RowMapper<>(
+                new RowLayout(table, List.of(), 0, Optional.empty()), List.of(), Optional.empty(), Optional.empty());
     }
 
     RowMapper<T> withColumn(String name, Function<? super T, ? extends @Nullable Object> value, boolean isKey) {
@@ -32,19 +33,24 @@ record RowMapper<T>(
         names.add(index, name);
         values.add(index, value);
         int keys = layout.keys() + (isKey ? 1 : 0);
-        return new RowMapper<>(new RowLayout(layout.table(), names, keys, layout.statement()), values, isDeletion, replaced);
+        return new RowMapper<>(
+                new RowLayout(layout.table(), names, keys, layout.statement()), values, isDeletion, replaced);
     }
 
     RowMapper<T> withTable(TableName table) {
         return new RowMapper<>(
-                new RowLayout(table, layout.columns(), layout.keys(), layout.statement()), functions, isDeletion, replaced);
+                new RowLayout(table, layout.columns(), layout.keys(), layout.statement()),
+                functions,
+                isDeletion,
+                replaced);
     }
 
     RowMapper<T> withStatement(String sql) {
         return new RowMapper<>(
                 new RowLayout(layout.table(), layout.columns(), layout.keys(), Optional.of(sql)),
                 functions,
-                isDeletion, replaced);
+                isDeletion,
+                replaced);
     }
 
     RowMapper<T> withDeletions(Predicate<? super T> predicate) {
@@ -60,14 +66,16 @@ record RowMapper<T>(
     <C> RowMapper<C> ofChanges(Function<C, Change<T>> change, Function<T, C> inserting) {
         var ofRows = new ArrayList<Function<? super C, ? extends @Nullable Object>>();
         for (var function : functions) {
-            Function<C, @Nullable Object> ofRow = record -> function.apply(change.apply(record).row());
+            Function<C, @Nullable Object> ofRow =
+                    record -> function.apply(change.apply(record).row());
             ofRows.add(ofRow);
         }
         Predicate<C> deletes = record -> change.apply(record)
                 .after()
                 .map(row -> isDeletion.isPresent() && isDeletion.get().test(row))
                 .orElse(true);
-        Function<C, Optional<C>> before = record -> change.apply(record).before().map(inserting);
+        Function<C, Optional<C>> before =
+                record -> change.apply(record).before().map(inserting);
         return new RowMapper<>(layout, ofRows, Optional.of(deletes), Optional.of(before));
     }
 

@@ -1,6 +1,5 @@
 package dev.gyre.jdbc;
 
-import java.util.Optional;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Types;
@@ -10,6 +9,7 @@ import dev.gyre.stream.writeahead.RecordBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,9 +77,10 @@ final class SerializedRows<T> implements RecordBuffer<T> {
         var rows = new ArrayList<Row>();
         while (in.remaining() > 0) {
             var stored = Objects.requireNonNull(reader.read());
-            rows.add(stored instanceof Optional<?> key
-                    ? new Row(layout, (List<@Nullable Object>) key.orElseThrow(), true)
-                    : new Row(layout, (List<@Nullable Object>) stored, false));
+            rows.add(
+                    stored instanceof Optional<?> key
+                            ? new Row(layout, (List<@Nullable Object>) key.orElseThrow(), true)
+                            : new Row(layout, (List<@Nullable Object>) stored, false));
         }
         return rows;
     }

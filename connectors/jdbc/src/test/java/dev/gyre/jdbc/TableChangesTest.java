@@ -183,12 +183,15 @@ class TableChangesTest {
                 assertThat(running.rescale(workers).get()).isInstanceOf(Answer.Done.class);
             }
             fails.set(true);
-            Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> running.failure().isPresent());
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .until(() -> running.failure().isPresent());
             input.close();
             running.await();
         }
 
-        var counts = LongStream.range(0, input.steps()).mapToObj(String::valueOf).toList();
+        var counts =
+                LongStream.range(0, input.steps()).mapToObj(String::valueOf).toList();
         assertThat(tables.rows("SELECT string_agg(n::text, ',' ORDER BY id) FROM history GROUP BY item"))
                 .hasSize(Tap.STEP)
                 .containsOnly(String.join(",", counts));

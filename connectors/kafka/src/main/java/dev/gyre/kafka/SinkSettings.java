@@ -16,7 +16,7 @@ record SinkSettings(
         String topic,
         String prefix,
         boolean isExact,
-boolean isInKeyOrder,
+        boolean isInKeyOrder,
         Unknown unknown,
         RecordTime time,
         Optional<String> deadLetters,
@@ -28,7 +28,7 @@ boolean isInKeyOrder,
                 topic,
                 "gyre-" + topic,
                 true,
-false,
+                false,
                 Unknown.REFUSE,
                 RecordTime.EVENT_TIME_UP_TO_NOW,
                 Optional.empty(),
@@ -56,12 +56,21 @@ false,
     }
 
     SinkSettings withTime(RecordTime choice) {
-        return new SinkSettings(properties, topic, prefix, isExact, isInKeyOrder, unknown, choice, deadLetters, options);
+        return new SinkSettings(
+                properties, topic, prefix, isExact, isInKeyOrder, unknown, choice, deadLetters, options);
     }
 
     SinkSettings withDeadLetters(String to) {
         return new SinkSettings(
-                properties, topic, prefix, isExact, isInKeyOrder, unknown, time, Optional.of(to), options.withDeadLetters());
+                properties,
+                topic,
+                prefix,
+                isExact,
+                isInKeyOrder,
+                unknown,
+                time,
+                Optional.of(to),
+                options.withDeadLetters());
     }
 
     SinkSettings withOptions(WriteAheadOptions<ProducerRecord<byte[], byte[]>> changed) {

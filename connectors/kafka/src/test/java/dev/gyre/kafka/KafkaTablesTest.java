@@ -65,7 +65,8 @@ class KafkaTablesTest {
         written.add(value);
         for (int key = 0; key < KEYS; key++) {
             TestTopic.send(
-                    producer, new ProducerRecord<>(input.name(), "item " + key, value == null ? null : value.toString()));
+                    producer,
+                    new ProducerRecord<>(input.name(), "item " + key, value == null ? null : value.toString()));
         }
         producer.flush();
     }

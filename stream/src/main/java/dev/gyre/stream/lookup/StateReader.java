@@ -10,7 +10,6 @@ import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.StateTable;
 import dev.gyre.stream.window.TimedStates;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -92,8 +91,10 @@ record StateReader(KeyedStateOperator<?> operator, Types types) {
      */
     Optional<Object> read(GroupState group, Address address, int hash, long watermark) {
         if (operator instanceof ProcessOperator process) {
-            var whole = process.inspect(group, address.key, hash, address.state.name(), watermark);
-            return address.entry.isEmpty() ? whole : whole.map(map -> ((Map<?, ?>) map).get(address.entry.get()));
+            var state = address.state.name();
+            return address.entry.isPresent()
+                    ? process.inspectEntry(group, address.key, hash, state, address.entry.get(), watermark)
+                    : process.inspect(group, address.key, hash, state, watermark);
         }
         return group instanceof StateTable table
                 ? Optional.ofNullable(table.get(address.key, hash))

@@ -85,7 +85,10 @@ public record OperatorChain(
             return known;
         }
         // Keyed operators do not identify themselves when they throw, but most stages have only one.
-        var keyed = keyedOperators.stream().filter(operator -> !(operator instanceof KeyOrderGate)).map(KeyedStateOperator::name).collect(Collectors.joining("\" or \""));
+        var keyed = keyedOperators.stream()
+                .filter(operator -> !(operator instanceof KeyOrderGate))
+                .map(KeyedStateOperator::name)
+                .collect(Collectors.joining("\" or \""));
         var behind = keyed.isEmpty() ? root : keyed;
         return thrown instanceof RecordFailure failure
                 ? new OperatorFailure(

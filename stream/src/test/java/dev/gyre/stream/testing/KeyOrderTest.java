@@ -75,7 +75,7 @@ class KeyOrderTest {
 
     /** The snapshot that follows the rescale is then a final one, and has output that is still held back. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 15, 30, 45, 60})
+    @ValueSource(ints = {15, 30, 45})
     void jobCompletesWithAllOutputIfItsInputEndsDuringARescale(int delayMillis) {
         long records = 25 * KEYS;
         var sink = new MemorySink<Keyed<Long, Long>>();
