@@ -35,7 +35,7 @@ class LargeStateTest {
     private static final long KEYS = MEGABYTES * 1_000_000 / LargeStateJob.VALUE_BYTES;
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(120 + MEGABYTES / 2);
 
-    /** Below this size, a run is too short for the optimizing compiler to pay. */
+    /** Below this size, a run is too short for the optimizing compiler and a concurrent collector to pay. */
     private static final long OPTIMIZED_MEGABYTES = 500;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -107,6 +107,7 @@ class LargeStateTest {
                     "-Xmx" + HEAP,
                     "-XX:+ExitOnOutOfMemoryError",
                     "-XX:TieredStopAtLevel=" + (MEGABYTES < OPTIMIZED_MEGABYTES ? 1 : 4),
+                    MEGABYTES < OPTIMIZED_MEGABYTES ? "-XX:+UseSerialGC" : "-XX:+UseG1GC",
                     "--enable-native-access=ALL-UNNAMED",
                     "-Djava.io.tmpdir=" + folder, // a killed process leaves its native library behind
                     "-cp",

@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import org.mockito.Mockito;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.codec.BytesOut;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the folding of chains with groups of random bytes, to which each change appends some. */
 class FoldingTest {
     private static final String OPERATOR = "map";
-    private static final IncrementalState STATE =
+    private IncrementalState state =
             HeapBackend.INSTANCE.newStore(new StoreLayout(OPERATOR, List.of(), List.of(), Types.builtIn()));
 
     private final Random random = new Random(1);
@@ -72,8 +73,8 @@ class FoldingTest {
             return true;
         }
         Optional<IncrementalSnapshotIndex.Fold> fold = size == 0
-                ? index.foldUnchanged(OPERATOR, group, index.usable(), STATE)
-                : index.foldChanged(OPERATOR, group, index.usable(), snapshot, STATE);
+                ? index.foldUnchanged(OPERATOR, group, index.usable(), state)
+                : index.foldChanged(OPERATOR, group, index.usable(), snapshot, state);
         fold.map(how -> new FoldedSection(how, index, writer)).ifPresent(section -> {
             append(group, size, section.bytes());
             assertThat(section.end()).isEqualTo(size);
@@ -138,13 +139,24 @@ class FoldingTest {
     }
 
     @Test
+    void groupThatOnlyGrowsIsNotWrittenWholeAgain() {
+        state = Mockito.mock(IncrementalState.class);
+        take(1, 10_000, group -> 0);
+        for (int i = 1; i < SnapshotPart.OLDER_MAX; i++) {
+            Mockito.when(state.estimateFullBytes()).thenReturn(10_000 + 20_000L * i);
+            assertThat(take(1, 1, group -> 20_000)).isEqualTo(20_000);
+        }
+        assertChainsAreComplete();
+    }
+
+    @Test
     void changesThatCannotBeKeptAreNotFolded() {
         take(1, 24_000_000, group -> 0);
         take(1, 24_000_000, group -> 17_000_000);
         take(1, 24_000_000, group -> 0);
 
         assertThat(sections).hasSize(2);
-        assertThat(index.foldUnchanged(OPERATOR, 0, new TreeSet<>(List.of("s1")), STATE))
+        assertThat(index.foldUnchanged(OPERATOR, 0, new TreeSet<>(List.of("s1")), state))
                 .isEmpty();
     }
 }
