@@ -63,9 +63,13 @@ import java.util.function.Predicate;
 public final class Table<K, V> {
     private static final String OTHER_ROWS = "the stored rows would not be those of the new program";
 
+    /** The name of the stateful operator whose rows this table has, or maps or filters. */
+    private final String origin;
+
     private final KeyedStream<K, Change<V>> changes;
 
-    Table(KeyedStream<K, Change<V>> changes) {
+    Table(String origin, KeyedStream<K, Change<V>> changes) {
+        this.origin = origin;
         this.changes = changes;
     }
 
@@ -91,7 +95,7 @@ public final class Table<K, V> {
 
     /** Returns a table of the results of applying {@code function} to each key and its row; see {@link #map}. */
     public <U> Table<K, U> mapWithKey(BiFunction<? super K, ? super V, ? extends U> function) {
-        return new Table<>(flatMap("map", (entry, out) -> {
+        return new Table<>(origin, flatMap("map", (entry, out) -> {
             Change<U> mapped = entry.value().map(row -> function.apply(entry.key(), row));
             Change.between(mapped.before(), mapped.after()).ifPresent(out::emit);
         }));
@@ -102,8 +106,11 @@ public final class Table<K, V> {
      * operator has no state.
      */
     public Table<K, V> filter(Predicate<? super V> predicate) {
-        return new Table<>(flatMap(
-                "filter", (entry, out) -> entry.value().filter(predicate).ifPresent(out::emit)));
+        return new Table<>(
+                origin,
+                flatMap(
+                        "filter",
+                        (entry, out) -> entry.value().filter(predicate).ifPresent(out::emit)));
     }
 
     private <U> KeyedStream<K, U> flatMap(String label, BiConsumer<Keyed<K, Change<V>>, Output<U>> function) {
@@ -159,7 +166,7 @@ public final class Table<K, V> {
     private <U, R> Table<K, R> joinRows(
             String name, String type, Table<K, U> other, BiFunction<Optional<V>, Optional<U>, Optional<R>> function) {
         var declaration = Declaration.of("table join").fixed("join type", type, OTHER_ROWS);
-        return new Table<>(input().process(name, declaration, other.input(), new TableJoin<>(function)));
+        return new Table<>(name, input().process(name, declaration, other.input(), new TableJoin<>(function)));
     }
 
     /**
@@ -219,8 +226,13 @@ public final class Table<K, V> {
                 .process(name + " by foreign key", declaration, other.input(), new ForeignKeyJoin<F, V, U, R>(function))
                 .values()
                 .keyBy("primary key", match -> (K) match.key());
-        return new Table<>(new Input<>(matches)
-                .process(name, Declaration.of("result of a foreign-key join"), new ForeignKeyJoin.Collector<K, R>()));
+        return new Table<>(
+                name,
+                new Input<>(matches)
+                        .process(
+                                name,
+                                Declaration.of("result of a foreign-key join"),
+                                new ForeignKeyJoin.Collector<K, R>()));
     }
 
     /**
@@ -243,7 +255,7 @@ public final class Table<K, V> {
         changes.graph().registerType(GroupChange.class);
         KeyedStream<K, GroupChange<G, V>> split =
                 flatMap("regroup", (entry, out) -> GroupChange.split(entry.key(), entry.value(), group, out));
-        return new Input<>(split.values().keyBy(label, GroupChange::group));
+        return new Input<>(split.values().keyBy(label, GroupChange::group), Optional.of(origin));
     }
 
     /** Checks the result of an application's join function, since null would be taken for the absence of a row. */
@@ -252,7 +264,7 @@ public final class Table<K, V> {
     }
 
     private Input<K, Change<V>> input() {
-        return new Input<>(changes);
+        return new Input<>(changes, Optional.of(origin));
     }
 
     /**
@@ -315,7 +327,7 @@ public final class Table<K, V> {
                 }
             });
             var function = new GroupFold<G, V, S>(initial, add, subtract, rows.copier());
-            return new Table<>(rows.process(name, declaration, function));
+            return new Table<>(name, rows.process(name, declaration, function));
         }
 
         /**
@@ -350,7 +362,7 @@ public final class Table<K, V> {
             }
             var declaration =
                     Declaration.of("ranking").fixed("rows", (isHighestFirst ? "top " : "bottom ") + limit, OTHER_ROWS);
-            return new Table<>(rows.process(name, declaration, new Ranking<G, V>(limit, score, isHighestFirst)));
+            return new Table<>(name, rows.process(name, declaration, new Ranking<G, V>(limit, score, isHighestFirst)));
         }
     }
 
@@ -362,31 +374,40 @@ public final class Table<K, V> {
         private final TimeOrdered<K, T> records;
         private final boolean isOrdered;
 
+        /** The table whose changes these records are, if any. */
+        private final Optional<String> table;
+
         /** Creates an input that is in time order if it has timestamps. */
         Input(KeyedStream<K, T> stream) {
+            this(stream, Optional.empty());
+        }
+
+        private Input(KeyedStream<K, T> stream, Optional<String> table) {
             // A stream that has timestamps only in part counts as ordered, and is then refused.
             this(
                     stream.byTime(),
-                    !EventTimeChecks.generatorsBefore(stream.processInput(2)).isEmpty());
+                    !EventTimeChecks.generatorsBefore(stream.processInput(2)).isEmpty(),
+                    table);
         }
 
         /** Creates an input that must have timestamps. */
         Input(TimeOrdered<K, T> records) {
-            this(records, true);
+            this(records, true, Optional.empty());
         }
 
-        private Input(TimeOrdered<K, T> records, boolean isOrdered) {
+        private Input(TimeOrdered<K, T> records, boolean isOrdered, Optional<String> table) {
+            this.table = table;
             this.records = records.withoutDropping();
             this.isOrdered = isOrdered;
         }
 
         <V> Table<K, V> asTable(String name, Function<? super T, Optional<V>> toRow) {
-            return new Table<>(process(name, Declaration.of("table"), new Upserts<K, T, V>(toRow)));
+            return new Table<>(name, process(name, Declaration.of("table"), new Upserts<K, T, V>(toRow)));
         }
 
         <A, R> Table<K, R> aggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
             var function = new RunningAggregate<K, T, A, R>(aggregate, copier());
-            return new Table<>(process(name, Declaration.of("running aggregate"), function));
+            return new Table<>(name, process(name, Declaration.of("running aggregate"), function));
         }
 
         KeyedStream<K, T> deduplicate(String name, Optional<Duration> timeToLive) {
@@ -416,7 +437,7 @@ public final class Table<K, V> {
 
         private <V, R> KeyedStream<K, R> lookUp(
                 String name, Table<K, V> table, BiFunction<T, Optional<V>, Optional<R>> function) {
-            var rows = new Input<>(table.changes());
+            var rows = table.input();
             if (!rows.isOrdered) {
                 throw new IllegalArgumentException(
                         "\"" + name + "\" joins a stream with a table that has no timestamps, so"
@@ -427,14 +448,19 @@ public final class Table<K, V> {
         }
 
         <O> KeyedStream<K, O> process(String name, Declaration declaration, ProcessFunction<K, T, O> function) {
-            var builder = new ProcessVertexBuilder(name, function).declaredAs(declaration);
+            var builder = new ProcessVertexBuilder(name, function).declaredAs(declare("table", declaration));
             return TimeOrdered.add(builder.ordered(isOrdered), List.of(records));
         }
 
         <R, O> KeyedStream<K, O> process(
                 String name, Declaration declaration, Input<K, R> right, CoProcessFunction<K, T, R, O> function) {
-            var builder = new ProcessVertexBuilder(name, function).declaredAs(declaration);
+            var builder = new ProcessVertexBuilder(name, function)
+                    .declaredAs(right.declare("right table", declare("left table", declaration)));
             return TimeOrdered.add(builder.ordered(isOrdered || right.isOrdered), List.of(records, right.records));
+        }
+
+        private Declaration declare(String role, Declaration declaration) {
+            return table.map(name -> declaration.derivedFrom(role, name)).orElse(declaration);
         }
 
         ValueCopier copier() {

@@ -230,7 +230,8 @@ public final class Windowed<K, T> {
                 name,
                 WindowDeclarations.withTrigger(definition.declaration),
                 new TriggeredWindows<K, T, A, R>(definition.layout, aggregate, trigger, input.copier()));
-        return new Table<>(updates.keyLocal("window", change -> change.row().start()));
+        return new Table<>(
+                name, updates.keyLocal("window", change -> change.row().start()));
     }
 
     /** Adds a built-in aggregation, whose accumulators no other built-in one could continue. */

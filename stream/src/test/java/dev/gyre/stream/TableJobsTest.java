@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -253,16 +254,38 @@ class TableJobsTest {
     }
 
     @Test
-    void foldThatWasAddedToAnExistingTableFailsWhenItMissesARow() throws InterruptedException {
+    void operatorThatIsAddedToAnExistingTableIsRefusedUnlessAccepted() throws InterruptedException {
         run(job(List.of(1L), List.of(), (left, right) -> left.asTable("it").changes()));
-        var extended = job(
-                List.of(1L, 2L),
-                List.of(),
-                (left, right) -> left.asTable("it")
-                        .groupBy("time", time -> time)
-                        .count("count")
-                        .changes());
-        assertThatThrownBy(() -> run(extended)).hasStackTraceContaining("a row left the group 1");
+        Function<Boolean, Job> extended = isAccepted -> Job.named("job", flow -> {
+            if (isAccepted) {
+                flow.acceptChange("count", "table", "");
+            }
+            flow.source("right", Sources.of(List.<Long>of())).discard();
+            keyed(flow, "left", Sources.of(List.of(1L, 2L)))
+                    .asTable("it")
+                    .filter(time -> time > 0)
+                    .groupBy("time", time -> time)
+                    .count("count")
+                    .changes()
+                    .map(String::valueOf)
+                    .sink("output", sink);
+        });
+        assertThatThrownBy(() -> run(extended.apply(false)))
+                .hasStackTraceContaining("is new, and would miss the rows that the table \"it\" has")
+                .hasStackTraceContaining("flow.acceptChange(\"count\", \"table\", \"\")");
+        assertThatThrownBy(() -> run(extended.apply(true))).hasStackTraceContaining("a row left the group 1");
+    }
+
+    @Test
+    void operatorThatIsMovedToAnotherTableIsRefused() throws InterruptedException {
+        Function<String, Operators> counting = counted -> (left, right) -> {
+            var tables = Map.of("a", left.asTable("a"), "b", left.asTable("b"));
+            tables.values().forEach(table -> table.changes().values().discard());
+            return tables.get(counted).groupBy("all", time -> 0L).count("it").changes();
+        };
+        run(job(List.of(1L), List.of(), counting.apply("a")));
+        assertThatThrownBy(() -> run(job(List.of(1L), List.of(), counting.apply("b"))))
+                .hasStackTraceContaining("has table \"b\", but the snapshot has \"a\"");
     }
 
     @Test

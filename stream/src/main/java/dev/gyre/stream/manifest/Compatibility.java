@@ -90,10 +90,10 @@ public final class Compatibility {
         }
         var manifest = stored.manifest().get();
         var former = manifest.operators().get(name);
-        if (former == null || (!hasState && !former.kind().equals(current.kind()))) {
-            return new Finding(name, Verdict.NEW, "");
-        }
         var changes = new OperatorChanges(name, manifest, program);
+        if (former == null || (!hasState && !former.kind().equals(current.kind()))) {
+            return changes.added(stored.names());
+        }
         changes.compare(former, current);
         return changes.finding(hasState);
     }

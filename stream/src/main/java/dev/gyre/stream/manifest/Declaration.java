@@ -33,6 +33,11 @@ public record Declaration(String kind, List<Parameter> parameters) {
         MAY_DECREASE,
         /** It identifies external data, and may change only if the program declares that the data is the same. */
         IDENTITY,
+        /**
+         * It names a table whose every change the operator must have seen. It may not change, and the operator may not be
+         * added once the table has state.
+         */
+        DERIVED,
         /** It may change. */
         FREE
     }
@@ -62,6 +67,11 @@ public record Declaration(String kind, List<Parameter> parameters) {
     /** Returns a copy with a duration that may be lowered but not raised. */
     public Declaration mayDecrease(String name, Duration value, String reason) {
         return with(new Parameter(name, value.toString(), Rule.MAY_DECREASE, reason));
+    }
+
+    /** Returns a copy for an operator whose state is derived from all changes of {@code table}. */
+    public Declaration derivedFrom(String name, String table) {
+        return with(new Parameter(name, table, Rule.DERIVED, "its state would not match the rows of the table"));
     }
 
     /** Returns a copy with a parameter whose changes are only reported. */

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /** The differences between the stored and the current description of one operator, and the verdict that they add up to. */
@@ -57,6 +58,24 @@ final class OperatorChanges {
         compareTypes(former);
     }
 
+    /** Returns the verdict for an operator that the snapshot lacks, given the names that have state in it. */
+    Finding added(Set<String> withState) {
+        for (var parameter : program.parameters().getOrDefault(name, List.of())) {
+            if (parameter.rule() == Declaration.Rule.DERIVED
+                    && withState.contains(parameter.value())
+                    && !program.accepted().contains(new Program.AcceptedChange(name, parameter.name(), ""))) {
+                return new Finding(
+                        name,
+                        Verdict.REFUSE,
+                        "is new, and would miss the rows that the table " + literal(parameter.value())
+                                + " has in the snapshot: build that table again under a new name, from the start of its"
+                                + " input, or, if only later changes matter, call flow.acceptChange(" + literal(name)
+                                + ", " + literal(parameter.name()) + ", \"\")");
+            }
+        }
+        return new Finding(name, Verdict.NEW, "");
+    }
+
     private void compareTypes(Manifest.Operator former) {
         var ofKeys = TypeChanges.reachable(former.keyTypes(), stored);
         var all = TypeChanges.reachable(former.stateTypes(), stored);
@@ -87,7 +106,7 @@ final class OperatorChanges {
                     allow(what);
                 }
             }
-            case IDENTITY -> refuseUnlessAccepted(what, parameter.reason(), parameter.name(), former);
+            case IDENTITY, DERIVED -> refuseUnlessAccepted(what, parameter.reason(), parameter.name(), former);
             case FREE -> allow(what);
         }
     }
