@@ -79,8 +79,7 @@ public final class Joins {
     /** Enriches the bids from a side input, of which every worker has a copy before it processes the first bid. */
     static Stream<EnrichedBid> q13(Events events, Stream<SideRow> rows) {
         var sideInput = rows.broadcast("side input", SideRow::key).whenComplete();
-        return events.timed()
-                .bids()
+        return events.bids()
                 .keyBy("auction", Bid::auction)
                 .<Long, SideRow, EnrichedBid>process("enrich", sideInput, (bid, table, context) -> {
                     var row = table.get(bid.auction() % Generator.SIDE_INPUT_ROWS);

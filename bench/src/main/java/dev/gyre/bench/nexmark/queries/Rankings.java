@@ -40,10 +40,11 @@ public final class Rankings {
 
     /** Keeps each bidder's last bid for each auction. */
     static Stream<Change<Bid>> q18(Events events) {
-        return events.bids()
+        return events.timed()
+                .bids()
                 .keyBy("bidder and auction", BidderAuction::of)
-                .aggregate("last bid", Aggregate.top(1, BY_TIME))
-                .map(List::getFirst)
+                .byTime(BY_TIME)
+                .asTable("last bid")
                 .changes()
                 .values();
     }
