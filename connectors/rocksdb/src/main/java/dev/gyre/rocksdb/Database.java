@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +22,7 @@ import org.rocksdb.DataBlockIndexType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -62,6 +66,26 @@ final class Database implements AutoCloseable {
     /** A disk with less room is reported as full, since Java gives no reason for a failed write. */
     private static final long FULL_BELOW_BYTES = 1 << 20;
 
+    /** The most concurrent reads besides those of the workers: about what it takes to keep an SSD busy. */
+    private static final int READERS = 16;
+
+    /** The share of garbage in the files of large values from which compactions move the live ones. */
+    private static final double MAX_BLOB_GARBAGE = 0.2;
+
+    /** A task that finds no room in the queue is dropped, because its worker does the work itself. */
+    private final ThreadPoolExecutor readers = new ThreadPoolExecutor(
+            READERS,
+            READERS,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(READERS),
+            Thread.ofPlatform().name("gyre-state-reader-", 0).daemon().factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    private final AtomicLong writtenBytes = new AtomicLong();
+    private final long bufferBytes;
+    private volatile boolean collectsBlobs;
+
     private final WorkingDirectory directory;
     private final LogFiles logs;
     /** The native objects, in the order in which they are closed. */
@@ -89,6 +113,7 @@ final class Database implements AutoCloseable {
                             + " StateStorage.in or GYRE_STATE",
                     e);
         }
+        bufferBytes = nativeBytes / 2 / WRITE_BUFFERS;
         logs = new LogFiles(directory.path());
         writeOptions = own(new WriteOptions().setDisableWAL(true));
         readOptions = own(new ReadOptions());
@@ -109,7 +134,6 @@ final class Database implements AutoCloseable {
     }
 
     private Options options(long nativeBytes) {
-        long bufferBytes = nativeBytes / 2 / WRITE_BUFFERS;
         // Indexes and filters grow with the state. In partitions, they can share the block cache without thrashing it.
         var tables = new BlockBasedTableConfig()
                 .setBlockCache(own(new LRUCache(nativeBytes / 2, -1, false, 0.5)))
@@ -130,7 +154,6 @@ final class Database implements AutoCloseable {
                 .setLevel0FileNumCompactionTrigger(SORTED_RUNS)
                 .setEnableBlobFiles(true)
                 .setMinBlobSize(MIN_BLOB_BYTES)
-                .setEnableBlobGarbageCollection(true)
                 .setBlobGarbageCollectionAgeCutoff(0.5)
                 .setCreateIfMissing(true)
                 .setTableFormatConfig(tables)
@@ -143,6 +166,7 @@ final class Database implements AutoCloseable {
                 .setMaxBackgroundJobs(Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 8))
                 // A stopped write would also stop the node's heartbeats, so writes are slowed down long before that.
                 .setLevel0StopWritesTrigger(200)
+                .setAdviseRandomOnOpen(false) // a full snapshot needs the operating system to read ahead
                 .setAvoidFlushDuringShutdown(true)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setStatsDumpPeriodSec(0);
@@ -160,6 +184,13 @@ final class Database implements AutoCloseable {
             return rocks.get(readOptions, key);
         } catch (RocksDBException e) {
             throw failed(e);
+        }
+    }
+
+    /** Offers a task to at most {@code threads} reader threads. Any of them may run it late, or not at all. */
+    void help(int threads, Runnable task) {
+        for (int i = Math.min(threads, READERS); i > 0; i--) {
+            readers.execute(task);
         }
     }
 
@@ -193,6 +224,7 @@ final class Database implements AutoCloseable {
             try {
                 if (writes != null) {
                     rocks.write(writeOptions, writes);
+                    written(bytes);
                 }
             } catch (RocksDBException e) {
                 throw failed(e);
@@ -208,6 +240,24 @@ final class Database implements AutoCloseable {
             }
             writes = null;
             bytes = 0;
+        }
+    }
+
+    /**
+     * Turns on the collection of garbage among large values once there is some. It moves old values whether or not that
+     * frees any space, which would double the cost of a restore, or of a state that only grows.
+     */
+    private void written(long bytes) throws RocksDBException {
+        if (collectsBlobs || writtenBytes.addAndGet(bytes) < bufferBytes) {
+            return;
+        }
+        writtenBytes.set(0);
+        long garbage = rocks.getLongProperty("rocksdb.live-blob-file-garbage-size");
+        if (garbage > MAX_BLOB_GARBAGE * rocks.getLongProperty("rocksdb.live-blob-file-size")) {
+            collectsBlobs = true;
+            rocks.setOptions(MutableColumnFamilyOptions.builder()
+                    .setEnableBlobGarbageCollection(true)
+                    .build());
         }
     }
 
@@ -344,6 +394,7 @@ final class Database implements AutoCloseable {
     }
 
     private void release() {
+        readers.shutdown();
         resources.forEach(RocksObject::close);
         try {
             logs.close();

@@ -4,6 +4,7 @@ import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.state.KeptSection;
+import dev.gyre.stream.state.KeyLoader;
 import dev.gyre.stream.state.ObservedTypes;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -38,6 +39,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
     private @Nullable R current;
 
     private long storedRows;
+    private long keyRowBytes;
     /** The number of stored rows that are not cached. While there are none, a miss needs no read. */
     private long uncachedRows;
     /** The size of all stored rows, including those that a subclass keeps in other ranges. */
@@ -87,7 +89,8 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
         if (row == null) {
             row = load(key);
         } else {
-            row.wasUsed = true;
+            row.wasUsed = !row.isAwaited; // a row that was read ahead has only now been used once
+            row.isAwaited = false;
         }
         current = row;
         return row;
@@ -95,7 +98,32 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
 
     private R load(Object key) {
         var rowKey = uncachedRows == 0 ? null : codec.rowKey(range, key);
-        var value = rowKey == null ? null : database.get(rowKey);
+        return add(key, rowKey, rowKey == null ? null : database.get(rowKey));
+    }
+
+    @Override
+    public final Optional<KeyLoader> newKeyLoader() {
+        return uncachedRows == 0 ? Optional.empty() : Optional.of(new ParallelLoader(database));
+    }
+
+    /** Returns the row to read for {@link #install}, or null if that is not needed, or the cache has no room for it. */
+    final byte @Nullable [] reserve(Object key) {
+        boolean isWanted = uncachedRows > 0
+                && !cached.containsKey(key)
+                && cache.reserve(Row.OVERHEAD_BYTES + Row.HEAP_PER_BYTE * (keyRowBytes / storedRows));
+        return isWanted ? codec.rowKey(range, key) : null;
+    }
+
+    /** Caches a row that was read ahead of its record. */
+    final void install(Object key, byte[] rowKey, byte @Nullable [] value) {
+        if (!cached.containsKey(key)) {
+            var row = add(key, rowKey, value);
+            row.isAwaited = true;
+            row.wasUsed = true;
+        }
+    }
+
+    private R add(Object key, byte @Nullable [] rowKey, byte @Nullable [] value) {
         var row = decode(key, value);
         row.rowKey = rowKey;
         if (value != null) {
@@ -133,6 +161,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
         batch.set(rowKey(row), value);
         int bytes = value == null ? 0 : rowKey(row).length + value.length;
         storedRows += Integer.signum(bytes) - Integer.signum(row.storedBytes);
+        keyRowBytes += bytes - row.storedBytes;
         resizeStored(bytes - row.storedBytes);
         row.storedBytes = bytes;
     }

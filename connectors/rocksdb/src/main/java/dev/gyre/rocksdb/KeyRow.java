@@ -12,6 +12,9 @@ abstract class KeyRow extends Row {
     /** The size of the row in the database, or 0 if there is none. */
     int storedBytes;
 
+    /** Whether the row was read ahead of a record that has not come yet. */
+    boolean isAwaited;
+
     KeyRow(Object key) {
         this.key = key;
     }

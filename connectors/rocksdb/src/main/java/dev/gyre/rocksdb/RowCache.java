@@ -23,6 +23,8 @@ final class RowCache {
     private int dirtyRows;
     private long bytes;
     private long allowance;
+    /** The estimated heap of the rows that are being read ahead. */
+    private long reservedBytes;
 
     /** The row to measure at the next access, when the function that changed it is done with it. */
     private @Nullable Row unmeasured;
@@ -46,6 +48,17 @@ final class RowCache {
     /** Returns the estimated heap that the rows take. */
     long bytes() {
         return bytes;
+    }
+
+    /** Reserves room for a row that is read ahead, unless so many would be evicted again before their records come. */
+    boolean reserve(long rowBytes) {
+        boolean fits = reservedBytes + rowBytes <= allowance / 2 && bytes <= allowance + allowance / 4;
+        reservedBytes += fits ? rowBytes : 0;
+        return fits;
+    }
+
+    void clearReservations() {
+        reservedBytes = 0;
     }
 
     void add(Row row) {

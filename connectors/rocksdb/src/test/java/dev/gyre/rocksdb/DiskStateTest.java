@@ -153,6 +153,12 @@ class DiskStateTest {
     }
 
     private static void change(SlotTable table, Map<Object, Object> model, Random random) {
+        table.newKeyLoader().ifPresent(loader -> {
+            for (int left = random.nextInt(100); left > 0; left--) {
+                loader.add(table, key(random, 200));
+            }
+            loader.load();
+        });
         for (int left = random.nextInt(random.nextBoolean() ? 20 : 400); left > 0; left--) {
             var key = key(random, 200);
             int slot = table.find(key, KeyHash.of(key));
@@ -331,6 +337,22 @@ class DiskStateTest {
         }
         assertThat(table.allCached()).isEmpty();
         assertThat(cache.bytes()).isBetween(15_000L, 150_000L);
+    }
+
+    @Test
+    void loaderBringsTheRowsOfItsKeysIntoTheCache() {
+        var table = (DiskTable) backend(100_000).newTable();
+        LongStream.range(0, 5_000).forEach(key -> table.put(key, KeyHash.of(key), key));
+        table.find(-1L, KeyHash.of(-1L));
+        assertThat(table.reserve(7L)).isNotNull();
+
+        var loader = table.newKeyLoader().orElseThrow();
+        LongStream.range(0, 100).forEach(key -> loader.add(table, key % 50));
+        loader.load();
+
+        assertThat(table.reserve(7L)).isNull();
+        assertThat(table.get(7L, KeyHash.of(7L))).isEqualTo(7L);
+        assertThat(contents(table)).hasSize(5_000);
     }
 
     record Evolved(Colour colour, String text, Optional<Long> added) {}

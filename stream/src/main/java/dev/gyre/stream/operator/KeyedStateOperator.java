@@ -6,6 +6,7 @@ import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.state.DisplayText;
 import dev.gyre.stream.state.GroupSnapshotOutput;
 import dev.gyre.stream.state.GroupState;
@@ -168,6 +169,27 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
     /** Returns a sample of the state that a new key starts with, if that is known before the first record. */
     protected Optional<Object> initialValue() {
         return Optional.empty();
+    }
+
+    /** Returns the part of a group in which a record looks up its key. */
+    protected GroupState keyedPart(G group) {
+        return group;
+    }
+
+    /** Loads the state of a whole batch from disk, before its first record. */
+    @Override
+    public void prefetch(Batch batch, int from, int to) {
+        var first = from == 0 && to > 0 && !awaitsKeyCheck ? owned(batch.hashes[0] >>> shift) : null;
+        var loader = first == null ? null : keyedPart(first).newKeyLoader().orElse(null);
+        if (loader != null) {
+            for (int i = 0; i < batch.size(); i++) {
+                var group = owned(batch.hashes[i] >>> shift);
+                if (group != null) {
+                    loader.add(keyedPart(group), batch.hasLongKeys() ? (Object) batch.longKeys[i] : batch.keys[i]);
+                }
+            }
+            loader.load();
+        }
     }
 
     /**

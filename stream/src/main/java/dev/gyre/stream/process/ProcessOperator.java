@@ -145,6 +145,12 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         };
     }
 
+    /** In time order a record is only buffered, so the store of its key is not needed yet. */
+    @Override
+    protected final GroupState keyedPart(ProcessGroup group) {
+        return isOrdered ? group : group.store;
+    }
+
     /** Takes a record, and returns whether the caller has to pass it to the function now. */
     final boolean admit(int side, Object key, int hash, Object record, long time) {
         var group = writableState(key, hash);

@@ -30,4 +30,9 @@ public interface GroupState {
 
     /** Releases what this state, or this frozen view, holds outside the heap. It is not used afterwards, but may be discarded again. */
     default void discard() {}
+
+    /** Returns an empty loader for the groups of this state's operator, or nothing if they are on the heap. */
+    default Optional<KeyLoader> newKeyLoader() {
+        return Optional.empty();
+    }
 }
