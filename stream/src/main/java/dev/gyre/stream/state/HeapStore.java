@@ -5,8 +5,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +45,7 @@ final class HeapStore implements OrderedStore {
     private static final class Row {
         final Object key;
         final int hash;
-        /** By column, the value or the {@link SortedCell}; null if there is none. */
+        /** By column, the value or the {@link HeapMap}; null if there is none. */
         final @Nullable Object[] cells;
         /** The columns that have changed, as bits. */
         long changedColumns;
@@ -68,16 +66,6 @@ final class HeapStore implements OrderedStore {
         }
     }
 
-    /** A map that is not empty. */
-    private static final class SortedCell {
-        final TreeMap<Object, Object> entries = new TreeMap<>(SortKeys::compare);
-        /** Whether the last snapshot has this map. Otherwise all of it is a change, and replaces any earlier map. */
-        boolean isStored;
-        /** The keys that have been put or removed since the map was stored, or null if there are none. */
-        @Nullable
-        Set<Object> changedKeys;
-    }
-
     HeapStore(StoreLayout layout) {
         this.layout = layout;
         this.timers = new HeapTimers[layout.columns().size()];
@@ -85,8 +73,7 @@ final class HeapStore implements OrderedStore {
         for (int column = 0; column < timers.length; column++) {
             switch (layout.columns().get(column).shape()) {
                 case VALUE, MAP -> cells = column + 1;
-                case TIMERS -> timers[column] = new HeapTimers(false);
-                case QUEUE -> timers[column] = new HeapTimers(true);
+                case TIMERS, QUEUE -> timers[column] = new HeapTimers();
             }
         }
         this.width = cells;
@@ -145,7 +132,7 @@ final class HeapStore implements OrderedStore {
         if (target == null || target.cells[column] == null) {
             return;
         }
-        entries -= target.cells[column] instanceof SortedCell map ? map.entries.size() : 1;
+        entries -= target.cells[column] instanceof HeapMap map ? map.size() : 1;
         target.cells[column] = null;
         markChanged(target, column);
         if (target.isEmpty()) {
@@ -156,45 +143,38 @@ final class HeapStore implements OrderedStore {
 
     @Override
     public @Nullable Object get(int column, Object sortKey) {
-        return get(column) instanceof SortedCell map ? map.entries.get(sortKey) : null;
+        return get(column) instanceof HeapMap map ? map.get(sortKey) : null;
     }
 
     @Override
     public long size(int column) {
-        return get(column) instanceof SortedCell map ? map.entries.size() : 0;
+        return get(column) instanceof HeapMap map ? map.size() : 0;
     }
 
     @Override
     public Map.@Nullable Entry<Object, Object> seek(
             int column, @Nullable Object from, boolean isAscending, boolean isInclusive) {
-        if (!(get(column) instanceof SortedCell map)) {
-            return null;
-        }
-        if (from == null) {
-            return isAscending ? map.entries.firstEntry() : map.entries.lastEntry();
-        }
-        if (isAscending) {
-            return isInclusive ? map.entries.ceilingEntry(from) : map.entries.higherEntry(from);
-        }
-        return isInclusive ? map.entries.floorEntry(from) : map.entries.lowerEntry(from);
+        return get(column) instanceof HeapMap map ? map.seek(from, isAscending, isInclusive) : null;
     }
 
     @Override
     public void put(int column, Object sortKey, Object value) {
-        var map = get(column) instanceof SortedCell existing ? existing : new SortedCell();
-        boolean isNew = map.entries.put(sortKey, value) == null; // first, since it may reject the sort key
-        var target = rowToFill();
-        target.cells[column] = map;
-        entries += isNew ? 1 : 0;
-        changes += isNew && !map.isStored ? 1 : 0;
-        markChanged(target, column, map, sortKey);
+        if (get(column) instanceof HeapMap map) {
+            if (map.put(sortKey, value)) {
+                entries++;
+                changes += map.isStored ? 0 : 1;
+            }
+            markChanged(rowToFill(), column, map, sortKey);
+        } else {
+            set(column, new HeapMap(sortKey, value));
+        }
     }
 
     @Override
     public void remove(int column, Object sortKey) {
-        if (get(column) instanceof SortedCell map && map.entries.remove(sortKey) != null) {
+        if (get(column) instanceof HeapMap map && map.remove(sortKey)) {
             entries--;
-            if (map.entries.isEmpty()) {
+            if (map.size() == 0) {
                 clear(column);
             } else {
                 markChanged(rowToFill(), column, map, sortKey);
@@ -202,7 +182,7 @@ final class HeapStore implements OrderedStore {
         }
     }
 
-    private void markChanged(Row changed, int column, SortedCell map, Object sortKey) {
+    private void markChanged(Row changed, int column, HeapMap map, Object sortKey) {
         if (changedRows != null && map.isStored) {
             if (map.changedKeys == null) {
                 map.changedKeys = new LinkedHashSet<>();
@@ -246,7 +226,7 @@ final class HeapStore implements OrderedStore {
 
     @Override
     public @Nullable Timer firstTimer(int column) {
-        return timers(column).first();
+        return timers(column).firstTimer();
     }
 
     @Override
@@ -314,8 +294,8 @@ final class HeapStore implements OrderedStore {
     }
 
     private static void copyCell(int column, @Nullable Object cell, StoreUpdates target) {
-        if (cell instanceof SortedCell map) {
-            map.entries.forEach((sortKey, value) -> target.put(column, sortKey, value));
+        if (cell instanceof HeapMap map) {
+            map.forEach((sortKey, value) -> target.put(column, sortKey, value));
         } else if (cell != null) {
             target.set(column, cell);
         }
@@ -338,9 +318,9 @@ final class HeapStore implements OrderedStore {
     }
 
     private static void copyChangedCell(int column, @Nullable Object cell, StoreUpdates target) {
-        if (cell instanceof SortedCell map && map.isStored) {
+        if (cell instanceof HeapMap map && map.isStored) {
             for (var sortKey : Objects.requireNonNull(map.changedKeys)) {
-                var value = map.entries.get(sortKey);
+                var value = map.get(sortKey);
                 if (value == null) {
                     target.remove(column, sortKey);
                 } else {
@@ -349,7 +329,7 @@ final class HeapStore implements OrderedStore {
             }
             return;
         }
-        if (cell == null || cell instanceof SortedCell) {
+        if (cell == null || cell instanceof HeapMap) {
             target.clear(column);
         }
         copyCell(column, cell, target);
@@ -363,7 +343,7 @@ final class HeapStore implements OrderedStore {
         for (var changed : changedRows == null ? allRows() : changedRows) {
             changed.changedColumns = 0;
             for (var cell : changed.cells) {
-                if (cell instanceof SortedCell map) {
+                if (cell instanceof HeapMap map) {
                     map.isStored = true;
                     map.changedKeys = null;
                 }

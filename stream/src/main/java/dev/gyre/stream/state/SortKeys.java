@@ -85,6 +85,44 @@ public final class SortKeys {
         return compareOther(a, b);
     }
 
+    /** Returns a token that is the same for keys whose {@linkplain #rank ranks} can be compared, or null if there is none. */
+    static @Nullable Class<?> family(Object key) {
+        if (key instanceof Long || key instanceof Integer || key instanceof String) {
+            return key.getClass();
+        }
+        if (key instanceof Record) {
+            var accessors = ACCESSORS.get(key.getClass());
+            var first = accessors.length == 0 ? void.class : accessors[0].getReturnType();
+            return first == long.class || first == int.class || first == String.class ? key.getClass() : null;
+        }
+        return key instanceof List<?> list && !list.isEmpty() && list.getFirst() instanceof Long ? List.class : null;
+    }
+
+    /** Returns a number for a key that has a family. Within the family, a key of lower rank is the lower key. */
+    static long rank(@Nullable Object key) {
+        if (key instanceof Long number) {
+            return number;
+        }
+        return switch (key) {
+            case Integer number -> number;
+            case String text -> rankOfText(text);
+            case Record record -> rank(OpenComponents.read(ACCESSORS.get(record.getClass())[0], record));
+            case List<?> list -> rank(list.getFirst());
+            case null, default -> Long.MIN_VALUE;
+        };
+    }
+
+    /** Packs the first nine characters into seven bits each, up to the first one that may not fit. */
+    private static long rankOfText(String text) {
+        long rank = 0;
+        int character = 0;
+        for (int i = 0; i < 9 && i < text.length() && character < 0x7f; i++) {
+            character = Math.min(text.charAt(i), 0x7f);
+            rank |= (long) character << (7 * (8 - i));
+        }
+        return rank;
+    }
+
     private static int compareOther(@Nullable Object a, @Nullable Object b) {
         if (a instanceof Integer x && b instanceof Integer y) {
             return Integer.compare(x, y);

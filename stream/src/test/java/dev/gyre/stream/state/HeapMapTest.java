@@ -1,0 +1,83 @@
+package dev.gyre.stream.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.stream.operator.Seeds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Compares a map with a {@link TreeMap} while it grows to many chunks and shrinks again. */
+class HeapMapTest {
+    record Named(@Nullable String name, int number) {}
+
+    private static final List<IntFunction<Object>> KEYS = List.of(
+            number -> number - 100L,
+            number -> number,
+            number -> "a\u007f\u00e9\uffff".substring(number % 4) + "\0 long prefix".substring(number % 13) + number,
+            number -> List.of(number / 100L, number),
+            number -> new Named(number % 7 == 0 ? null : "name " + number % 3, number),
+            number -> number / 2.0,
+            number -> number % 400 == 399 ? "another class" : (Object) (long) number);
+
+    @Test
+    void behavesLikeATreeMap() {
+        Seeds.each(getClass(), "map", 30, random -> {
+            var keys = KEYS.get(random.nextInt(KEYS.size()));
+            var map = new HeapMap(keys.apply(0), 0);
+            var model = new TreeMap<Object, Object>(SortKeys::compare);
+            model.put(keys.apply(0), 0);
+            for (int phase = 0; phase < 4; phase++) {
+                boolean isSequential = random.nextBoolean();
+                for (int step = 0; step < 1_000; step++) {
+                    var key = keys.apply(isSequential ? step : random.nextInt(1_000));
+                    if ((phase % 2 == 0) == (random.nextInt(20) > 0)) {
+                        assertEqual(map.put(key, step), model.put(key, step) == null);
+                    } else {
+                        var present = model.ceilingKey(key) == null ? key : model.ceilingKey(key);
+                        assertEqual(map.remove(present), model.remove(present) != null);
+                    }
+                    walk(map, model, random.nextInt(10) == 0 ? null : keys.apply(random.nextInt(1_000)), random);
+                }
+                var entries = new ArrayList<Map.Entry<Object, Object>>();
+                map.forEach((key, value) -> entries.add(Map.entry(key, value)));
+                assertThat(entries).isEqualTo(List.copyOf(model.entrySet())).hasSize(map.size());
+            }
+        });
+    }
+
+    private static void walk(HeapMap map, NavigableMap<Object, Object> model, @Nullable Object from, Random random) {
+        var position = from;
+        for (int i = 0; i < 3; i++) {
+            boolean isAscending = random.nextBoolean();
+            boolean isInclusive = random.nextInt(4) == 0;
+            var view = isAscending ? model : model.descendingMap();
+            var entry = map.seek(position, isAscending, isInclusive);
+            assertEqual(entry, (position == null ? view : view.tailMap(position, isInclusive)).firstEntry());
+            position = entry == null ? null : entry.getKey();
+        }
+        if (from != null) {
+            assertEqual(map.get(from), model.get(from));
+        }
+    }
+
+    /** Asserts equality without the cost of an assertion object for each of a million steps. */
+    private static void assertEqual(@Nullable Object actual, @Nullable Object expected) {
+        if (!Objects.equals(actual, expected)) {
+            throw new AssertionError("expected " + expected + ", but was " + actual);
+        }
+    }
+
+    @Test
+    void firstKeyIsCheckedToo() {
+        assertThatThrownBy(() -> new HeapMap(new int[0], 0)).hasMessageContaining("cannot be used as a key of map state");
+    }
+}
