@@ -38,8 +38,8 @@ public interface StoreUpdates {
     void addTimer(int column, long time, long tag, @Nullable Object value);
 
     /**
-     * Removes a timer. In a queue column this happens only while a snapshot is restored, and then only to the timers that
-     * were {@linkplain OrderedStore#pollTimer polled}.
+     * Removes a timer. In a queue column this happens only while a snapshot is restored, to the timers that were
+     * {@linkplain OrderedStore#pollTimer polled}.
      */
     void removeTimer(int column, long time, long tag);
 }
