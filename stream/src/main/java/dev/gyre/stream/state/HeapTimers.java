@@ -15,8 +15,12 @@ final class HeapTimers extends SortedEntries {
     /** The number of timers that the last snapshot lacks. */
     private int added;
 
-    private record Node(Object key, int hash, long time, long tag, @Nullable Object value)
-            implements OrderedStore.Timer {}
+    private record Node(
+            Object key,
+            int hash,
+            long time,
+            long tag,
+            @Nullable Object value) implements OrderedStore.Timer {}
 
     /** The value of an entry: whether the last snapshot has the timer. */
     private enum Status {
@@ -83,7 +87,9 @@ final class HeapTimers extends SortedEntries {
             target.removeTimer(column, node.time, node.tag);
         }
         int left = added;
-        for (boolean hasEntry = last(); hasEntry && left > 0; hasEntry = previous()) { // new timers tend to be the latest
+        for (boolean hasEntry = last();
+                hasEntry && left > 0;
+                hasEntry = previous()) { // new timers tend to be the latest
             if (value() == Status.ADDED) {
                 copy((Node) key(), column, target);
                 left--;

@@ -244,7 +244,8 @@ abstract class SortedEntries {
             return;
         }
         updateDirectory();
-        if (target.size * 8 < target.ranks.length && chunkIndex > 0) { // the first chunk of a queue is about to go anyway
+        if (target.size * 8 < target.ranks.length
+                && chunkIndex > 0) { // the first chunk of a queue is about to go anyway
             target.resize(2 * target.size);
         }
     }

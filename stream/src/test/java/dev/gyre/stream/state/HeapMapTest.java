@@ -78,6 +78,7 @@ class HeapMapTest {
 
     @Test
     void firstKeyIsCheckedToo() {
-        assertThatThrownBy(() -> new HeapMap(new int[0], 0)).hasMessageContaining("cannot be used as a key of map state");
+        assertThatThrownBy(() -> new HeapMap(new int[0], 0))
+                .hasMessageContaining("cannot be used as a key of map state");
     }
 }
