@@ -23,7 +23,8 @@ public interface ProcessContext<K, O> extends Output<O> {
     long time();
 
     /**
-     * Returns the time up to which the input is complete, or {@link Long#MIN_VALUE} before the first watermark. A record
+     * Returns the time up to which the input is complete, or {@link Long#MIN_VALUE} before the first watermark and
+     * if the stream has no timestamps. A record
      * at or before it is late. At the end of the input it does not become {@link Long#MAX_VALUE}. For a function that
      * receives its input in time order, it is just before the time of a record, and at the time of a timer.
      */

@@ -4,8 +4,8 @@ import dev.gyre.stream.snapshot.SectionRef;
 import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.state.KeptSection;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 
@@ -59,7 +59,7 @@ final class KeptChanges {
     /** Releases all other sections. */
     void retain(Collection<SectionRef> sections) {
         if (!kept.isEmpty()) {
-            var needed = new HashSet<>(sections);
+            var needed = new LinkedHashSet<>(sections);
             kept.keySet().stream()
                     .filter(each -> !needed.contains(each))
                     .toList()

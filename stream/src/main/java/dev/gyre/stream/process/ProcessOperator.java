@@ -433,7 +433,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
 
     @Override
     public final long watermark() {
-        return visibleWatermark;
+        return definition.hasTimestamps() ? visibleWatermark : NO_TIME;
     }
 
     @Override

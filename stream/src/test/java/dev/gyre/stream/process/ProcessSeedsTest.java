@@ -59,6 +59,8 @@ class ProcessSeedsTest {
         var left = keyed(flow, "left");
         SeededJob.collect(
                 "sums", left.keyLocal("parity", event -> event.id() % 2).process("sum", new WindowSums()));
+        SeededJob.collect(
+                "timed difference", left.process("compare timed", keyed(flow, "timed right"), new Difference()));
         SeededJob.collect("difference", left.process("compare", right, new Difference()));
     });
 
@@ -128,6 +130,7 @@ class ProcessSeedsTest {
             var run = UNORDERED
                     .newRun(random)
                     .input("left", lefts, Event::time)
+                    .input("timed right", rights, Event::time)
                     .input("right", rights, Event::time)
                     .finish();
 
@@ -140,6 +143,7 @@ class ProcessSeedsTest {
                     .containsExactlyInAnyOrderElementsOf(
                             sums.entrySet().stream().map(Object::toString).toList());
             assertThat(run.<Long, Long>outputByKey("difference"))
+                    .isEqualTo(run.outputByKey("timed difference"))
                     .isEqualTo(perKey(
                             Stream.concat(lefts.stream(), rights.stream()),
                             key -> List.of((long) ofKey(lefts, key, BY_ID).size()
