@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,7 +74,7 @@ public final class IncrementalSnapshotIndex {
     private final TreeMap<String, Long> credits = new TreeMap<>();
 
     /** For the groups that know it, how much they have grown since they were written whole. That much is not waste. */
-    private final Map<Section, Long> growth = new HashMap<>();
+    private final Map<Section, Long> growth = new LinkedHashMap<>();
 
     private KeptChanges kept = new KeptChanges();
     private SortedSet<String> usable = new TreeSet<>();
