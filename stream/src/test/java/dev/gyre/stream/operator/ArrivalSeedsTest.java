@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests arrival times under kills and rescales, with wall clocks that differ and are set back at every restart. */
+/** Tests clock time under kills and rescales, with wall clocks that differ and are set back at every restart. */
 class ArrivalSeedsTest {
     private static final int PARTITIONS = 3;
     private static final Duration WINDOW = Duration.ofMillis(10);
@@ -27,6 +27,20 @@ class ArrivalSeedsTest {
                 .keyBy("partition", number -> number % PARTITIONS);
         SeededJob.collect("out", stamped); // which fails if a record is late
         stamped.window(Windows.tumbling(WINDOW)).count("count").entries().sink("counts", SeededJob.sink("counts"));
+    });
+
+    /** Its pauses advance event time past the window of the last record, but not as far as the next record. */
+    private static final SeededJob ADVANCING = new SeededJob(flow -> {
+        var windows = flow.source("in", SeededJob.<Long>pausingSource("in", Duration.ofMillis(70)))
+                .assignTimestamps(hour -> Duration.ofHours(hour).toNanos())
+                .advanceWhenIdle(Duration.ofMillis(2))
+                .inOrder()
+                .keyBy("parity", hour -> hour % 2)
+                .window(Windows.tumbling(WINDOW))
+                .count("count");
+        var hours =
+                windows.values().map(window -> Duration.ofNanos(window.start()).toHours());
+        SeededJob.collect("out", hours.keyBy("all", hour -> 0L));
     });
 
     private static void append(SeededRun run, long from, long to) {
@@ -62,5 +76,15 @@ class ArrivalSeedsTest {
     @Test
     void noRecordIsLateAndTheTimesOfEachPartitionIncrease() {
         SeededJob.forEachSeed(getClass(), ArrivalSeedsTest::check);
+    }
+
+    @Test
+    void windowsThatFireWhileIdleFireOnceAndAreNotLateDownstream() {
+        SeededJob.forEachSeed(getClass(), random -> {
+            var hours = LongStream.rangeClosed(0, random.nextLong(10)).boxed().toList();
+            var run = ADVANCING.newRun(random).partition("in", 0, hours).finish();
+
+            assertThat(run.<Long, Long>outputByKey("out").get(0L)).containsExactlyInAnyOrderElementsOf(hours);
+        });
     }
 }

@@ -220,6 +220,20 @@ class ClockAndLookupTest {
     }
 
     @Test
+    void answerFromOutsideWakesTheWorkerAtOnce() {
+        var answer = new CompletableFuture<Long>();
+        Sink<Long> sink = context -> (number, time) -> firedAt.put(number, clock.getAsLong());
+        simulate(
+                5,
+                flow -> flow.source("in", Sources.range(0, 1))
+                        .mapAsync("lookup", 1, Duration.ofHours(1), number -> answer)
+                        .sink("out", sink),
+                run -> run.after(Duration.ofMillis(4321), () -> answer.complete(7L)));
+
+        assertFired(7, 4.321, 4.321);
+    }
+
+    @Test
     void suspendedJobEmitsNoResultTwice() {
         var results = new ArrayList<Long>();
         Sink<Long> sink = context -> (number, time) -> results.add(number);
