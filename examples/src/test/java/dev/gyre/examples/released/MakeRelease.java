@@ -4,6 +4,7 @@ import com.example.v1.Ledger;
 import com.example.v1.Orders;
 import com.example.v1.Sales;
 import com.example.v2.Cards;
+import com.example.v2.Loyalty;
 import com.example.v2.Shards;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.host.LocalClient;
@@ -12,6 +13,7 @@ import dev.gyre.core.host.LocalSettings;
 import dev.gyre.examples.streamcount.StreamCountNode;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.StateStorage;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
@@ -37,6 +39,12 @@ final class MakeRelease {
 
     /** A job that was killed, too: its last snapshot has only what has changed since the one before. From format 2 on. */
     static final String CHANGED_JOB = "changed-job.zip";
+
+    /** A job with tables and process functions, which was killed. From format 13 on. */
+    static final String TABLES_JOB = "tables-job.zip";
+
+    /** The same job with its state on disk, whose sections declare their types in another way. From format 13 on. */
+    static final String DISK_JOB = "disk-job.zip";
 
     /** A savepoint, and the output up to it. From format 5 on. */
     static final String SAVEPOINT = "savepoint.zip";
@@ -79,6 +87,9 @@ final class MakeRelease {
         store(release.resolve(MANY_GROUPS), MakeRelease::manyGroups);
         store(release.resolve(KILLED_JOB), folder -> killedJob(Sales::job, folder, 60, 90, 110));
         store(release.resolve(CHANGED_JOB), folder -> killedJob(Cards::job, folder, 100, 110, 115));
+        store(release.resolve(TABLES_JOB), folder -> killedJob(Loyalty::job, folder, 100, 110, 115));
+        Program onDisk = (orders, lines) -> Loyalty.job(orders, lines).stateIn(StateStorage.rocksDb());
+        store(release.resolve(DISK_JOB), folder -> killedJob(onDisk, folder, 100, 110, 115));
         store(release.resolve(COMPLETE_JOB), MakeRelease::completeJob);
         store(release.resolve(SAVEPOINT), MakeRelease::savepoint);
         store(release.resolve(STREAM_COUNT), MakeRelease::streamCount);

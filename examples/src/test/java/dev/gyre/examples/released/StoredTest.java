@@ -7,6 +7,7 @@ import com.example.v1.Ledger;
 import com.example.v1.Orders;
 import com.example.v1.Sales;
 import com.example.v2.Cards;
+import com.example.v2.Loyalty;
 import com.example.v2.Shards;
 import dev.gyre.core.host.DirectoryStorage;
 import dev.gyre.core.host.LocalClient;
@@ -148,6 +149,24 @@ class StoredTest {
         Archive.unpack(release.resolve(MakeRelease.CHANGED_JOB), folder);
         goOn(Cards::job);
         assertThat(MakeRelease.lines(folder)).isEqualTo(expected());
+    }
+
+    @ParameterizedTest
+    @MethodSource("archivesWithTables")
+    void jobWithTablesResumesOnTheHeap(Path archive) throws Exception {
+        Archive.unpack(archive, folder);
+        assertThat(MakeRelease.lines(folder))
+                .isNotEmpty()
+                .hasSizeLessThan(expected().size());
+        goOn(Loyalty::job);
+        assertThat(MakeRelease.lines(folder)).isEqualTo(expected());
+    }
+
+    static Stream<Path> archivesWithTables() throws Exception {
+        return Archive.releases().stream()
+                .flatMap(release ->
+                        Stream.of(MakeRelease.TABLES_JOB, MakeRelease.DISK_JOB).map(release::resolve))
+                .filter(Files::exists);
     }
 
     @ParameterizedTest
