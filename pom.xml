@@ -428,6 +428,16 @@
         <logrotate.seconds>120</logrotate.seconds>
         <csv.load.megabytes>2048</csv.load.megabytes>
         <elastic.seeds>5000</elastic.seeds>
+        <operators.seeds>5000</operators.seeds>
+        <orderedStore.seeds>2000</orderedStore.seeds>
+        <map.seeds>1000</map.seeds>
+        <clockAndLookup.seeds>100</clockAndLookup.seeds>
+        <queries.seeds>300</queries.seeds>
+        <keyOrder.seeds>300</keyOrder.seeds>
+        <flink.slow>true</flink.slow>
+        <rocksdb.seeds>400</rocksdb.seeds>
+        <rocksdb.jobs>30</rocksdb.jobs>
+        <nexmark.events>30000</nexmark.events>
         <autoscale.seeds>50</autoscale.seeds>
         <job.upgrade>true</job.upgrade>
         <bucket.seeds>500</bucket.seeds>
@@ -475,6 +485,16 @@
                 <logrotate.seconds>${logrotate.seconds}</logrotate.seconds>
                 <csv.load.megabytes>${csv.load.megabytes}</csv.load.megabytes>
                 <elastic.seeds>${elastic.seeds}</elastic.seeds>
+                <operators.seeds>${operators.seeds}</operators.seeds>
+                <orderedStore.seeds>${orderedStore.seeds}</orderedStore.seeds>
+                <map.seeds>${map.seeds}</map.seeds>
+                <clockAndLookup.seeds>${clockAndLookup.seeds}</clockAndLookup.seeds>
+                <queries.seeds>${queries.seeds}</queries.seeds>
+                <keyOrder.seeds>${keyOrder.seeds}</keyOrder.seeds>
+                <flink.slow>${flink.slow}</flink.slow>
+                <rocksdb.seeds>${rocksdb.seeds}</rocksdb.seeds>
+                <rocksdb.jobs>${rocksdb.jobs}</rocksdb.jobs>
+                <nexmark.events>${nexmark.events}</nexmark.events>
                 <autoscale.seeds>${autoscale.seeds}</autoscale.seeds>
                 <job.upgrade>${job.upgrade}</job.upgrade>
                 <bucket.seeds>${bucket.seeds}</bucket.seeds>
